@@ -17,10 +17,13 @@ use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::results::ReportContext;
-use crate::study_store::revisions;
+use crate::study_store::{revisions, run_log};
 
 const EXAMPLES: &str = "  faxsim merge study
   faxsim merge study --format csv";
+
+const HOLDS_SEARCH: &str = "holds a search of `faxsim plan`, which has no shards; repeat that \
+                            command to continue it or see its answer";
 
 /// Maximum number of missing replications to list in the error message.
 const MAX_MISSING_LISTED: usize = 10;
@@ -51,8 +54,13 @@ impl Merge {
         let folder = &self.folder;
         let refuse =
             |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
-        let manifest = StudyManifest::read(folder)?
-            .ok_or_else(|| refuse("holds no study; give the folder of `faxsim compare --out`"))?;
+        let Some(manifest) = StudyManifest::read(folder)? else {
+            return Err(refuse(if folder.join(run_log::FILE).exists() {
+                HOLDS_SEARCH
+            } else {
+                "holds no study; give the folder of `faxsim compare --out`"
+            }));
+        };
         if let Some(entry) = &manifest.failover {
             if let Some(node) = manifest.missing_node() {
                 let node = format::shell_quote(&node);
@@ -89,10 +97,7 @@ impl Merge {
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
         if !missing.is_empty() && manifest.is_search() {
-            let message = format_args!(
-                "{} holds a search of `faxsim plan`, which has no shards; repeat that command to continue it or see its answer",
-                folder.display()
-            );
+            let message = format_args!("{} {HOLDS_SEARCH}", folder.display());
             return Err(Failure::new(Exit::Undecided, message));
         }
         if !missing.is_empty() {

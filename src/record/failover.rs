@@ -47,10 +47,7 @@ impl FailoverFindings {
     /// Returns the worst verdict under any policy, with or without a failure. `None` if no target
     /// concerns the traffic during the outage.
     pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
-        let impacts = self.policies.iter().flat_map(|policy| {
-            policy.failures.iter().map(|failure| &failure.impact).chain([&policy.baseline])
-        });
-        worst_verdict(&mut impacts.filter_map(Impact::verdict))
+        worst_verdict(&mut self.policies.iter().filter_map(PolicyFindings::verdict))
     }
 }
 
@@ -66,6 +63,12 @@ pub(crate) struct PolicyFindings {
 }
 
 impl PolicyFindings {
+    /// Returns the worst verdict, with or without a failure.
+    pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
+        let impacts = self.failures.iter().map(|failure| &failure.impact).chain([&self.baseline]);
+        worst_verdict(&mut impacts.filter_map(Impact::verdict))
+    }
+
     /// Returns the impact without a failure, and then each failure's name and impact.
     pub(crate) fn impacts(&self) -> Vec<(Option<String>, &Impact)> {
         let failures = self.failures.iter().map(|it| (Some(it.name()), &it.impact));

@@ -136,13 +136,23 @@ fn second_copy_that_stops_the_service_is_explained() {
 fn site_with_two_copies_gets_the_setting_before_a_server() {
     let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \
                    --set settings.hardened.copies=2 --target calls.incoming.answered>90%";
+    for extra in ["failover = true", ""] {
+        let dir = TestDir::new(&site(2, 8, extra));
+        dir.faxsim(&format!("{options} --target outgoing.within(10min)>85%"));
+        let page = read_page(&dir);
+        let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+        assert!(
+            changes.contains("accept-one-copy=true") && !changes.contains("count="),
+            "{changes}"
+        );
+        assert!(page.contains("with one copy is lost"));
+        assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+    }
+
+    // A target can forbid the setting.
     let dir = TestDir::new(&site(2, 8, "failover = true"));
-    dir.faxsim(options);
-    let page = read_page(&dir);
-    let changes = between(&page, "<ol class=\"changes\">", "</ol>");
-    assert!(changes.contains("accept-one-copy=true") && !changes.contains("count="), "{changes}");
-    assert!(page.contains("with one copy is lost"));
-    assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+    dir.faxsim(&format!("{options} --target accepted_with_one_copy<1"));
+    assert!(!read_page(&dir).contains("accept-one-copy"));
 
     // With three servers, each survivor has a peer.
     let dir = TestDir::new(&site(3, 8, "failover = true"));
@@ -163,7 +173,7 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
     let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
     for (limit, code, sentence) in [
         (0.1, 0, "The targets hold in every failure tried."),
-        (mean, 5, "The targets are inconclusive without a failure."),
+        (mean, 5, "The targets are inconclusive when nothing fails."),
         (0.99, 1, "The targets are missed even without a failure."),
     ] {
         let output = analyse(limit, "");
@@ -178,6 +188,26 @@ fn merge_refers_a_search_to_plan() {
     dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=1..12 --out saved");
     let stderr = dir.faxsim("merge saved").expect_error(5);
     assert!(stderr.contains("search of `faxsim plan`") && !stderr.contains("missing"), "{stderr}");
+    dir.faxsim("plan office.toml --replications 5 --out general");
+    assert!(dir.faxsim("merge general").expect_error(2).contains("search of `faxsim plan`"));
+}
+
+#[test]
+fn claims_name_their_policy_and_leave_out_pairs() {
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    let command =
+        "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
+    let output =
+        dir.faxsim(&format!("{command} --part fax1.storage --policy hardened,conventional"));
+    let lines: Vec<_> = output.stdout.lines().collect();
+    assert!(lines[0].starts_with("The targets hold under hardened"), "{}", output.stdout);
+    assert!(lines[1].starts_with("The targets are missed under conventional"), "{}", lines[1]);
+    assert_eq!(output.code, 1);
+    assert!(changes_heading(&read_page(&dir)).starts_with("No change is needed under hardened"));
+
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    assert_eq!(dir.faxsim(&format!("{command} --part fax1,fax2 --pairs")).code, 1);
+    assert!(changes_heading(&read_page(&dir)).ends_with("in the single failures tried"));
 }
 
 #[test]
@@ -495,7 +525,7 @@ fn chosen_parts_limit_the_claim() {
         "{}",
         changes_heading(&page)
     );
-    assert!(page.contains("Only fax1 failed in these runs."));
+    assert!(page.contains("These runs try only fax1."));
 }
 
 #[test]

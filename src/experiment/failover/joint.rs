@@ -155,7 +155,7 @@ impl Site<'_> {
         let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
         let scenario = &self.loaded.scenario;
         let proposed = proposed.map(|it| it.in_domains_of_its_lan(scenario));
-        proposed.chain(remedies::accept_one_copy(scenario)).collect()
+        proposed.chain(remedies::accept_one_copy(scenario, failure)).collect()
     }
 }
 

@@ -3,6 +3,7 @@
 
 use super::failures::Failure;
 use crate::experiment::cases::CaseRules;
+use crate::ids::ServerId;
 use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
@@ -112,10 +113,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
     let is_failed = |index: &usize| parts.contains(&Part::Trunk((*index).into()));
     let trunks: Vec<_> = (0..scenario.trunks.len()).filter(is_failed).collect();
     let has_survivors = scenario.servers.len() > servers.len().max(1);
-    // A server with a failed disk keeps its callers and clients, so they reach no other server.
-    let can_fail_over = servers.iter().any(|&index| {
-        parts.contains(&Part::Server(index.into())) || parts.contains(&Part::Unit(index.into()))
-    });
+    let can_fail_over = can_fail_over(scenario, failure);
     let has_route = |index: usize| {
         let mut own_trunks = scenario.trunks_of(index.into()).peekable();
         own_trunks.peek().is_none() || own_trunks.any(|it| !trunks.contains(&it.index()))
@@ -168,12 +166,21 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
 
 /// Returns the setting that lets a server accept faxes without a peer, if the site requires a second
 /// copy. It is not part of [`propose`], whose remedies are numbered cases of stored studies.
-pub(super) fn accept_one_copy(scenario: &Scenario) -> Option<Remedy> {
+pub(super) fn accept_one_copy(scenario: &Scenario, failure: &Failure) -> Option<Remedy> {
     let assumptions = scenario.rules_of(scenario.rules)?.assumptions();
     let requires_second_copy = assumptions.copies > 1 && !assumptions.accepts_one_copy;
     let description = "accepting faxes with one copy while no peer can store a second";
-    (is_hardened(scenario) && requires_second_copy)
-        .then(|| Remedy::new(description, vec![ACCEPT_ONE_COPY.to_owned()]))
+    let mut remedy = Remedy::new(description, vec![ACCEPT_ONE_COPY.to_owned()]);
+    if can_fail_over(scenario, failure) {
+        remedy = remedy.with_failover(scenario);
+    }
+    (is_hardened(scenario) && requires_second_copy).then_some(remedy)
+}
+
+/// A server with a failed disk keeps its callers and clients, so they reach no other server.
+fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
+    let is_server = |id: ServerId| id.index() < scenario.servers.len();
+    failure.parts.iter().any(|it| matches!(*it, Part::Server(id) | Part::Unit(id) if is_server(id)))
 }
 
 fn is_hardened(scenario: &Scenario) -> bool {

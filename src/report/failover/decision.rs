@@ -1,7 +1,7 @@
 //! Phrases what a reader needs for a decision: the capacity, the changes that make the targets hold,
 //! and the assumptions behind both.
 
-use super::{MAX_LISTED, clock, list};
+use super::{MAX_LISTED, clock, list, policy_clause};
 use crate::record::capacity::CapacityPlan;
 use crate::record::decision::{Change, Decision, JointChanges};
 use crate::record::failover::{ACCEPT_ONE_COPY, FailoverFindings, FailureFinding};
@@ -82,10 +82,17 @@ pub(in crate::report) fn describe_changes(
         missed.is_empty() && undecided.is_empty() && baseline == Some(TargetVerdict::Yes);
     let (total, changes) =
         (outcome.failure_count(), pluralise(joint.changes.len() as u64, "change", "changes"));
-    let scope =
-        if findings.has_chosen_parts { "in the failures tried" } else { "whenever one part fails" };
+    let has_pairs = findings.main().failures.iter().any(FailureFinding::is_pair);
+    let scope = match (findings.has_chosen_parts, has_pairs) {
+        (true, false) => "in the failures tried",
+        (true, true) => "in the single failures tried",
+        (false, _) => "whenever one part fails",
+    };
     let heading = match joint.changes.len() {
-        0 if is_complete => format!("No change is needed: the targets hold {scope}"),
+        0 if is_complete => {
+            let under = policy_clause(findings, findings.main());
+            format!("No change is needed{under}: the targets hold {scope}")
+        }
         0 if missed.is_empty() && baseline != Some(TargetVerdict::No) => {
             "The runs do not show whether a change is needed".to_owned()
         }
@@ -129,12 +136,12 @@ pub(in crate::report) fn describe_changes(
     if findings.has_chosen_parts {
         let names = list(outcome.failures.iter().map(FailureFinding::name).collect(), MAX_LISTED);
         sentences.push(format!(
-            "Only {names} failed in these runs. Other failures may need further changes, or do more harm with these."
+            "These runs try only {names}. Other failures may need further changes, or do more harm with these."
         ));
     }
     let singles = findings.main().failures.iter().filter(|it| !it.is_pair());
     let before = singles.flat_map(FailureFinding::all_names).count();
-    if before != findings.main().failure_count() {
+    if has_pairs {
         sentences.push("No changes were sought for pairs.".to_owned());
     }
     if before != total {
@@ -144,15 +151,15 @@ pub(in crate::report) fn describe_changes(
     }
     match baseline {
         Some(TargetVerdict::No) => {
-            sentences.push("A target is missed without any failure.".to_owned());
+            sentences.push("A target is missed even when nothing fails.".to_owned());
         }
         Some(TargetVerdict::Undecided) => {
-            sentences.push("A target is inconclusive without any failure.".to_owned());
+            sentences.push("A target is inconclusive when nothing fails.".to_owned());
         }
         Some(TargetVerdict::Yes) | None => {}
     }
     if joint.changes.iter().flat_map(|it| &it.set).any(|option| option == ACCEPT_ONE_COPY) {
-        let risk = "A fax that is accepted with one copy is lost if that server's disk fails, too.";
+        let risk = "A fax that is accepted with one copy is lost if the disk that holds it fails.";
         sentences.push(risk.to_owned());
     }
     sentences.extend(describe_open_failures(findings, joint));

@@ -64,16 +64,16 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
 /// there are any, and else about single points of failure.
 pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     let main = findings.main();
-    let under = match findings.policies.len() {
-        1 => String::new(),
-        _ => format!(" under {}", format::policy_name(main.policy)),
-    };
-    let mut sentences = vec![target_sentence(main, &under), single_point_sentence(findings)];
-    if main.count(TargetVerdict::No) == 0
-        && main.baseline.verdict() != Some(TargetVerdict::No)
-        && main.single_points().next().is_some()
-    {
-        sentences.reverse();
+    let under = policy_clause(findings, main);
+    let mut sentences = vec![target_sentence(main, &under)];
+    // The exit code follows the worst policy.
+    if main.verdict() != findings.verdict() {
+        let worst = findings.policies.iter().filter(|it| it.verdict() == findings.verdict());
+        sentences.extend(worst.map(|it| target_sentence(it, &policy_clause(findings, it))));
+    }
+    sentences.push(single_point_sentence(findings));
+    if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
+        sentences.rotate_right(1);
     }
     sentences.push(match main.failures.iter().find(|it| it.impact.is_harmful()) {
         Some(worst) => {
@@ -112,6 +112,14 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     (sentences.remove(0), sentences)
 }
 
+/// Returns " under" and the name of `policy`, or nothing if there is no other.
+fn policy_clause(findings: &FailoverFindings, policy: &PolicyFindings) -> String {
+    match findings.policies.len() {
+        1 => String::new(),
+        _ => format!(" under {}", format::policy_name(policy.policy)),
+    }
+}
+
 /// Says in how many failures the targets are missed. `under` names the policy, or is empty.
 fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
     let in_failures = |verdict| match (&policy.names_with(verdict)[..], policy.failure_count()) {
@@ -128,7 +136,7 @@ fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
         (_, Some(failures), _) => format!("The targets are missed{under} {failures}."),
         (_, _, Some(failures)) => format!("The targets are inconclusive{under} {failures}."),
         (Some(TargetVerdict::Undecided), None, None) => {
-            format!("The targets are inconclusive{under} without a failure.")
+            format!("The targets are inconclusive{under} when nothing fails.")
         }
         (Some(TargetVerdict::Yes), None, None) => {
             format!("The targets hold{under} in every failure tried.")
