@@ -417,11 +417,11 @@ pub(crate) enum AnnotationKind {
     /// This trunk has dropped the call of the [`TraceEvent::CallOver`] that follows.
     DroppedByTrunk(TrunkId),
     /// A fax has got through with errors in a page.
-    Damaged,
+    Damaged(JobId),
     /// A fax is accepted without its second copy.
-    OneCopy,
+    OneCopy(JobId),
     /// A client is referred to a peer that has space for its fax.
-    Referred,
+    Referred(JobId),
     /// A line's turnaround begins or ends. Reported during the warm-up too.
     Turnaround(TurnaroundEvent),
     /// The backlog has changed to this number of faxes. Reported during the warm-up too.

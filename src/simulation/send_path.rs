@@ -141,7 +141,7 @@ impl<O: Observer> Simulation<'_, O> {
         let counted = job.counted;
         let may_lack_copy = self.assumptions.accepts_one_copy && self.assumptions.copies > 1;
         if is_newly_accepted && may_lack_copy && !self.has_second_copy(server, id) {
-            self.annotate(id, AnnotationKind::OneCopy);
+            self.annotate(id, AnnotationKind::OneCopy(id));
         }
         let job = self.faxes.get_mut(id);
         // Acceptance cancels the client's expiry event only for a plain outgoing fax, one that does
@@ -566,7 +566,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Counts a fax whose last page has just got through, if one of its pages has errors.
     fn report_damage(&mut self, id: JobId) {
         if self.faxes.get(id).calls.is_damaged() {
-            self.annotate(id, AnnotationKind::Damaged);
+            self.annotate(id, AnnotationKind::Damaged(id));
         }
     }
 

@@ -435,10 +435,10 @@ impl Observer for CapacityObserver {
             | AnnotationKind::V34Call(_)
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::DroppedByTrunk(_)
-            | AnnotationKind::Damaged
-            | AnnotationKind::OneCopy
+            | AnnotationKind::Damaged(_)
+            | AnnotationKind::OneCopy(_)
             | AnnotationKind::Backlog(_)
-            | AnnotationKind::Referred => {}
+            | AnnotationKind::Referred(_) => {}
         }
     }
 

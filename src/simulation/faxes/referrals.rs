@@ -80,7 +80,7 @@ impl<O: Observer> Simulation<'_, O> {
             return;
         };
         self.withdraw_submission(token);
-        self.annotate(job, AnnotationKind::Referred);
+        self.annotate(job, AnnotationKind::Referred(job));
         // While this flag is set, the submission skips the peer's admission queue.
         self.faxes.get_mut(job).is_referred = true;
         self.submit_document_to(peer, job);

@@ -297,10 +297,10 @@ impl Observer for MetricsCollector {
             | AnnotationKind::Backlog(_)
             | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_) => {}
-            AnnotationKind::OneCopy => self.accepted_with_one_copy += 1,
-            AnnotationKind::Damaged => self.damaged += 1,
+            AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
+            AnnotationKind::Damaged(_) => self.damaged += 1,
             AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
-            AnnotationKind::Referred => self.referred += 1,
+            AnnotationKind::Referred(_) => self.referred += 1,
             AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
             AnnotationKind::Duplicate { direction, is_result_only: is_result, failed_part } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);

@@ -221,6 +221,18 @@ impl ScopedCollector {
         }
     }
 
+    /// Like [`Self::is_in_scope`]. What happens to a fax of the window counts even after its end.
+    fn covers_annotation(&self, now: Time, annotation: &Annotation) -> bool {
+        let window = self.scope.window;
+        match annotation.0 {
+            AnnotationKind::Unanswered(ref call) => window.contains(call.dialled_at),
+            AnnotationKind::Damaged(job)
+            | AnnotationKind::OneCopy(job)
+            | AnnotationKind::Referred(job) => now >= window.from && self.has_job(job),
+            _ => window.contains(now),
+        }
+    }
+
     fn on_event(&mut self, now: Time, event: &TraceEvent) {
         if let TraceEvent::Offered { job, .. } = *event
             && self.scope.includes_arrival(now)
@@ -333,12 +345,10 @@ impl Observer for ScopedCollectors {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let time = match &annotation.0 {
-            AnnotationKind::Unanswered(call) => call.dialled_at,
-            _ if self.needs_all_events => now,
-            _ => return,
-        };
-        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(time)) {
+        if !self.needs_all_events && !matches!(annotation.0, AnnotationKind::Unanswered(_)) {
+            return;
+        }
+        for scoped in self.scoped.iter_mut().filter(|it| it.covers_annotation(now, annotation)) {
             scoped.metrics.annotate(now, annotation);
         }
     }
@@ -430,9 +440,12 @@ mod tests {
         let mut totals = [0.0; 4];
         for seed in 1..=6 {
             let set = vec![format!("remote.ecm={}", seed % 2 == 0)];
-            let overrides = Overrides { seed: Some(seed), set };
-            let scenario =
-                scenario::parse("site.toml", TROUBLED_SITE, &overrides).unwrap().scenario;
+            let loaded =
+                scenario::parse("site.toml", TROUBLED_SITE, &Overrides { seed: Some(seed), set });
+            let mut scenario = loaded.unwrap().scenario;
+            let end = Time::ZERO + Span::from_secs(5_400 + 300 * seed);
+            let with_traffic = Window { from: Time::ZERO, until: end };
+            scenario.restrict_traffic_to(&[with_traffic]);
             let measure = |probes: &[WindowedMetric]| {
                 measure_probes(&scenario, probes, None, &mut (), &mut |_| true).unwrap()
             };
@@ -443,15 +456,14 @@ mod tests {
                 assert_eq!(measured, expected.value, "{}, seed {seed}", expected.name);
             }
 
-            // Each of these events lies in exactly one of two adjacent windows.
-            let middle = Time::ZERO + Span::from_secs(1_000 * seed);
-            let halves = [(Time::ZERO, middle), (middle, Time::MAX)];
+            // Every fax belongs to the first window, and every call to one of the two.
+            let windows = [with_traffic, Window { from: end, until: Time::MAX }];
             for (metric, total) in rare_counts.into_iter().zip(&mut totals) {
-                let probes =
-                    halves.map(|(from, until)| probe(metric, Some(Window { from, until })));
-                let sum: Option<f64> = measure(&probes).into_iter().sum();
-                assert_eq!(sum, values.iter().find(|it| it.name == metric).unwrap().value);
-                *total += sum.unwrap();
+                let counts = measure(&windows.map(|window| probe(metric, Some(window))));
+                let count =
+                    if metric.contains("calls") { counts.into_iter().sum() } else { counts[0] };
+                assert_eq!(count, values.iter().find(|it| it.name == metric).unwrap().value);
+                *total += count.unwrap();
             }
         }
         assert!(totals.iter().all(|total| *total > 0.0), "{totals:?}");

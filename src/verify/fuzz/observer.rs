@@ -264,7 +264,7 @@ impl Observer for InvariantObserver {
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
-            AnnotationKind::OneCopy => {
+            AnnotationKind::OneCopy(_) => {
                 self.has_single_copies = true;
                 self.coverage.counts.record_situation(Situation::OneCopy);
             }
@@ -274,7 +274,9 @@ impl Observer for InvariantObserver {
                 CallFact::Delivered => self.ledger.on_delivery(job),
                 CallFact::Reported(result) => self.ledger.on_result(job, result),
             },
-            AnnotationKind::Referred => self.coverage.counts.record_situation(Situation::Referral),
+            AnnotationKind::Referred(_) => {
+                self.coverage.counts.record_situation(Situation::Referral);
+            }
             _ => {}
         }
     }
