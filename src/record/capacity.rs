@@ -8,6 +8,7 @@
 
 use super::causes::Cause;
 use super::findings::Component;
+use super::metrics::{self, Better};
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::statistics::interval::MeanEstimate;
@@ -333,6 +334,25 @@ pub(crate) struct TargetResult {
     /// The time window in which the metric was measured, or `None` for the whole run.
     pub(crate) window: Option<Window>,
     pub(crate) failed_part: Option<FailedParts>,
+}
+
+/// Returns a caveat if one of `results` is a met limit on a count of harmed faxes. They are those of
+/// an outage whose backlog may outlast the run.
+pub(crate) fn incomplete_count_caveat<'r>(
+    results: impl IntoIterator<Item = &'r TargetResult>,
+) -> Option<String> {
+    let can_rise = |metric: &str| {
+        metrics::is_count(metric)
+            && metrics::is_about_jobs(metric)
+            && metrics::better(metric) == Some(Better::Less)
+            && !metric.ends_with("in_flight")
+    };
+    let mut met = results.into_iter().filter(|it| it.applies && it.verdict == TargetVerdict::Yes);
+    let result = met.find(|it| it.target.is_upper_bound && can_rise(&it.metric))?;
+    Some(format!(
+        "The target on `{}` may be met only because the run ends while faxes still wait after the outage. To count them, simulate longer with --set length=...",
+        result.metric
+    ))
 }
 
 /// Replaces each of `results` with its counterpart in `others` if that is worse.

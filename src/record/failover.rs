@@ -105,6 +105,8 @@ pub(crate) struct FailureFinding {
     pub(crate) kind: &'static str,
     /// Whether a disk is among the failed parts.
     pub(crate) loses_data: bool,
+    /// Whether service stops with one server left, which has no peer for its second copies.
+    pub(crate) lacks_second_copy: bool,
     /// The `parts` of the identical failures that this one stands for.
     pub(crate) identical: Vec<Vec<String>>,
     /// Counts are in addition to those without the failure.

@@ -132,6 +132,18 @@ fn second_copy_that_stops_the_service_is_explained() {
 }
 
 #[test]
+fn last_server_without_a_second_copy_is_explained() {
+    for (servers, part, is_explained) in
+        [(2, "fax1", true), (2, "fax1.storage", true), (2, "lan", false), (3, "fax1", false)]
+    {
+        let dir = TestDir::new(&site(servers, 3, "failover = true"));
+        let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
+        let text = dir.faxsim(&format!("failover office.toml --part {part} {options}")).stdout;
+        assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
+    }
+}
+
+#[test]
 #[cfg(unix)]
 fn site_with_two_copies_gets_the_setting_before_a_server() {
     let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \

@@ -112,3 +112,34 @@ fn failover_suggests_redundancy_for_a_lossy_backup_trunk() {
         all_output(&dir, &["failover", "office.toml", "--part", "pri", "--replications", "5"]);
     assert!(output.contains("T.38 redundancy on sip"), "{output}");
 }
+
+/// Without error correction, the loss damages many faxes, also among those that waited for a repair.
+#[test]
+fn count_that_the_end_of_the_run_cuts_short_gets_a_warning() {
+    let dir =
+        TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false, coding = 'MH'"));
+    let shared = "office.toml --target damaged<2000 --replications 10";
+    for (start, is_cut_short) in [("07:00", true), ("02:00", false)] {
+        let failover = format!("failover {shared} --part sip --at {start}");
+        let (plan, outage) =
+            (format!("plan {shared} --also"), format!("sip down at {start} for 1 h"));
+        for arguments in
+            [failover.split(' ').collect::<Vec<_>>(), plan.split(' ').chain([&*outage]).collect()]
+        {
+            let output = all_output(&dir, &arguments);
+            assert_eq!(output.contains("may be met only because"), is_cut_short, "{output}");
+        }
+    }
+}
+
+#[test]
+fn page_offers_redundancy_for_a_target_that_is_missed_without_a_failure() {
+    let dir =
+        TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false, coding = 'MH'"));
+    let command = "failover office.toml --part fax.unit --target damaged<5 --replications 10";
+    assert_eq!(dir.faxsim(&format!("{command} --report page")).code, 1);
+    let page = std::fs::read_to_string(dir.path("page/index.html")).unwrap();
+    assert!(page.contains("With 1 change, the targets hold"), "{page}");
+    let changed = dir.faxsim(&format!("{command} --set sip.transport=t38 --set sip.redundancy=3"));
+    assert_eq!(changed.code, 0, "{}", changed.stdout);
+}

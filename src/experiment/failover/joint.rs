@@ -144,18 +144,19 @@ struct Site<'a> {
 }
 
 impl Site<'_> {
-    /// Returns the remedies for the failure `goal`.
+    /// Returns the remedies for `goal`, other than more capacity.
     fn remedies(&self, goal: Goal<'_>) -> Vec<Remedy> {
-        let Some((failure, _)) = goal.and_then(|name| self.design.find_failure(name)) else {
-            return Vec::new();
+        let scenario = &self.loaded.scenario;
+        let Some(name) = goal else {
+            return Vec::from_iter(remedies::further_settings(scenario, None));
         };
+        let Some((failure, _)) = self.design.find_failure(name) else { return Vec::new() };
         let proposed = remedies::propose(&self.loaded, failure, self.design.rules).into_iter();
         let proposed = proposed.filter(|it| it.is_simulated);
         // The variant comes first, because it turns fewer faxes away.
         let proposed = proposed.flat_map(|it| it.accepting_one_copy().into_iter().chain([it]));
-        let scenario = &self.loaded.scenario;
         let proposed = proposed.map(|it| it.in_domains_of_its_lan(scenario));
-        proposed.chain(remedies::accept_one_copy(scenario, failure)).collect()
+        proposed.chain(remedies::further_settings(scenario, Some(failure))).collect()
     }
 }
 

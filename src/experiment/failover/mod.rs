@@ -27,10 +27,11 @@ pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::sampling::SequentialTest;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
+use crate::record::capacity::{TargetResult, incomplete_count_caveat};
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
+    is_above_zero,
 };
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
@@ -94,6 +95,10 @@ pub(crate) fn analyse<E>(
         analysis.settle_targets()?;
         findings.policies = analysis.findings_by_policy()?;
     }
+    let failures = findings.policies.iter().flat_map(|policy| &policy.failures);
+    let unfinished = failures.filter(|it| is_above_zero(&it.impact.faxes.unfinished));
+    let caveat = incomplete_count_caveat(unfinished.flat_map(|it| &it.impact.targets));
+    findings.caveats.extend(caveat);
     if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
         let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);
         let harmful = failures.filter(|(_, finding)| finding.impact.is_harmful());
@@ -200,10 +205,15 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         for (index, failed) in &cases.failures {
             let failure = &design.failures[*index];
             let (case, impact) = self.worst_impact(failed, Some(&cases.baseline))?;
+            let lacks_second_copy = impact.stops_service()
+                && design
+                    .scenario(case)
+                    .is_some_and(|it| remedies::lacks_second_copy(&it, failure));
             failures.push(FailureFinding {
                 parts: failure.names.clone(),
                 kind: failure.kind,
                 loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
+                lacks_second_copy,
                 identical: failure.identical.clone(),
                 impact,
                 replay: design.options(case).to_vec(),

@@ -3,7 +3,6 @@
 
 use super::failures::Failure;
 use crate::experiment::cases::CaseRules;
-use crate::ids::ServerId;
 use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
@@ -164,23 +163,38 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
     remedies
 }
 
-/// Returns the setting that lets a server accept faxes without a peer, if the site requires a second
-/// copy. It is not part of [`propose`], whose remedies are numbered cases of stored studies.
-pub(super) fn accept_one_copy(scenario: &Scenario, failure: &Failure) -> Option<Remedy> {
-    let assumptions = scenario.rules_of(scenario.rules)?.assumptions();
-    let requires_second_copy = assumptions.copies > 1 && !assumptions.accepts_one_copy;
+/// Returns the settings to try besides the remedies of [`propose`], which are numbered cases of stored
+/// studies. `failure` is `None` for the site without a failure.
+pub(super) fn further_settings(scenario: &Scenario, failure: Option<&Failure>) -> Option<Remedy> {
+    let Some(failure) = failure else { return t38_redundancy(scenario, &[]) };
     let description = "accepting faxes with one copy while no peer can store a second";
     let mut remedy = Remedy::new(description, vec![ACCEPT_ONE_COPY.to_owned()]);
     if can_fail_over(scenario, failure) {
         remedy = remedy.with_failover(scenario);
     }
-    (is_hardened(scenario) && requires_second_copy).then_some(remedy)
+    requires_second_copy(scenario).then_some(remedy)
+}
+
+/// Returns whether `failure` leaves one server with a disk, which accepts no fax without a second copy.
+pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool {
+    let has_disk = |&index: &usize| {
+        [Part::Server, Part::Storage]
+            .iter()
+            .all(|part| !failure.parts.contains(&part(index.into())))
+    };
+    requires_second_copy(scenario) && (0..scenario.servers.len()).filter(has_disk).count() == 1
+}
+
+fn requires_second_copy(scenario: &Scenario) -> bool {
+    let assumptions = scenario.rules_of(scenario.rules).map(|it| it.assumptions());
+    is_hardened(scenario) && assumptions.is_some_and(|it| it.copies > 1 && !it.accepts_one_copy)
 }
 
 /// A server with a failed disk keeps its callers and clients, so they reach no other server.
 fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
-    let is_server = |id: ServerId| id.index() < scenario.servers.len();
-    failure.parts.iter().any(|it| matches!(*it, Part::Server(id) | Part::Unit(id) if is_server(id)))
+    (0..scenario.servers.len()).any(|index| {
+        [Part::Server, Part::Unit].iter().any(|part| failure.parts.contains(&part(index.into())))
+    })
 }
 
 fn is_hardened(scenario: &Scenario) -> bool {

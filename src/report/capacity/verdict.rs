@@ -9,14 +9,18 @@ use super::{
 };
 use crate::ids::Part;
 use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, CapacityPlan, JointCapacity, Remedy, RequiredCapacity,
-    SituationKind, SituationResult, TargetResult,
+    Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, JointCapacity, Remedy,
+    RequiredCapacity, SituationKind, SituationResult, TargetResult, incomplete_count_caveat,
 };
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
+use crate::units::Span;
+
+/// If a run ends sooner than this after a repair, the backlog may not have cleared.
+const TIME_TO_CLEAR: Span = Span::from_secs(3_600);
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations
@@ -468,7 +472,12 @@ fn blind_spot_warnings(
         };
         describe_blind_spot(spot, &format!("{lead}{context}"))
     };
-    assessment.blind_spots.iter().map(sentence).collect()
+    let has_late_repair = kind
+        .outage()
+        .is_some_and(|it| it.duration.is_some() && it.window.until + TIME_TO_CLEAR > clock.end);
+    let may_have_backlog = has_late_repair && assessment.counts.get(Counter::Delayed) >= 1.0;
+    let caveat = incomplete_count_caveat(&assessment.targets).filter(|_| may_have_backlog);
+    assessment.blind_spots.iter().map(sentence).chain(caveat.map(|it| warning(&it))).collect()
 }
 
 fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: &str) -> String {

@@ -254,6 +254,7 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
                 .to_owned(),
         );
     }
+    notes.extend(failures.iter().any(|it| it.lacks_second_copy).then(explain_second_copy));
     notes.extend(findings.dead_trunk_note.clone());
     let targets = findings.main().baseline.targets.iter();
     let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
@@ -274,11 +275,14 @@ pub(super) fn second_copy_note(failure: &FailureFinding) -> Option<String> {
     const NOTABLE_STOP_SECONDS: f64 = 120.0;
     let mut remedies = failure.remedies.iter().flatten();
     let second_copy = remedies.find(|it| it.set.iter().any(|option| option == TWO_COPIES))?;
-    (second_copy.impact.service_stop > failure.impact.service_stop + NOTABLE_STOP_SECONDS).then(|| {
-        format!(
-            "With a second copy, a server that reaches no working peer accepts no faxes. To accept them with one copy, also give --set {ACCEPT_ONE_COPY}"
-        )
-    })
+    (second_copy.impact.service_stop > failure.impact.service_stop + NOTABLE_STOP_SECONDS)
+        .then(explain_second_copy)
+}
+
+fn explain_second_copy() -> String {
+    format!(
+        "With a second copy, a server that reaches no working peer accepts no faxes. With --set {ACCEPT_ONE_COPY}, it accepts them with one copy."
+    )
 }
 
 /// Returns the command that repeats the first run of `failure` in the scenario `file`.
