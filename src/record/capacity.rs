@@ -336,8 +336,15 @@ pub(crate) struct TargetResult {
     pub(crate) failed_part: Option<FailedParts>,
 }
 
-/// Returns a caveat if one of `results` is a met limit on a count of harmed faxes. They are those of
-/// an outage whose backlog may outlast the run.
+/// Returns whether a run that stops at `end` may leave faxes of `outage` unfinished. They may wait
+/// for the repair, or for ordinary retries.
+pub(crate) fn ends_soon_after(outage: Window, end: Time) -> bool {
+    const TIME_TO_FINISH: Span = Span::from_secs(3_600);
+    outage.until + TIME_TO_FINISH > end
+}
+
+/// Returns a caveat if one of `results` is a met limit on a count of harmed faxes. The results are
+/// those of an outage whose faxes may outlast the run.
 pub(crate) fn incomplete_count_caveat<'r>(
     results: impl IntoIterator<Item = &'r TargetResult>,
 ) -> Option<String> {
@@ -350,7 +357,7 @@ pub(crate) fn incomplete_count_caveat<'r>(
     let mut met = results.into_iter().filter(|it| it.applies && it.verdict == TargetVerdict::Yes);
     let result = met.find(|it| it.target.is_upper_bound && can_rise(&it.metric))?;
     Some(format!(
-        "The target on `{}` may be met only because the run ends while faxes still wait after the outage. To count them, simulate longer with --set length=...",
+        "The target on `{}` may be met only because the run ends before all faxes of the outage are finished. To count them, simulate longer with --set length=...",
         result.metric
     ))
 }

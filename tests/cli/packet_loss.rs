@@ -113,16 +113,20 @@ fn failover_suggests_redundancy_for_a_lossy_backup_trunk() {
     assert!(output.contains("T.38 redundancy on sip"), "{output}");
 }
 
-/// Without error correction, the loss damages many faxes, also among those that waited for a repair.
+/// Without error correction, the loss damages many faxes.
 #[test]
 fn count_that_the_end_of_the_run_cuts_short_gets_a_warning() {
     let dir =
         TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false, coding = 'MH'"));
-    let shared = "office.toml --target damaged<2000 --replications 10";
-    for (start, is_cut_short) in [("07:00", true), ("02:00", false)] {
-        let failover = format!("failover {shared} --part sip --at {start}");
+    let shared =
+        "office.toml --target damaged<2000 --replications 10 --set trunks.spare.channels=30";
+    // No fax waits for the spare trunk, but those that are under way may yet be damaged.
+    for (part, start, is_cut_short) in
+        [("spare", "07:00", true), ("sip", "07:00", true), ("sip", "02:00", false)]
+    {
+        let failover = format!("failover {shared} --part {part} --at {start}");
         let (plan, outage) =
-            (format!("plan {shared} --also"), format!("sip down at {start} for 1 h"));
+            (format!("plan {shared} --also"), format!("{part} down at {start} for 1 h"));
         for arguments in
             [failover.split(' ').collect::<Vec<_>>(), plan.split(' ').chain([&*outage]).collect()]
         {

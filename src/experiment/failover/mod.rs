@@ -27,7 +27,7 @@ pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::sampling::SequentialTest;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{TargetResult, incomplete_count_caveat};
+use crate::record::capacity::{TargetResult, ends_soon_after, incomplete_count_caveat};
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
@@ -95,9 +95,13 @@ pub(crate) fn analyse<E>(
         analysis.settle_targets()?;
         findings.policies = analysis.findings_by_policy()?;
     }
-    let failures = findings.policies.iter().flat_map(|policy| &policy.failures);
-    let unfinished = failures.filter(|it| is_above_zero(&it.impact.faxes.unfinished));
-    let caveat = incomplete_count_caveat(unfinished.flat_map(|it| &it.impact.targets));
+    let is_cut_short =
+        findings.outages.iter().any(|&it| ends_soon_after(it, findings.measured.until));
+    let impacts = findings.policies.iter().flat_map(PolicyFindings::impacts);
+    let open = impacts.filter(|(failure, impact)| {
+        is_cut_short || failure.is_some() && is_above_zero(&impact.faxes.unfinished)
+    });
+    let caveat = incomplete_count_caveat(open.flat_map(|(_, impact)| &impact.targets));
     findings.caveats.extend(caveat);
     if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
         let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);

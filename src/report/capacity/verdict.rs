@@ -9,18 +9,14 @@ use super::{
 };
 use crate::ids::Part;
 use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, JointCapacity, Remedy,
-    RequiredCapacity, SituationKind, SituationResult, TargetResult, incomplete_count_caveat,
+    Assessment, BlindSpot, Bottleneck, CapacityPlan, JointCapacity, Remedy, RequiredCapacity,
+    SituationKind, SituationResult, TargetResult, ends_soon_after, incomplete_count_caveat,
 };
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
-use crate::units::Span;
-
-/// If a run ends sooner than this after a repair, the backlog may not have cleared.
-const TIME_TO_CLEAR: Span = Span::from_secs(3_600);
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations
@@ -472,11 +468,10 @@ fn blind_spot_warnings(
         };
         describe_blind_spot(spot, &format!("{lead}{context}"))
     };
-    let has_late_repair = kind
+    let is_cut_short = kind
         .outage()
-        .is_some_and(|it| it.duration.is_some() && it.window.until + TIME_TO_CLEAR > clock.end);
-    let may_have_backlog = has_late_repair && assessment.counts.get(Counter::Delayed) >= 1.0;
-    let caveat = incomplete_count_caveat(&assessment.targets).filter(|_| may_have_backlog);
+        .is_some_and(|it| it.duration.is_some() && ends_soon_after(it.window, clock.end));
+    let caveat = incomplete_count_caveat(&assessment.targets).filter(|_| is_cut_short);
     assessment.blind_spots.iter().map(sentence).chain(caveat.map(|it| warning(&it))).collect()
 }
 
