@@ -209,6 +209,9 @@ pub(crate) struct Assessment {
     /// well as over the whole outage.
     pub(crate) busy_hours: Vec<Window>,
     pub(crate) blind_spots: Vec<BlindSpot>,
+    /// Whether a fax of the outage is unfinished at the end of any run. Measured only if a target
+    /// could count it later.
+    pub(crate) has_unfinished_faxes: bool,
     /// Means over the runs.
     pub(crate) counts: Counters,
     /// The most common kind of wait among outbound faxes, or `None` if hardly any fax waits.
@@ -336,30 +339,30 @@ pub(crate) struct TargetResult {
     pub(crate) failed_part: Option<FailedParts>,
 }
 
-/// Returns whether a run that stops at `end` may leave faxes of `outage` unfinished. They may wait
-/// for the repair, or for ordinary retries.
-pub(crate) fn ends_soon_after(outage: Window, end: Time) -> bool {
-    const TIME_TO_FINISH: Span = Span::from_secs(3_600);
-    outage.until + TIME_TO_FINISH > end
+/// Returns whether `metric` counts harm that a fax can still suffer while it is unfinished.
+pub(crate) fn counts_later_harm(metric: &str) -> bool {
+    metrics::is_count(metric)
+        && metrics::is_about_jobs(metric)
+        && metrics::better(metric) == Some(Better::Less)
+        && !metric.ends_with("in_flight")
 }
 
-/// Returns a caveat if one of `results` is a met limit on a count of harmed faxes. The results are
-/// those of an outage whose faxes may outlast the run.
+/// Returns a caveat that names the met limits among `results` which unfinished faxes could yet
+/// exceed. The results are those of an outage whose faxes may outlast the run.
 pub(crate) fn incomplete_count_caveat<'r>(
     results: impl IntoIterator<Item = &'r TargetResult>,
 ) -> Option<String> {
-    let can_rise = |metric: &str| {
-        metrics::is_count(metric)
-            && metrics::is_about_jobs(metric)
-            && metrics::better(metric) == Some(Better::Less)
-            && !metric.ends_with("in_flight")
-    };
-    let mut met = results.into_iter().filter(|it| it.applies && it.verdict == TargetVerdict::Yes);
-    let result = met.find(|it| it.target.is_upper_bound && can_rise(&it.metric))?;
-    Some(format!(
-        "The target on `{}` may be met only because the run ends before all faxes of the outage are finished. To count them, simulate longer with --set length=...",
-        result.metric
-    ))
+    let met = results.into_iter().filter(|it| it.applies && it.verdict == TargetVerdict::Yes);
+    let open = met.filter(|it| it.target.is_upper_bound && counts_later_harm(&it.metric));
+    let mut names: Vec<_> = open.map(|it| format!("`{}`", it.metric)).collect();
+    names.sort_unstable();
+    names.dedup();
+    (!names.is_empty()).then(|| {
+        format!(
+            "A target on {} may be met only because the run ends before all faxes of the outage are finished. To count them, simulate longer with --set length=...",
+            names.join(" or ")
+        )
+    })
 }
 
 /// Replaces each of `results` with its counterpart in `others` if that is worse.

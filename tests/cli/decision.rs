@@ -164,7 +164,8 @@ fn site_with_two_copies_gets_the_setting_before_a_server() {
     // A target can forbid the setting.
     let dir = TestDir::new(&site(2, 8, "failover = true"));
     dir.faxsim(&format!("{options} --target accepted_with_one_copy<1"));
-    assert!(!read_page(&dir).contains("accept-one-copy"));
+    let page = read_page(&dir);
+    assert!(!between(&page, "id=\"changes\"", "</section>").contains("accept-one-copy"));
 
     // With three servers, each survivor has a peer.
     let dir = TestDir::new(&site(3, 8, "failover = true"));

@@ -8,7 +8,7 @@ use super::trial::Trial;
 use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::sampling::WeightedSample;
-use crate::record::capacity::{BlindSpot, Counter};
+use crate::record::capacity::{BlindSpot, Counter, counts_later_harm};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
@@ -24,7 +24,11 @@ const MAX_OUTAGES: usize = 8;
 
 /// The extra measurements (probes) that each run takes to detect blind spots.
 #[derive(Clone, Debug, Default)]
-pub(super) struct BlindSpotProbes(Vec<BlindSpotCheck>);
+pub(super) struct BlindSpotProbes {
+    checks: Vec<BlindSpotCheck>,
+    /// The probe for the faxes of the outage that are unfinished at the end of the run.
+    unfinished: Option<usize>,
+}
 
 #[derive(Clone, Debug)]
 struct BlindSpotCheck {
@@ -100,7 +104,18 @@ impl BlindSpotProbes {
                 busy_signals: None,
             });
         }
-        Self(checks)
+        let counts_harm = criteria.claims.iter().any(|it| counts_later_harm(&it.measure));
+        let unfinished =
+            outage.filter(|_| counts_harm).map(|it| criteria.ensure_probe("in_flight", Some(it)));
+        Self { checks, unfinished }
+    }
+
+    /// Returns whether a run of `trial` ends with a fax of the outage that a target may yet count.
+    pub(super) fn has_unfinished_faxes(&self, trial: &Trial<'_>) -> bool {
+        let Some(probe) = self.unfinished else { return false };
+        let cases = 0..trial.situation.cases.len();
+        let mut runs = cases.flat_map(|case| trial.sequential_test.runs(case));
+        runs.any(|run| run.as_ref()[probe] > Some(0.0))
     }
 
     /// Returns the worst blind spots: at most one for calls and one for faxes. It searches all time
@@ -140,7 +155,7 @@ impl BlindSpotProbes {
             })
         };
         let worst = |metric: &str| {
-            let spot_checks = self.0.iter().filter(|spot_checks| spot_checks.metric == metric);
+            let spot_checks = self.checks.iter().filter(|spot_checks| spot_checks.metric == metric);
             let pairs =
                 spot_checks.flat_map(|it| (0..situation.cases.len()).map(move |case| (case, it)));
             pairs

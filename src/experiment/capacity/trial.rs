@@ -402,6 +402,7 @@ impl<'s> Trial<'s> {
             failed_part: situation.failed_part(worst_case),
             busy_hours: situation.busy_hours(),
             blind_spots: situation.blind_spots.find(self),
+            has_unfinished_faxes: situation.blind_spots.has_unfinished_faxes(self),
             counts,
             main_wait: None,
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),

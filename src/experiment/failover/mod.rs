@@ -27,7 +27,7 @@ pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::sampling::SequentialTest;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{TargetResult, ends_soon_after, incomplete_count_caveat};
+use crate::record::capacity::{TargetResult, incomplete_count_caveat};
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
@@ -36,6 +36,7 @@ use crate::record::failover::{
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Part;
 use crate::simulation::ServiceModel;
+use crate::units::Span;
 
 /// The number of runs of each case, unless the user chooses it.
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
@@ -43,6 +44,9 @@ pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
 const MAX_REPLICATIONS: u32 = 200;
 /// The number of failures for which remedies are simulated.
 const REMEDIED_FAILURES: usize = 3;
+/// If a run ends sooner than this after the repair, faxes of the outage may still wait for ordinary
+/// retries, even if the failure adds no unfinished ones.
+const TIME_TO_FINISH: Span = Span::from_secs(3_600);
 
 const NO_REROUTING: &str = "faxsim does not reroute around a failed bridge or LAN, so redundant \
     bridges give no protection here. With spanning tree or dynamic routing, real ones do.";
@@ -96,7 +100,7 @@ pub(crate) fn analyse<E>(
         findings.policies = analysis.findings_by_policy()?;
     }
     let is_cut_short =
-        findings.outages.iter().any(|&it| ends_soon_after(it, findings.measured.until));
+        findings.outages.iter().any(|&it| it.until + TIME_TO_FINISH > findings.measured.until);
     let impacts = findings.policies.iter().flat_map(PolicyFindings::impacts);
     let open = impacts.filter(|(failure, impact)| {
         is_cut_short || failure.is_some() && is_above_zero(&impact.faxes.unfinished)

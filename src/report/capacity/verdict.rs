@@ -10,7 +10,7 @@ use super::{
 use crate::ids::Part;
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, JointCapacity, Remedy, RequiredCapacity,
-    SituationKind, SituationResult, TargetResult, ends_soon_after, incomplete_count_caveat,
+    SituationKind, SituationResult, TargetResult, incomplete_count_caveat,
 };
 use crate::record::findings::Component;
 use crate::record::metrics;
@@ -468,9 +468,8 @@ fn blind_spot_warnings(
         };
         describe_blind_spot(spot, &format!("{lead}{context}"))
     };
-    let is_cut_short = kind
-        .outage()
-        .is_some_and(|it| it.duration.is_some() && ends_soon_after(it.window, clock.end));
+    let is_cut_short =
+        assessment.has_unfinished_faxes && kind.outage().is_some_and(|it| it.duration.is_some());
     let caveat = incomplete_count_caveat(&assessment.targets).filter(|_| is_cut_short);
     assessment.blind_spots.iter().map(sentence).chain(caveat.map(|it| warning(&it))).collect()
 }
