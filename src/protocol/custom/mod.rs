@@ -48,6 +48,13 @@ const NO_JOB: JobId = JobId(0);
 /// assert_eq!(message.as_custom(), Some(Gossip::Load { waiting: 3 }));
 /// ```
 pub trait CustomValue: Debug + Serialize + DeserializeOwned + 'static {
+    /// Returns the name under which the journals of `faxsim live` store this type, and which no
+    /// other type may have. By default, this is its Rust path. If you move or rename the type,
+    /// return the former path, so that earlier journals can still be replayed.
+    fn stored_type_name() -> &'static str {
+        std::any::type_name::<Self>()
+    }
+
     /// Returns the size that the value adds to a message on the LAN. By default, this is the length
     /// of its JSON text.
     fn size(&self) -> Octets {

@@ -4,7 +4,6 @@
 //! order is the same on every thread and in every process. If two hashes collide, the later value
 //! takes the next free handle. Serialised messages and timers contain the value, not the handle.
 
-use std::any::type_name;
 use std::collections::BTreeMap;
 use std::sync::{OnceLock, PoisonError, RwLock};
 
@@ -134,11 +133,11 @@ impl StoredValue {
         let json = serde_json::to_string(value)
             .unwrap_or_else(|error| panic!("{value:?} cannot be written as JSON: {error}"));
         let table = TABLE.read().unwrap_or_else(PoisonError::into_inner);
-        let existing = table.look_up(usage, type_name::<T>(), &json);
+        let existing = table.look_up(usage, T::stored_type_name(), &json);
         drop(table);
         let stored = existing.unwrap_or_else(|_| {
             let content = Content {
-                type_name: type_name::<T>().into(),
+                type_name: T::stored_type_name().into(),
                 json: json.into(),
                 label: label_for(&format!("{value:?}")).into(),
                 bytes: value.size().get(),
@@ -177,7 +176,7 @@ impl StoredValue {
 
     /// Returns the value if it has the type `T`.
     pub(super) fn decode<T: CustomValue>(&self) -> Option<T> {
-        (*self.content.type_name == *type_name::<T>()).then(|| {
+        (*self.content.type_name == *T::stored_type_name()).then(|| {
             serde_json::from_str(&self.content.json).unwrap_or_else(|error| {
                 panic!("{} cannot be read back from JSON: {error}", self.label())
             })

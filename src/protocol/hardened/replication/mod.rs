@@ -173,7 +173,11 @@ impl fmt::Debug for RecordTimer {
     }
 }
 
-impl CustomValue for RecordTimer {}
+impl CustomValue for RecordTimer {
+    fn stored_type_name() -> &'static str {
+        "faxsim::protocol::hardened::replication::RecordTimer"
+    }
+}
 
 /// Returns the timer of the replica of job `id`.
 pub(super) fn record_timer(id: JobId) -> Timer {

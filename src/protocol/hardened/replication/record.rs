@@ -190,6 +190,10 @@ impl RecordMessage {
 }
 
 impl CustomValue for RecordMessage {
+    fn stored_type_name() -> &'static str {
+        "faxsim::protocol::hardened::replication::record::RecordMessage"
+    }
+
     /// A record fits in the segment of an ordinary control message.
     fn size(&self) -> Octets {
         Octets::ZERO
