@@ -9,7 +9,7 @@ use clap::ArgMatches;
 use toml::Table;
 
 use crate::report::format::set_use_patent_name;
-use crate::scenario::equivalence::{POLICY_KEYS, for_each_policy};
+use crate::scenario::syntax::equivalence::{POLICY_KEYS, for_each_policy};
 use crate::study_store::manifest::StudyManifest;
 
 /// Whether the command line mentions the patent's policy, and so fixes the spelling.

@@ -2,7 +2,7 @@
 //! random numbers.
 
 use crate::scenario::Scenario;
-use crate::scenario::busy_hour::{busiest_hours, step_times};
+use crate::scenario::traffic_load::busy_hour::{busiest_hours, step_times};
 use crate::units::Time;
 
 /// The hour with the most expected arrivals after the warm-up.

@@ -11,17 +11,19 @@ use std::ops::Range;
 use std::path::Path;
 
 use super::calendar::Clock;
-use super::custom_strategies::{self, PolicyKeys};
-use super::error::{ScenarioError, ScenarioSource, SourceLocation};
-use super::logs::LogCache;
-use super::names::{NameTable, Named};
-use super::parsers::{boolean, inline_table, integer, list, named_tables, quantity, table, text};
-use super::policy_names::{PolicyNameParser, strategy_name};
-use super::protocol_settings::json_to_toml;
-use super::reader::ScenarioReader;
-use super::section::{Section, section};
-use super::settings::Settings;
-use super::tree::{self, Node, Table, Value};
+use super::logs::cache::LogCache;
+use super::sections::custom_strategies::{self, PolicyKeys};
+use super::sections::policy_names::{PolicyNameParser, strategy_name};
+use super::sections::protocol_settings::json_to_toml;
+use super::sections::settings::Settings;
+use super::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
+use super::syntax::names::{NameTable, Named};
+use super::syntax::parsers::{
+    boolean, inline_table, integer, list, named_tables, quantity, table, text,
+};
+use super::syntax::reader::ScenarioReader;
+use super::syntax::section::{Section, section};
+use super::syntax::tree::{self, Node, Table, Value};
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::record::revision::REVISION;
 use crate::systems;
@@ -191,7 +193,7 @@ impl ActionLog {
     /// are interpreted.
     pub fn load(path: &Path) -> Result<Self, ScenarioError> {
         let missing_hint = "`faxsim check --out DIR` writes a log for each counterexample";
-        let (name, text) = super::file::read_text(path, "a log", missing_hint, u64::MAX)?;
+        let (name, text) = super::syntax::file::read_text(path, "a log", missing_hint, u64::MAX)?;
         Self::parse(&name, &text)
     }
 

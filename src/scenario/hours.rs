@@ -6,10 +6,10 @@ use std::str::FromStr;
 use serde_json::{Value as Json, json};
 
 use super::calendar::{Clock, DAY, WEEK, parse_time_of_day, parse_weekday};
-use super::error::ScenarioError;
-use super::parsers::ValueParser;
-use super::reader::ScenarioReader;
-use super::tree::{Node, Value};
+use super::syntax::error::ScenarioError;
+use super::syntax::parsers::ValueParser;
+use super::syntax::reader::ScenarioReader;
+use super::syntax::tree::{Node, Value};
 use crate::units::{Span, Time};
 
 #[doc(hidden)]

@@ -1,12 +1,12 @@
 //! Limits on the size of the input. They lie well above real use, and keep oversized input from
 //! exhausting the memory. The ranges of single keys are declared with the keys.
 
-use super::error::{ScenarioError, ScenarioSource};
-use super::file::MAX_SCENARIO_MB;
-use super::groups;
-use super::reader::ScenarioReader;
-use super::root::Scenario;
-use super::tree::Table;
+use super::sections::root::Scenario;
+use super::syntax::error::{ScenarioError, ScenarioSource};
+use super::syntax::file::MAX_SCENARIO_MB;
+use super::syntax::groups;
+use super::syntax::reader::ScenarioReader;
+use super::syntax::tree::Table;
 use crate::{call_logs, image};
 
 /// An upper limit on the number of something.

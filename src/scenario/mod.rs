@@ -2,36 +2,11 @@
 //! parses and validates them, reports errors with their locations, prints them back and provides
 //! their JSON schema.
 //!
-//! - `root`, `settings`, `topology`, `queues`, `custom_strategies`, `phone_numbers`, `documents`,
-//!   `traffic`, `faults`, `drains`, `disturbances`, `study` and `expect` declare the sections of a
-//!   file. Each key is declared once; parsing, printing and the schema all derive from that
-//!   declaration.
-//! - `extensions` adds the keys of `server_behaviour`, `v34`, `day_variation`, `batch_spacing`, `load_balancers`,
-//!   `standby` and `failure_domains` to tables whose public types cannot gain fields.
-//! - `tree` holds the file as TOML values with their source locations. `overrides` applies
-//!   command-line overrides to the tree, and `groups` expands each table with a `count` into its
-//!   members.
-//! - `defaults` adds the entities and keys that a minimal scenario omits.
-//! - `file` reads text files in the common encodings.
-//! - `parsers` parses and validates single values, with the context in `reader` and `names`.
-//! - `writer` writes a commented scenario file, `source_edits` changes values in an existing one,
-//!   and `inline_logs` inlines its logs.
-//! - `logs` caches the logs that traffic sources refer to. A log is either call detail records,
-//!   which `replay` turns into traffic, or a CSV table of faxes, which `fax_table` parses.
-//!   `stand_ins` maps the parties in a log to the scenario's clients and remote fax machines.
-//!   `logged_calls` describes the failed and shared calls of replayed faxes.
-//! - `page_files` reads the image files that page types (the kinds of page that documents consist
-//!   of) refer to.
-//! - `from_log` fits a scenario to a site's call log, replacing its records with rates and
-//!   distributions.
-//!   `caveats` holds the warnings that go with a fitted model or a replayed log.
-//! - `protocol_settings` reads protocol settings, including those of user-defined protocols.
-//! - `validation` validates the scenario as a whole, `explain` prints it with every key, and `keys`
-//!   lists all valid keys.
-//! - `notes` points out valid values that may not have the expected effect, such as the parts
-//!   that `unusable` finds.
-//! - `symmetry` recognises identical parts, and `entity_tables` looks up how one is declared.
-//! - `equivalence` decides whether two files differ only in wording and layout.
+//! - `syntax` reads and writes the text, and `sections` declares its keys.
+//! - `checks` validates a scenario as a whole, and warns about doubtful values.
+//! - `logs` replays logs of real traffic, and fits scenarios to them.
+//! - `traffic_load` computes the offered load and its peaks.
+//! - `peers`, `symmetry` and `variants` derive further facts and scenarios from a loaded one.
 //! - `action_log` parses a separate file format: an initial state followed by one action per line.
 //!
 //! Does not depend on the simulation.
@@ -45,134 +20,79 @@ use serde_json::{Value as Json, json};
 mod tests;
 
 mod action_log;
-mod arrivals;
-mod availability_warning;
-mod batch_spacing;
-pub(crate) mod busy_hour;
-mod busy_metric;
 pub mod calendar;
-mod caveats;
-mod custom_strategies;
-mod day_variation;
-mod defaults;
-mod disturbances;
-mod documents;
-mod drains;
-mod entity_tables;
-pub(crate) mod equivalence;
-mod error;
-mod excerpt;
-mod expect;
-mod explain;
-mod extensions;
-mod failure_domains;
-mod faults;
-mod fax_table;
-mod file;
-mod from_log;
-mod groups;
-mod hints;
+mod checks;
 pub mod hours;
-mod inline_logs;
-mod keys;
-mod kind;
 pub mod limits;
-mod load_balancers;
-mod logged_calls;
 mod logs;
-mod names;
-mod notes;
-mod offered_load;
-mod overrides;
-mod page_files;
-mod parsers;
-pub(crate) mod peaks;
 mod peers;
-mod phone_numbers;
-mod policy_names;
-mod protocol_settings;
-mod queues;
-mod reader;
-mod replay;
-mod root;
-mod section;
-mod sequence;
-mod server_behaviour;
-mod settings;
-mod shorten;
-mod source_edits;
-mod stand_ins;
-mod standby;
-mod strategy_names;
-mod study;
+mod sections;
 mod symmetry;
-mod topology;
-mod traffic;
-mod tree;
-mod trunk_quality;
-mod trunks;
-mod unusable;
-mod v34;
-mod validation;
+pub(crate) mod syntax;
+pub(crate) mod traffic_load;
 mod variants;
-mod writer;
 
 pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
-pub(crate) use day_variation::day_factor;
-pub use disturbances::{Disturbance, MessageFault};
-pub use documents::{DocumentSpec, PageSpec};
-pub use drains::Drain;
-pub use error::ScenarioError;
-pub use expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
-pub use faults::{Fault, FaultSchedule, Part};
-pub(crate) use file::is_device;
-pub(crate) use from_log::{BlockingCurve, SiteLog, SiteSummary};
-pub(crate) use hints::{hint, quoted_list};
-pub use keys::{ScenarioKey, keys};
-pub(crate) use load_balancers::{LoadBalancer, Routing};
-pub(crate) use logged_calls::{CallsByRow, FailedCall, LoggedCalls};
-pub use names::{Name, Named};
-pub(crate) use notes::{notes, warnings};
-pub use overrides::Overrides;
-pub(crate) use page_files::{CallEstimates, estimate_calls};
-pub use parsers::Endpoint;
+pub(crate) use checks::notes::{notes, warnings};
+pub(crate) use logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
+pub(crate) use logs::logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub(crate) use peers::PeerTopology;
-pub(crate) use phone_numbers::dialled_number_index;
-pub use phone_numbers::{HuntGroupSpec, PhoneNumber};
-pub use policy_names::{SelectionSettings, rule_names};
-pub(crate) use policy_names::{
+pub(crate) use sections::day_variation::day_factor;
+pub use sections::disturbances::{Disturbance, MessageFault};
+pub use sections::documents::{DocumentSpec, PageSpec};
+pub use sections::drains::Drain;
+pub use sections::expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
+pub use sections::faults::{Fault, FaultSchedule, Part};
+pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
+pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
+pub(crate) use sections::phone_numbers::dialled_number_index;
+pub use sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
+pub use sections::policy_names::{SelectionSettings, rule_names};
+pub(crate) use sections::policy_names::{
     canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
 };
-pub use queues::QueueSpec;
-pub use root::Scenario;
-pub(crate) use server_behaviour::{CrashRecovery, ServerBehaviour};
-pub use settings::{
+pub use sections::queues::QueueSpec;
+pub use sections::root::Scenario;
+pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
+pub use sections::settings::{
     BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
     Settings, SharedQueueSection,
 };
-pub(crate) use shorten::shorten_message;
-pub use study::{Axis, Combine, Constraint, Study, unquote};
-pub(crate) use symmetry::NetworkGraph;
-pub use topology::{
+pub use sections::study::{Axis, Combine, Constraint, Study, unquote};
+pub use sections::topology::{
     BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
 };
-pub use traffic::{
+pub use sections::traffic::{
     Arrivals, Direction, LogRow, RateStage, Replay, Route, Service, Traffic, TrafficMix,
 };
-pub(crate) use trunk_quality::CallLimits;
-pub use trunks::{OtherCalls, TrunkSpec, WhenFull};
-pub(crate) use writer::ScenarioWriter;
+pub(crate) use sections::trunk_quality::CallLimits;
+pub use sections::trunks::{OtherCalls, TrunkSpec, WhenFull};
+pub(crate) use symmetry::NetworkGraph;
+pub use syntax::error::ScenarioError;
+pub(crate) use syntax::file::is_device;
+pub(crate) use syntax::hints::{hint, quoted_list};
+pub use syntax::keys::{ScenarioKey, keys};
+pub use syntax::names::{Name, Named};
+pub use syntax::overrides::Overrides;
+pub use syntax::parsers::Endpoint;
+pub(crate) use syntax::shorten::shorten_message;
+pub(crate) use syntax::writer::ScenarioWriter;
 
 use crate::image::PageImage;
 use calendar::Clock;
-use error::ScenarioSource;
-use logs::LogCache;
-use page_files::PageSizeTables;
-use parsers::ValueParser;
-use reader::ScenarioReader;
-use root::RootTable;
-use section::{Section, SectionDescription};
-use tree::Table;
+use logs::cache::LogCache;
+use logs::inline_logs;
+use sections::page_files::PageSizeTables;
+use sections::root::RootTable;
+use sections::{
+    custom_strategies, defaults, expect, page_files, policy_names, queues, server_behaviour, v34,
+};
+use syntax::error::ScenarioSource;
+use syntax::parsers::ValueParser;
+use syntax::reader::ScenarioReader;
+use syntax::section::{Section, SectionDescription};
+use syntax::tree::Table;
+use syntax::{explain, file, groups, names, overrides, parsers, source_edits, tree};
 
 #[doc(hidden)]
 #[deprecated]
@@ -357,7 +277,7 @@ fn build_reader<'a>(
         reader.start = parsers::clock().read(node, &reader)?;
     }
     let first_date = logs.first_date(root, source);
-    reader.start_date = first_date.map(|(date, _)| logs::start_of_run(date, reader.start));
+    reader.start_date = first_date.map(|(date, _)| logs::cache::start_of_run(date, reader.start));
     Ok(reader)
 }
 

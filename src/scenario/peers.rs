@@ -2,11 +2,11 @@
 //! those listed in its `peers` key, its neighbours in a ring if the scenario sets `neighbours`, or
 //! else all other servers.
 
-use super::error::ScenarioError;
-use super::names::Name;
-use super::reader::ScenarioReader;
-use super::root::Scenario;
-use super::tree::Table;
+use super::sections::root::Scenario;
+use super::syntax::error::ScenarioError;
+use super::syntax::names::Name;
+use super::syntax::reader::ScenarioReader;
+use super::syntax::tree::Table;
 use crate::ids::ServerId;
 use crate::ordering::StableSort as _;
 

@@ -9,10 +9,11 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use super::extensions::named_tables;
-use super::kind::EntityKind;
-use super::tree::{Node, Table, Value};
-use super::{Arrivals, LoadedScenario, Part, PeerTopology, Scenario, groups};
+use super::sections::extensions::named_tables;
+use super::syntax::groups;
+use super::syntax::kind::EntityKind;
+use super::syntax::tree::{Node, Table, Value};
+use super::{Arrivals, LoadedScenario, Part, PeerTopology, Scenario};
 use crate::ordering::StableSort as _;
 use crate::protocol::Assumptions;
 

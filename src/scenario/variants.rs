@@ -1,11 +1,12 @@
 //! Derives variants of a loaded scenario, so that names on the command line mean exactly what they
 //! would mean in its file.
 
-use super::logs::LogCache;
-use super::root::RootTable;
-use super::section::Section as _;
-use super::tree::{Node, Value, quote_string};
-use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, groups, parse};
+use super::logs::cache::LogCache;
+use super::sections::root::RootTable;
+use super::syntax::groups;
+use super::syntax::section::Section as _;
+use super::syntax::tree::{Node, Value, quote_string};
+use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, parse};
 
 impl LoadedScenario {
     /// Loads the scenario again with the further `--set` options in `set`.

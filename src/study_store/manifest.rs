@@ -21,7 +21,7 @@ use crate::record::revision::REVISION;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::report::origin::Command;
 use crate::report::page::study::StudyProvenance;
-use crate::scenario::equivalence::are_equivalent;
+use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
 use crate::systems;
 

@@ -9,7 +9,7 @@ use crate::experiment::cases::{CaseError, changed_design, has_rate};
 use crate::experiment::criteria::{TargetCheck, Targets};
 use crate::experiment::sampling::WeightedSample;
 use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
-use crate::scenario::busy_hour::busy_periods;
+use crate::scenario::traffic_load::busy_hour::busy_periods;
 use crate::scenario::{Arrivals, LoadedScenario, Traffic};
 
 /// A capacity planning problem.

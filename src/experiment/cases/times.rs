@@ -14,9 +14,9 @@ use super::error::{CaseError, RunExtent};
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::scenario::busy_hour::busy_periods;
 use crate::scenario::calendar::{DAY, Moment};
-use crate::scenario::peaks::Peak;
+use crate::scenario::traffic_load::busy_hour::busy_periods;
+use crate::scenario::traffic_load::peaks::Peak;
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);

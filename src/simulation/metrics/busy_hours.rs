@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::endpoints::EndpointIndex;
 use crate::ids::TerminalId;
 use crate::ordering::CollectByInsertion as _;
-use crate::scenario::busy_hour::{busiest_hours, disjoint_hours, step_times};
+use crate::scenario::traffic_load::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
 use crate::units::Time;
 

@@ -1,0 +1,278 @@
+//! Fits the traffic sources of a model: for each server, the regular faxes in each direction, bulk
+//! mailings, and faxes to dead numbers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use toml::{Table, Value};
+
+use super::arrivals::Arrivals;
+use super::bursts::{FittedBursts, Spacing};
+use super::hours::HourlyCounts;
+use super::model::{
+    DIRECTIONS, REMOTE_NAME, SizeClasses, clients_name, empirical_distribution, format_seconds,
+    period_name, stage_table,
+};
+use super::rates::{FittedStage, fit_pooled_stages, fit_stages};
+use super::variation::{FittedDays, business_days_differ, fit_days};
+use super::{HOUR, HOURS_PER_DAY, SiteLog};
+use crate::call_logs::{LoggedFax, StringId};
+use crate::ordering::CollectByInsertion as _;
+use crate::scenario::ScenarioWriter;
+use crate::scenario::sections::traffic::Direction;
+use crate::units::{Date, Span};
+
+/// The minimum number of redials that the fitted scenario allows a caller who does not get through.
+const MIN_REDIALS: u32 = 20;
+/// Callers get enough redials that the probability of a caller giving up because of random call
+/// failures is at most this.
+const MAX_GIVE_UP_PROBABILITY: f64 = 1e-3;
+/// A batch of at least this many faxes from one sender counts as a bulk mailing.
+const MIN_MAILING_SIZE: usize = 5;
+
+/// The faxes that become one traffic source.
+struct Source<'l> {
+    /// The start of its name.
+    kind: &'static str,
+    /// The name of the remote fax machine.
+    remote: &'static str,
+    faxes: Vec<&'l LoggedFax>,
+    /// The arrivals per hour, in a unit in which they scatter like Poisson counts: batches that the
+    /// log shows, or faxes divided by the dispersion of the bursts.
+    counts: HourlyCounts,
+    bursts: Option<FittedBursts>,
+    /// Whether many faxes had queued for a line before the times that the log has.
+    has_queued: bool,
+}
+
+impl SiteLog {
+    pub(super) fn write_traffic(
+        &self,
+        server_names: &[String],
+        dead: &BTreeSet<StringId>,
+        classes: &SizeClasses,
+        writer: &mut ScenarioWriter,
+    ) {
+        for (index, server) in server_names.iter().enumerate() {
+            let sources = DIRECTIONS.map(|direction| self.sources(index, direction, dead));
+            let counts =
+                sources.each_ref().map(|sources| self.sum(sources.iter().map(|it| &it.counts)));
+            let days = fit_days(&self.sum(counts.iter()), &counts);
+            for ((direction, sources), days) in DIRECTIONS.into_iter().zip(sources).zip(days) {
+                for source in sources.iter().filter(|source| !source.faxes.is_empty()) {
+                    self.write_parties(source, direction, server, classes, writer);
+                    self.write_arrivals(source, days, writer);
+                }
+            }
+        }
+    }
+
+    /// Returns whether the model has outgoing bursts that the site's own lines had spread.
+    pub(super) fn has_queued_bursts(&self) -> bool {
+        let dead = self.dead_numbers();
+        let mut sources =
+            (0..self.lines.len()).flat_map(|server| self.sources(server, DIRECTIONS[0], &dead));
+        sources.any(|source| source.has_queued && source.bursts.is_some())
+    }
+
+    fn sum<'c>(&self, parts: impl Iterator<Item = &'c HourlyCounts>) -> HourlyCounts {
+        let mut sum = self.hourly_counts([].into_iter());
+        parts.for_each(|part| sum.add(part));
+        sum
+    }
+
+    /// Divides the faxes of a server in one direction, which has the name `label`, into sources.
+    fn sources(
+        &self,
+        server: usize,
+        (direction, label): (Direction, &'static str),
+        dead: &BTreeSet<StringId>,
+    ) -> [Source<'_>; 3] {
+        let is_outgoing = direction == Direction::Outgoing;
+        let is_at_server = |it: &&LoggedFax| self.servers.index_of(self.first_call(it)) == server;
+        let is_to_dead =
+            |it: &&LoggedFax| is_outgoing && dead.contains(&self.first_call(it).far.name);
+        let (to_dead, faxes): (Vec<_>, Vec<_>) =
+            self.included_faxes(direction).filter(is_at_server).partition(is_to_dead);
+        let (mailings, regular): (Vec<_>, Vec<_>) = self
+            .group_into_batches(&faxes)
+            .into_iter()
+            .partition(|it| it.len() >= MIN_MAILING_SIZE);
+        let remote = if is_outgoing { REMOTE_NAME } else { self.caller_name() };
+        let as_logged = |kind, remote, faxes: Vec<_>| {
+            let counts = self.hourly_batches(faxes.iter().copied());
+            Source { kind, remote, faxes, counts, bursts: None, has_queued: false }
+        };
+        let mut main = as_logged(label, remote, regular.concat());
+        let first_faxes: Vec<_> = regular.iter().map(|batch| batch[0]).collect();
+        let mut arrivals = self.arrivals(&first_faxes);
+        if is_outgoing && !self.recorded_details().has_submissions {
+            let (has_waited, lines) = self.calls_that_waited(server);
+            let has_waited: Vec<_> =
+                first_faxes.iter().map(|fax| has_waited[fax.first_call()]).collect();
+            arrivals.undo_queueing(&has_waited, lines);
+            main.has_queued = arrivals.queue_lines.is_some();
+        }
+        main.bursts = FittedBursts::fit(&arrivals);
+        // If the logged batches arrive at random, they are all that is needed.
+        if main.bursts.is_some() && main.faxes.len() > first_faxes.len() {
+            arrivals = self.arrivals(&main.faxes);
+            main.bursts = FittedBursts::fit(&arrivals);
+        }
+        if let Some(bursts) = &main.bursts {
+            let dates =
+                arrivals.seconds.iter().map(|at| self.first_midnight() + Span::from_secs(*at));
+            main.counts = self.hourly_counts(dates).divided_by(bursts.dispersion());
+        }
+        [
+            main,
+            as_logged("mailings", remote, mailings.concat()),
+            as_logged("to-dead-numbers", "dead", to_dead),
+        ]
+    }
+
+    fn first_midnight(&self) -> Date {
+        self.start
+            - Span::from_nanos(
+                self.start.since_monday().as_nanos() % (HOUR * HOURS_PER_DAY).as_nanos(),
+            )
+    }
+
+    fn arrivals(&self, faxes: &[&LoggedFax]) -> Arrivals {
+        let midnight = self.first_midnight();
+        let first_hour = self.start.since(midnight).as_nanos() / HOUR.as_nanos();
+        let mut seconds: Vec<_> = faxes
+            .iter()
+            .map(|fax| self.arrival(fax).since(midnight).as_secs_f64() as u64)
+            .collect();
+        seconds.sort_unstable();
+        let calls = faxes.iter().flat_map(|fax| fax.calls());
+        let line_secs: f64 =
+            calls.map(|call| self.line_time(&self.log.calls[call]).as_secs_f64()).sum();
+        Arrivals {
+            seconds,
+            whole_hours: first_hour + 1..first_hour + self.hours - 1,
+            has_seconds: self.recorded_details().has_seconds,
+            mean_call_secs: (line_secs / faxes.len() as f64).max(1.0) as u64,
+            queue_lines: None,
+        }
+    }
+
+    /// Returns the factor by which bursts raise the variance of the number of arrivals.
+    pub(super) fn dispersion(&self) -> f64 {
+        let (mut variance, mut mean) = (0.0, 0.0);
+        for (direction, _) in DIRECTIONS {
+            let batches =
+                self.group_into_batches(&self.included_faxes(direction).collect::<Vec<_>>());
+            let faxes: Vec<_> = batches.iter().map(|batch| batch[0]).collect();
+            let bursts = FittedBursts::fit(&self.arrivals(&faxes));
+            variance += bursts.map_or(1.0, |it| it.dispersion()) * faxes.len() as f64;
+            mean += faxes.len() as f64;
+        }
+        (variance / mean).max(1.0)
+    }
+
+    /// Starts the table of `source`, with its senders, recipients and documents.
+    fn write_parties(
+        &self,
+        source: &Source<'_>,
+        (direction, label): (Direction, &str),
+        server: &str,
+        classes: &SizeClasses,
+        writer: &mut ScenarioWriter,
+    ) {
+        let is_outgoing = direction == Direction::Outgoing;
+        let (clients, remote) = (clients_name(server), source.remote.to_owned());
+        let (from, to) = if is_outgoing { (clients, remote) } else { (remote, clients) };
+        writer.array_table("traffic").key("name", format!("{}-{server}", source.kind));
+        writer.key("from", from).key("to", to);
+        // The number of faxes in each size class.
+        let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
+        for (pages, _) in source.faxes.iter().filter_map(|it| self.pages_and_duration(it)) {
+            *weights.entry(self.class_index(pages)).or_default() += 1;
+        }
+        if weights.is_empty() {
+            // No fax of this source was delivered, so use the size distribution of all faxes in
+            // this direction.
+            let same_direction =
+                classes.iter().filter(|((class_label, _), _)| *class_label == label);
+            weights = same_direction
+                .map(|((_, class), it)| {
+                    (*class, it.page_histogram.values().copied().map(i64::from).sum())
+                })
+                .collect_by_insertion();
+        }
+        if !weights.is_empty() {
+            let weights = weights
+                .into_iter()
+                .map(|(class, count)| (self.class_name(label, class), Value::from(count)));
+            writer.key("documents", weights.collect::<Table>());
+        }
+        if !is_outgoing {
+            // Allow enough redials that nearly every fax eventually gets through: solve
+            // `probability ^ redials = MAX_GIVE_UP_PROBABILITY`.
+            let needed_redials = self.reception_failure_probability().map_or(0.0, |probability| {
+                libm::log(MAX_GIVE_UP_PROBABILITY) / libm::log(probability)
+            });
+            let redials = i64::from(MIN_REDIALS).max(needed_redials.ceil().min(1e3) as i64);
+            writer.key_with_note(
+                "redials",
+                redials,
+                "retries per caller; blocked calls do not appear in the log",
+            );
+        }
+    }
+
+    fn write_arrivals(&self, source: &Source<'_>, days: FittedDays, writer: &mut ScenarioWriter) {
+        match &source.bursts {
+            Some(bursts) => write_bursts(bursts, writer),
+            None => self.write_logged_batches(&source.faxes, writer),
+        }
+        let variation = (days.variation * 100.0).round() / 100.0;
+        if variation > 0.0 {
+            let note = "standard deviation of a day's volume, as a fraction of its mean";
+            writer.key_with_note("day-variation", variation, note);
+        }
+        // A few weeks have too few bursts to show the hours of each weekday.
+        let stages = if source.bursts.is_some() && !business_days_differ(&source.counts) {
+            fit_pooled_stages(&source.counts)
+        } else {
+            fit_stages(&source.counts, days.weekday_excess)
+        };
+        let batches_per_count =
+            source.bursts.as_ref().map_or(1.0, |it| it.dispersion() / it.mean_size());
+        let every = period_name(self.hours);
+        let rate_stage = |stage: FittedStage| {
+            let rate = (stage.rate() * batches_per_count * 1e3).round() / 1e3;
+            stage_table(stage, every, ("rate", format!("{rate} /h")))
+        };
+        writer.key("every", every);
+        writer.key("stages", stages.into_iter().map(rate_stage).collect::<Vec<_>>());
+    }
+
+    fn write_logged_batches(&self, faxes: &[&LoggedFax], writer: &mut ScenarioWriter) {
+        let mut sizes: BTreeMap<i64, i64> = BTreeMap::new();
+        for batch in self.group_into_batches(faxes) {
+            *sizes.entry(batch.len() as i64).or_default() += 1;
+        }
+        if sizes.keys().any(|size| *size > 1) {
+            let sizes = sizes.iter().map(|(size, count)| vec![*size, *count]);
+            let note = "faxes that one sender submits at a time";
+            writer.key_with_note("batch", empirical_distribution(sizes), note);
+        }
+    }
+}
+
+fn write_bursts(bursts: &FittedBursts, writer: &mut ScenarioWriter) {
+    let pair = |&(size, count): &(u32, f64)| vec![Value::from(i64::from(size)), Value::from(count)];
+    writer.comment(
+        "The rates count bursts. These are their sizes, each with how often the log has it.",
+    );
+    writer.key("batch", empirical_distribution(bursts.sizes.iter().map(pair)));
+    let Spacing { mean_secs, is_random } = bursts.spacing;
+    let mean = Value::from(format_seconds(mean_secs));
+    if is_random {
+        writer.key("batch-spacing", Table::from_iter([("exponential".to_owned(), mean)]));
+    } else if mean_secs > 0.0 {
+        writer.key("batch-spacing", mean);
+    }
+}

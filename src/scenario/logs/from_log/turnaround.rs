@@ -1,0 +1,313 @@
+//! Estimates the turnaround of a HylaFAX server's lines from the gaps between the calls of each
+//! modem.
+//!
+//! The log has start times only to the minute, so one gap says little. In a long chain of calls
+//! that were made back to back, however, only a narrow range of gaps puts every start into its
+//! logged minute.
+
+use std::collections::BTreeMap;
+
+use super::SiteLog;
+use crate::call_logs::Direction;
+use crate::ids::ServerId;
+use crate::scenario::sections::server_behaviour::ServerBehaviour;
+use crate::scenario::{Overrides, ScenarioWriter, parse};
+use crate::units::Span;
+
+/// The step between the turnaround times that are tried, in seconds.
+const STEP: f64 = 0.25;
+/// The longest turnaround that is tried, in seconds.
+const MAX_TURNAROUND: f64 = 30.0;
+/// The seconds by which one gap may differ from the rest, since durations are whole seconds.
+const JITTER: f64 = 0.5;
+/// The fewest gaps in a chain that counts as back to back, and in all such chains together.
+const MIN_CHAIN_GAPS: u32 = 10;
+const MIN_TOTAL_GAPS: u32 = 20;
+/// An estimate needs a range of equally good turnaround times that is no wider than this.
+const MAX_RANGE_SECS: f64 = 10.0;
+/// One call in this many may contradict a turnaround time, for example because a clock was set.
+const CALLS_PER_CONFLICT: usize = 1_000;
+/// If one call in this many overlaps another, the log's modem names do not identify modems.
+const CALLS_PER_OVERLAP: usize = 50;
+/// More calls of a server than this add time but no accuracy.
+const MAX_CALLS: usize = 20_000;
+
+/// A call, with times in seconds since the start of the log.
+#[derive(Clone, Copy, Debug)]
+struct ModemCall {
+    /// The start of the minute in which the call began.
+    minute: f64,
+    duration: f64,
+    direction: Direction,
+    /// Whether this is a further fax in the call before it.
+    is_continuation: bool,
+}
+
+impl ModemCall {
+    /// Returns the earliest and the latest start.
+    fn start_window(self) -> (f64, f64) {
+        (self.minute - 1.0, self.minute + 61.0)
+    }
+}
+
+/// Selects the gaps to which a turnaround applies, by the calls before and after the gap.
+type GapFilter = fn(ModemCall, ModemCall) -> bool;
+
+const BEFORE_DIAL: GapFilter = |_, next| next.direction == Direction::Outgoing;
+const AFTER_RECEIVING: GapFilter = |last, _| last.direction == Direction::Incoming;
+const AFTER_SENDING: GapFilter =
+    |last, next| (last.direction, next.direction) == (Direction::Outgoing, Direction::Incoming);
+
+/// The calls of each modem of a server, in order.
+struct Modems(Vec<Vec<ModemCall>>);
+
+impl Modems {
+    fn call_count(&self) -> usize {
+        self.0.iter().map(Vec::len).sum()
+    }
+
+    /// Counts the calls that cannot start in their minute if the selected gaps take at least
+    /// `turnaround`.
+    fn conflicts(&self, filter: GapFilter, turnaround: f64) -> usize {
+        let mut conflicts = 0;
+        for calls in &self.0 {
+            let mut earliest = f64::NEG_INFINITY;
+            for (last, next) in calls.iter().zip(&calls[1..]) {
+                let gap =
+                    if filter(*last, *next) && !next.is_continuation { turnaround } else { 0.0 };
+                earliest = earliest.max(last.start_window().0) + last.duration + gap - JITTER;
+                if earliest > next.start_window().1 {
+                    conflicts += 1;
+                    earliest = f64::NEG_INFINITY;
+                }
+            }
+        }
+        conflicts
+    }
+
+    /// Returns the longest turnaround, up to `limit`, that the selected gaps have room for.
+    fn upper_bound(&self, filter: GapFilter, limit: f64) -> f64 {
+        let tolerated = self.conflicts(filter, 0.0) + self.call_count() / CALLS_PER_CONFLICT;
+        let fits = |turnaround: f64| self.conflicts(filter, turnaround) <= tolerated;
+        if fits(limit) {
+            return limit;
+        }
+        candidates(limit).take_while(|turnaround| fits(*turnaround)).last().unwrap_or(0.0)
+    }
+
+    /// Returns the number of gaps in each long chain of outgoing calls that can all have started
+    /// exactly `turnaround` after the call before.
+    fn chains(&self, turnaround: f64) -> Vec<u32> {
+        let mut chains = Vec::new();
+        for calls in &self.0 {
+            let (mut window, mut gaps) = (calls[0].start_window(), 0);
+            for (last, next) in calls.iter().zip(&calls[1..]) {
+                let step = last.duration + if next.is_continuation { 0.0 } else { turnaround };
+                let (earliest, latest) = next.start_window();
+                window =
+                    (earliest.max(window.0 + step - JITTER), latest.min(window.1 + step + JITTER));
+                let is_sending = [last, next].iter().all(|it| it.direction == Direction::Outgoing);
+                if is_sending && window.0 <= window.1 {
+                    gaps += u32::from(!next.is_continuation);
+                } else {
+                    chains.extend((gaps >= MIN_CHAIN_GAPS).then_some(gaps));
+                    (window, gaps) = (next.start_window(), 0);
+                }
+            }
+            chains.extend((gaps >= MIN_CHAIN_GAPS).then_some(gaps));
+        }
+        chains
+    }
+
+    /// Returns the turnaround before a dial that explains the longest chains, and a note on how
+    /// certain it is. Returns `None` if there are too few chains to tell.
+    fn estimate_before_dial(&self) -> Option<(f64, String)> {
+        // Squares prefer one chain to the pieces into which a wrong turnaround breaks it.
+        let score =
+            |turnaround| self.chains(turnaround).iter().map(|it| f64::from(*it * *it)).sum();
+        let scores: Vec<(f64, f64)> = candidates(self.upper_bound(BEFORE_DIAL, MAX_TURNAROUND))
+            .map(|turnaround| (turnaround, score(turnaround)))
+            .collect();
+        let best_score = scores.iter().map(|it| it.1).fold(0.0, f64::max);
+        let is_best = |it: &&(f64, f64)| it.1 >= 0.9 * best_score;
+        let (lowest, highest) = (scores.iter().find(is_best)?.0, scores.iter().rfind(is_best)?.0);
+        let turnaround = f64::midpoint(lowest, highest);
+        let gaps: u32 = self.chains(turnaround).iter().sum();
+        let note = format!(
+            "estimated from {gaps} back-to-back calls, which allow {lowest:.1} to {highest:.1} s"
+        );
+        (gaps >= MIN_TOTAL_GAPS && highest - lowest <= MAX_RANGE_SECS && highest < MAX_TURNAROUND)
+            .then_some((turnaround, note))
+    }
+}
+
+/// Returns the turnaround times from 0 to `limit`.
+fn candidates(limit: f64) -> impl Iterator<Item = f64> {
+    (0..=(limit / STEP) as u32).map(|step| f64::from(step) * STEP)
+}
+
+/// The turnaround of a HylaFAX server, as far as its log shows it.
+pub(super) struct FittedTurnaround {
+    /// The keys that override the profile, each with its seconds and a note.
+    overrides: Vec<(&'static str, f64, String)>,
+    /// The turnaround before a dial, whether estimated or taken from the profile.
+    pub(super) before_dial_secs: f64,
+    is_estimated: bool,
+}
+
+impl FittedTurnaround {
+    fn new(modems: &Modems) -> Self {
+        let profile = hylafax_profile();
+        let mut overrides = Vec::new();
+        if modems.conflicts(BEFORE_DIAL, 0.0) * CALLS_PER_OVERLAP <= modems.call_count() {
+            let keys: [(_, Span, GapFilter); 3] = [
+                (BEFORE_DIAL_KEY, profile.turnaround_before_dial, BEFORE_DIAL),
+                ("turnaround-after-receiving", profile.turnaround_after_receiving, AFTER_RECEIVING),
+                ("turnaround-after-sending", profile.turnaround_after_sending, AFTER_SENDING),
+            ];
+            for (key, default, filter) in keys {
+                let estimate = (key == BEFORE_DIAL_KEY).then(|| modems.estimate_before_dial());
+                let bound = modems.upper_bound(filter, default.as_secs_f64());
+                if let Some((seconds, note)) = estimate.flatten() {
+                    overrides.push((key, seconds, note));
+                } else if bound < default.as_secs_f64() {
+                    overrides.push((
+                        key,
+                        bound,
+                        "the most that the gaps in the log allow".to_owned(),
+                    ));
+                }
+            }
+        }
+        let before_dial = overrides.iter().find(|it| it.0 == BEFORE_DIAL_KEY).map(|it| it.1);
+        Self {
+            overrides,
+            before_dial_secs: before_dial.unwrap_or(profile.turnaround_before_dial.as_secs_f64()),
+            is_estimated: before_dial.is_some(),
+        }
+    }
+
+    /// Writes the profile and the keys that override it into the current table.
+    pub(super) fn write(&self, writer: &mut ScenarioWriter) {
+        let note = if self.is_estimated {
+            "timing and queue rules measured on HylaFAX".to_owned()
+        } else {
+            format!(
+                "its turnaround-before-dial of {} s stands: too few back-to-back calls",
+                self.before_dial_secs
+            )
+        };
+        writer.key_with_note("profile", "hylafax", &note);
+        for (key, seconds, note) in &self.overrides {
+            writer.key_with_note(key, format!("{seconds:.1} s"), note);
+        }
+    }
+
+    /// Says in a sentence where the turnaround before a dial comes from.
+    pub(super) fn describe(&self) -> String {
+        match self.overrides.iter().find(|it| it.0 == BEFORE_DIAL_KEY) {
+            Some((_, seconds, note)) => format!("{seconds:.1} s, {note}."),
+            None => format!(
+                "the HylaFAX profile's {} s stands, because the log has too few back-to-back calls \
+                 to estimate it.",
+                self.before_dial_secs
+            ),
+        }
+    }
+}
+
+const BEFORE_DIAL_KEY: &str = "turnaround-before-dial";
+
+fn hylafax_profile() -> ServerBehaviour {
+    let loaded = parse("profile.toml", "[servers.fax]\nprofile = 'hylafax'", &Overrides::default());
+    loaded.expect("the scenario is valid").scenario.behaviour_of(ServerId(0)).clone()
+}
+
+impl SiteLog {
+    /// Returns the turnaround of each server, or nothing unless this is a HylaFAX log.
+    pub(super) fn fit_turnarounds(&self) -> Vec<FittedTurnaround> {
+        if !self.log.formats.iter().all(|format| format.starts_with("HylaFAX")) {
+            return Vec::new();
+        }
+        let mut servers = vec![(0, BTreeMap::<_, Vec<_>>::new()); self.servers.names.len()];
+        for call in &self.log.calls {
+            let (count, modems) = &mut servers[self.servers.index_of(call)];
+            *count += 1;
+            if *count <= MAX_CALLS {
+                modems.entry(call.modem).or_default().push(ModemCall {
+                    minute: call.start.since(self.start).as_secs_f64(),
+                    duration: call.duration.unwrap_or_default().as_secs_f64(),
+                    direction: call.direction,
+                    is_continuation: self.log.is_continuation(call),
+                });
+            }
+        }
+        let modems = servers.into_iter().map(|(_, modems)| Modems(modems.into_values().collect()));
+        modems.map(|modems| FittedTurnaround::new(&modems)).collect()
+    }
+
+    /// Says for each HylaFAX server that sends faxes where its turnaround comes from.
+    pub(crate) fn turnaround_notes(&self) -> Vec<String> {
+        if self.outgoing_calls().next().is_none() {
+            return Vec::new();
+        }
+        let turnarounds = self.fit_turnarounds();
+        let note = |(number, turnaround): (usize, &FittedTurnaround)| {
+            let server =
+                if turnarounds.len() > 1 { format!(" at server {number}") } else { String::new() };
+            format!("Line turnaround before a dial{server}: {}", turnaround.describe())
+        };
+        (1..).zip(&turnarounds).map(note).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::RandomStreams;
+
+    /// Logs the outgoing calls of one modem with `turnaround`, which gets Poisson arrivals at a
+    /// fraction `load` of its capacity. Times are cut as HylaFAX does.
+    fn modem(seed: u64, turnaround: f64, load: f64, calls: u32) -> Modems {
+        let mut stream = RandomStreams::new(seed, 0).stream("calls");
+        let (mut arrival, mut free_from) = (0.0, 0.0_f64);
+        let call = |_| {
+            arrival -= libm::log(stream.unit_open()) * (60.0 + turnaround) / load;
+            let start = free_from.max(arrival) + turnaround;
+            free_from = start + 20.0 + 80.0 * stream.unit_open();
+            ModemCall {
+                minute: (start / 60.0).floor() * 60.0,
+                duration: free_from.floor() - start.floor(),
+                direction: Direction::Outgoing,
+                is_continuation: false,
+            }
+        };
+        Modems(vec![(0..calls).map(call).collect()])
+    }
+
+    #[test]
+    fn turnaround_of_a_busy_modem_is_recovered() {
+        for turnaround in [0.0, 4.9, 10.5, 22.0] {
+            for (seed, (load, calls)) in (0..12).zip([(5.0, 40), (0.8, 600)].into_iter().cycle()) {
+                let (found, _) =
+                    modem(seed, turnaround, load, calls).estimate_before_dial().unwrap();
+                assert!((found - turnaround).abs() < 1.5, "{turnaround} {load} {seed}: {found}");
+            }
+        }
+    }
+
+    #[test]
+    fn idle_time_is_not_taken_for_turnaround() {
+        for (seed, load) in (0..40).zip([0.1, 0.3, 0.5, 0.6].into_iter().cycle()) {
+            let fitted = FittedTurnaround::new(&modem(seed, 10.5, load, 300));
+            assert!((fitted.before_dial_secs - 10.5).abs() < 3.0, "{}", fitted.describe());
+            assert!(load > 0.3 || !fitted.is_estimated, "{}", fitted.describe());
+        }
+    }
+
+    #[test]
+    fn profile_gives_way_if_the_log_has_no_room_for_it() {
+        let fitted = FittedTurnaround::new(&modem(1, 0.0, 0.3, 3_000));
+        assert!(fitted.before_dial_secs < 6.0, "{}", fitted.describe());
+    }
+}

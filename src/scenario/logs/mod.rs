@@ -1,0 +1,13 @@
+//! Turns logs of real traffic into the traffic of a scenario.
+//!
+//! A log is either call detail records, which `replay` turns into arrivals, or a CSV table of
+//! faxes, which `fax_table` parses. `cache` loads both. `from_log` instead fits rates and
+//! distributions to call detail records.
+
+pub(super) mod cache;
+mod fax_table;
+pub(super) mod from_log;
+pub(super) mod inline_logs;
+pub(super) mod logged_calls;
+pub(super) mod replay;
+mod stand_ins;

@@ -1,0 +1,148 @@
+//! Keys that are added to a table whose public type is exhaustive, and so cannot gain a field.
+//!
+//! Such keys are declared in a second section, the extension, which shares the table with the
+//! first. Users see one table. The parsed extensions are stored in a private field of the
+//! scenario's [`Settings`](crate::scenario::Settings), by the name of their entity.
+
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+
+use super::batch_spacing::BatchSpacing;
+use super::day_variation::DayVariation;
+use super::failure_domains::{FailureDomain, FailureDomains};
+use super::load_balancers::LoadBalancers;
+use super::root::Scenario;
+use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
+use super::standby::{Standby, StandbyKeys};
+use super::trunk_quality::{CallLimits, TrunkQuality};
+use super::v34::{FacsimileV34, ServerV34, TrunkV34};
+use crate::record::window::Window;
+use crate::scenario::checks::caveats::FitWarnings;
+use crate::scenario::checks::notes::Notes;
+use crate::scenario::logs::logged_calls::ReplayDetails;
+use crate::scenario::logs::replay;
+use crate::scenario::syntax::error::ScenarioError;
+use crate::scenario::syntax::kind::EntityKind;
+use crate::scenario::syntax::names::Named;
+use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::{Extensible, Section, SectionDescription};
+use crate::scenario::syntax::tree::{Table, Value};
+
+/// The section `S` with the further keys of `E`. Reading it yields the output of `S`;
+/// [`Extensions::read`] reads `E`.
+pub(in crate::scenario) struct Extended<S, E>(PhantomData<(S, E)>);
+
+impl<S: Extensible, E: Extensible> Section for Extended<S, E> {
+    type Output = S::Output;
+
+    fn description() -> SectionDescription {
+        let mut description = S::description();
+        description.keys.extend(E::description().keys);
+        description
+    }
+
+    fn read(table: &Table, reader: &ScenarioReader) -> Result<S::Output, ScenarioError> {
+        reader.reject_unknown_fields(table, &Self::fields())?;
+        Self::read_fields(table, reader)
+    }
+}
+
+impl<S: Extensible, E: Extensible> Extensible for Extended<S, E> {
+    fn fields() -> Vec<&'static str> {
+        [S::fields(), E::fields()].concat()
+    }
+
+    fn read_fields(table: &Table, reader: &ScenarioReader) -> Result<S::Output, ScenarioError> {
+        S::read_fields(table, reader)
+    }
+}
+
+/// The extensions of all entities, by name. An entity that a program added to a parsed scenario
+/// has none, and behaves as if none of the keys were set.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Extensions {
+    pub(in crate::scenario) fit_warnings: Vec<String>,
+    pub(in crate::scenario) replays: BTreeMap<String, ReplayDetails>,
+    pub(in crate::scenario) server_behaviour: BTreeMap<String, ServerBehaviour>,
+    pub(super) server_v34: BTreeMap<String, ServerV34>,
+    pub(super) facsimile_v34: BTreeMap<String, FacsimileV34>,
+    pub(super) remote_behaviour: BTreeMap<String, RemoteBehaviour>,
+    pub(super) trunk_v34: BTreeMap<String, TrunkV34>,
+    pub(in crate::scenario) trunk_quality: BTreeMap<String, TrunkQuality>,
+    pub(super) call_limits: BTreeMap<String, CallLimits>,
+    pub(in crate::scenario) day_variation: BTreeMap<String, DayVariation>,
+    pub(in crate::scenario) batch_spacing: BTreeMap<String, BatchSpacing>,
+    pub(in crate::scenario) load_balancers: LoadBalancers,
+    /// Has entries only for the servers that are standbys.
+    pub(super) standbys: BTreeMap<String, Standby>,
+    pub(in crate::scenario) failure_domains: Vec<Named<FailureDomain>>,
+    /// Not a key: the windows with traffic, if capacity planning has made this an excerpt.
+    pub(in crate::scenario) excerpt: Vec<Window>,
+    /// Filled in once the extensions above have been read.
+    pub(in crate::scenario) notes: Notes,
+}
+
+impl Extensions {
+    /// Reads the extensions of all entities of `scenario`, which was read from `root`.
+    pub(in crate::scenario) fn read(
+        scenario: &Scenario,
+        root: &Table,
+        reader: &ScenarioReader,
+    ) -> Result<Self, ScenarioError> {
+        let traffic_names = scenario.traffic.iter().map(|traffic| traffic.name.as_str());
+        let traffic_tables = traffic_names.zip(root.tables(EntityKind::Traffic.key()));
+        let traffic_tables = traffic_tables.collect::<Vec<_>>().into_iter();
+        let mut replays = BTreeMap::new();
+        for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
+        {
+            replays
+                .extend(replay::read_details(table, reader)?.map(|it| (traffic.name.clone(), it)));
+        }
+        let mut standbys = BTreeMap::new();
+        for (name, table) in named_tables(root, EntityKind::Server) {
+            standbys
+                .extend(StandbyKeys::read_fields(table, reader)?.map(|it| (name.to_owned(), it)));
+        }
+        Ok(Self {
+            replays,
+            standbys,
+            load_balancers: LoadBalancers::read(scenario, root, reader)?,
+            failure_domains: FailureDomains::read_fields(root, reader)?.failure_domains,
+            fit_warnings: FitWarnings::read_fields(root, reader)?.fit_warnings.unwrap_or_default(),
+            server_behaviour: read_each(named_tables(root, EntityKind::Server), reader)?,
+            server_v34: read_each(named_tables(root, EntityKind::Server), reader)?,
+            facsimile_v34: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
+            remote_behaviour: read_each(named_tables(root, EntityKind::Facsimile), reader)?,
+            trunk_v34: read_each(named_tables(root, EntityKind::Trunk), reader)?,
+            trunk_quality: read_each(named_tables(root, EntityKind::Trunk), reader)?,
+            call_limits: read_each(named_tables(root, EntityKind::Trunk), reader)?,
+            day_variation: read_each(traffic_tables.clone(), reader)?,
+            batch_spacing: read_each(traffic_tables, reader)?,
+            excerpt: Vec::new(),
+            notes: Notes::default(),
+        })
+    }
+}
+
+/// Returns the name and table of each entity of `kind`.
+pub(in crate::scenario) fn named_tables(
+    root: &Table,
+    kind: EntityKind,
+) -> impl Iterator<Item = (&str, &Table)> {
+    let entries = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
+    entries.iter().filter_map(|entry| match &entry.node.value {
+        Value::Table(table) => Some((entry.key.as_str(), table)),
+        _ => None,
+    })
+}
+
+fn read_each<'t, E: Extensible<Output = E>>(
+    tables: impl Iterator<Item = (&'t str, &'t Table)>,
+    reader: &ScenarioReader,
+) -> Result<BTreeMap<String, E>, ScenarioError> {
+    let mut extensions = BTreeMap::new();
+    for (name, table) in tables {
+        extensions.insert(name.to_owned(), E::read_fields(table, reader)?);
+    }
+    Ok(extensions)
+}

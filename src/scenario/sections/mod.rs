@@ -1,0 +1,37 @@
+//! The sections of a scenario file, starting from `root`. Each key is declared once; parsing,
+//! printing and the schema all derive from that declaration.
+//!
+//! `extensions` adds keys, such as those of `server_behaviour` and `standby`, to tables whose
+//! public types cannot gain fields. `defaults` adds the parts and keys that a minimal scenario
+//! omits.
+
+pub(super) mod arrivals;
+mod batch_spacing;
+pub(super) mod custom_strategies;
+pub(super) mod day_variation;
+pub(super) mod defaults;
+pub(super) mod disturbances;
+pub(super) mod documents;
+pub(super) mod drains;
+pub(super) mod expect;
+pub(super) mod extensions;
+pub(super) mod failure_domains;
+pub(super) mod faults;
+pub(super) mod load_balancers;
+pub(super) mod page_files;
+pub(super) mod phone_numbers;
+pub(super) mod policy_names;
+pub(super) mod protocol_settings;
+pub(super) mod queues;
+pub(super) mod root;
+mod sequence;
+pub(super) mod server_behaviour;
+pub(super) mod settings;
+pub(super) mod standby;
+pub(super) mod strategy_names;
+pub(super) mod study;
+pub(super) mod topology;
+pub(super) mod traffic;
+pub(super) mod trunk_quality;
+pub(super) mod trunks;
+pub(super) mod v34;

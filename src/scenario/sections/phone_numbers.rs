@@ -1,0 +1,99 @@
+//! PSTN numbers in a scenario file. A number belongs either to one server or to a hunt group.
+
+use serde_json::{Value as Json, json};
+
+use super::root::HuntGroupTable;
+use crate::ids::{ServerId, TerminalId};
+use crate::scenario::Scenario;
+use crate::scenario::syntax::error::ScenarioError;
+use crate::scenario::syntax::kind::EntityKind;
+use crate::scenario::syntax::names::{NAME_PATTERN, Name};
+use crate::scenario::syntax::parsers::{ValueParser, list, name, reject_duplicates};
+use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::{Section, section};
+use crate::scenario::syntax::tree::{Node, Table, Value};
+
+section! {
+    /// A PSTN number that several servers answer. By default a call goes to the first available
+    /// server: one that is up and not drained, with a working fax modem and an idle line.
+    pub struct HuntGroupSpec => Self, check_hunt_group {
+        /// The servers of the hunt group, in the order in which they are tried.
+        servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
+    }
+}
+
+/// A PSTN number, identified by the servers that answer it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PhoneNumber {
+    /// The servers that answer the number, in the order in which they are tried. Never empty.
+    pub servers: Vec<ServerId>,
+}
+
+/// Returns the index of the number to dial on the 1-based `attempt`. Attempts cycle through the
+/// recipient's own number (index 0) and the traffic source's alternative numbers (from index 1).
+pub(crate) const fn dialled_number_index(alternative_count: usize, attempt: u32) -> usize {
+    (attempt as usize - 1) % (alternative_count + 1)
+}
+
+impl Scenario {
+    /// Returns the number that a remote caller dials on its 1-based `attempt` to send a fax to
+    /// `terminal` (a client PC). `source` is the index of the fax's traffic source.
+    pub(crate) fn dialled_number(
+        &self,
+        source: u32,
+        terminal: TerminalId,
+        attempt: u32,
+    ) -> &PhoneNumber {
+        let alternatives = &self.traffic[source as usize].other_numbers;
+        match dialled_number_index(alternatives.len(), attempt) {
+            0 => &self.terminals[terminal.index()].number,
+            index => &alternatives[index - 1],
+        }
+    }
+}
+
+/// Accepts the name of a server or hunt group, and yields its number.
+pub(super) fn phone_number() -> PhoneNumberParser {
+    PhoneNumberParser
+}
+
+/// See [`phone_number`].
+pub(in crate::scenario) struct PhoneNumberParser;
+
+impl ValueParser for PhoneNumberParser {
+    type Output = PhoneNumber;
+
+    fn schema(&self) -> Json {
+        json!({ "type": "string", "pattern": NAME_PATTERN })
+    }
+
+    fn expected(&self) -> String {
+        "the name of a server or hunt group".to_owned()
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<PhoneNumber, ScenarioError> {
+        let Value::Text(text) = &node.value else {
+            return Err(reader.type_error(node, &self.expected()));
+        };
+        let found = reader.names.resolve(text, &[EntityKind::Server, EntityKind::HuntGroup]);
+        let (kind, index) = found.map_err(|message| reader.error_at(&node.location, message))?;
+        if kind == EntityKind::Server {
+            return Ok(PhoneNumber { servers: vec![index.into()] });
+        }
+        // The `Scenario` does not exist yet, so read the hunt group from its TOML table.
+        let groups = reader.root.table(EntityKind::HuntGroup.key());
+        let group = groups.and_then(|groups| groups.table(text));
+        let group = group.expect("hunt groups are read before their names are used");
+        let servers = HuntGroupTable::read(group, reader)?.servers;
+        Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
+    }
+}
+
+fn check_hunt_group(
+    group: HuntGroupSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<HuntGroupSpec, ScenarioError> {
+    reject_duplicates(&group.servers, "servers", table, reader)?;
+    Ok(group)
+}

@@ -1,0 +1,148 @@
+//! The top-level section of a scenario file.
+
+use super::batch_spacing::BatchSpacing;
+use super::custom_strategies::PolicyKeys;
+use super::day_variation::DayVariation;
+use super::disturbances::Disturbance;
+use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
+use super::drains::Drain;
+use super::expect::{Expectation, FullTestOverrides};
+use super::extensions::Extended;
+use super::failure_domains::FailureDomains;
+use super::faults::{Fault, FaultKeys};
+use super::load_balancers::LoadBalancer;
+use super::phone_numbers::HuntGroupSpec;
+use super::policy_names::PolicyNameParser;
+use super::queues::QueueSpec;
+use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
+use super::settings::Settings;
+use super::standby::StandbyKeys;
+use super::study::Study;
+use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
+use super::traffic::{Arrivals, Traffic, TrafficKeys};
+use super::trunk_quality::{CallLimits, TrunkQuality};
+use super::trunks::TrunkSpec;
+use super::v34::{FacsimileV34, ServerV34, TrunkV34};
+use crate::protocol::OfferRanking;
+use crate::scenario::calendar::Clock;
+use crate::scenario::checks::caveats::FitWarnings;
+use crate::scenario::checks::validation;
+use crate::scenario::limits::MAX_LOAD;
+use crate::scenario::syntax::names::Named;
+use crate::scenario::syntax::parsers::{
+    boolean, clock, float, integer, named_tables, quantity, table, table_array, text,
+};
+use crate::scenario::syntax::section::section;
+use crate::units::{Date, Span, Time};
+
+pub(in crate::scenario) type RootTable = Extended<Extended<Scenario, FitWarnings>, FailureDomains>;
+type ServerTable =
+    Extended<Extended<Extended<ServerSpec, ServerV34>, ServerBehaviour>, StandbyKeys>;
+pub(in crate::scenario) type HuntGroupTable = Extended<HuntGroupSpec, LoadBalancer>;
+type TrunkTable = Extended<Extended<Extended<TrunkSpec, TrunkV34>, TrunkQuality>, CallLimits>;
+type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
+type TrafficTable = Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>;
+
+section! {
+    /// A fax network with its traffic, faults and drains.
+    pub struct Scenario => Self, validation::check_scenario {
+        /// The title shown in reports.
+        title: String = text(), default r#""""#;
+        /// The policy that the servers follow, optionally with a selection strategy for load
+        /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
+        /// JSON.
+        rules: &'static str = PolicyNameParser, default r#""seed""#;
+        /// The random seed.
+        seed: u64 = integer(0, i64::MAX as u64), default "1";
+        /// Simulated duration of a run.
+        length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
+        /// Initial period that is excluded from metrics.
+        warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
+        /// Multiplier for the random arrival rates in `traffic`.
+        load: f64 = float(0.0, MAX_LOAD), default "1.0";
+        /// Weekday and time of day at the start.
+        start: Clock = clock(), default r#""Mon 00:00""#;
+        /// A fax whose result takes longer than this counts as late.
+        late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
+        /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
+        acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
+        /// How many components can be under repair at once. Others wait in order of failure, which
+        /// adds downtime. Default: unlimited.
+        repair_crews: Option<u32> = integer(1, 10_000), optional;
+        /// Number of peers per server: its nearest in a ring of all servers, ordered by LAN, half
+        /// on each side. Default: all others, or its `peers`. With second copies for redundancy, a
+        /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -
+        /// 1 failures.
+        neighbours: Option<u32> = integer(2, 10_000), optional;
+        /// Whether clients and incoming calls fail over to any running peer when their server is
+        /// down or drained, which raises availability. Otherwise clients wait for it and calls go
+        /// unanswered.
+        failover: bool = boolean(), default "false";
+        /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
+        /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait
+        /// for dial tone and dial, and take about 14 s.
+        setup_time: Span = quantity("0 s", "10 min"), default r#""4 s""#;
+        /// Settings of each policy, by policy name. Settings of unused policies have no effect.
+        settings: Settings = table::<Settings>(), default "{}";
+        /// Custom selection strategies, by name.
+        policies: Vec<Named<OfferRanking>> = named_tables::<PolicyKeys>(), default "{}";
+        /// LANs, by name. If no server names one, a LAN called `lan` is created.
+        lans: Vec<Named<LanSpec>> = named_tables::<LanSpec>(), default "{}";
+        /// Bridges, by name.
+        bridges: Vec<Named<BridgeSpec>> = named_tables::<BridgeSpec>(), default "{}";
+        /// Fax servers, by name.
+        servers: Vec<Named<ServerSpec>> = named_tables::<ServerTable>(), default "{}";
+        /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
+        /// called `queue`.
+        queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
+        /// Hunt groups, by name: PSTN numbers that several servers answer.
+        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupTable>(), default "{}";
+        /// Trunks, by name: PSTN channels that several servers share.
+        trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkTable>(), default "{}";
+        /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
+        /// one called `clients`.
+        terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
+        /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
+        /// called `remote` with many lines is created.
+        facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileTable>(), default "{}";
+        /// Page types, by name.
+        pages: Vec<Named<PageSpec>> = named_tables::<PageKeys>(), default "{}";
+        /// Document types, by name. If there are none and traffic omits `documents`, one called
+        /// `letter` is created, with two pages on average.
+        documents: Vec<Named<DocumentSpec>> = named_tables::<DocumentKeys>(), default "{}";
+        /// Traffic sources.
+        traffic: Vec<Traffic> = table_array::<TrafficTable>(), default "[]";
+        /// Component failures.
+        faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
+        /// Planned downtime of servers.
+        drains: Vec<Drain> = table_array::<Drain>(), default "[]";
+        /// LAN messages that are lost, duplicated or delayed.
+        disturbances: Vec<Disturbance> = table_array::<Disturbance>(), default "[]";
+        /// What `faxsim compare` runs.
+        study: Study = table::<Study>(), default "{}";
+        /// Expectations that `faxsim test` checks.
+        expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
+        /// Longer or more runs for `faxsim test --full`.
+        full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
+    }
+}
+
+impl Scenario {
+    /// Returns the start of the run as a duration since Monday 00:00. Returns `None` if the start
+    /// is only the default, because the file neither sets it nor replays a log.
+    pub(crate) fn known_start(&self) -> Option<Span> {
+        let is_replay = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Log(_));
+        let is_known = self.start.is_explicit() || self.traffic.iter().any(is_replay);
+        is_known.then(|| self.start.since_monday())
+    }
+
+    /// Returns the calendar date at simulation time `at`. Uses the dates of a replayed log if there
+    /// is one; otherwise the run starts in the week of [`Date::MONDAY`].
+    pub fn date(&self, at: Time) -> Date {
+        let log_start = self.traffic.iter().find_map(|traffic| match &traffic.arrivals {
+            Arrivals::Log(replay) => replay.start,
+            _ => None,
+        });
+        log_start.unwrap_or(Date::MONDAY + self.start.since_monday()) + at.since(Time::ZERO)
+    }
+}

@@ -1,0 +1,154 @@
+//! Standby servers, which are idle until they take over from a failed primary.
+
+use super::extensions::named_tables;
+use super::root::Scenario;
+use crate::ids::ServerId;
+use crate::scenario::peers::PeerTopology;
+use crate::scenario::syntax::error::ScenarioError;
+use crate::scenario::syntax::kind::EntityKind;
+use crate::scenario::syntax::names::Name;
+use crate::scenario::syntax::parsers::{name, one_or_many, quantity, reject_duplicates};
+use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::tree::{Table, Value};
+use crate::units::Span;
+
+const STANDBY_KEY: &str = "standby-for";
+
+section! {
+    /// A server's role as a standby.
+    pub(in crate::scenario) struct StandbyKeys => Option<Standby>, resolve_standby {
+        /// Makes it a standby (a spare, active-passive) for these primary servers. It is idle
+        /// until a primary crashes, hangs, is drained or loses its fax modem or disk. It then
+        /// takes that server's calls and clients until the repair, for one primary at a time.
+        standby_for: Option<Vec<Name<ServerId>>> = one_or_many(name::<ServerId>()).at_least(0),
+            optional;
+        /// For a standby: the time from a primary's failure until the standby takes work,
+        /// including detection and start-up (recovery time, RTO).
+        switchover_time: Option<Span> = quantity("0 s", "30 d"), optional;
+    }
+}
+
+/// The role of a standby server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Standby {
+    /// The servers that it can replace, in order of preference. Never empty.
+    pub(crate) primaries: Vec<ServerId>,
+    pub(crate) switchover_time: Span,
+}
+
+impl Scenario {
+    /// Returns the role of `server` if it is a standby.
+    pub(crate) fn standby(&self, server: ServerId) -> Option<&Standby> {
+        self.settings.extensions.standbys.get(&self.servers.get(server.index())?.name)
+    }
+
+    pub(crate) fn has_standby(&self) -> bool {
+        !self.settings.extensions.standbys.is_empty()
+    }
+
+    /// Returns the standbys that can replace `primary`, in file order.
+    pub(crate) fn standbys_for(&self, primary: ServerId) -> impl Iterator<Item = ServerId> + '_ {
+        let count = if self.has_standby() { self.servers.len() } else { 0 };
+        (0..count).map(ServerId::from).filter(move |&server| {
+            self.standby(server).is_some_and(|standby| standby.primaries.contains(&primary))
+        })
+    }
+}
+
+/// Returns whether a server's table, not yet validated, makes it a standby.
+pub(super) fn is_standby_table(server: &Table) -> bool {
+    let is_empty = |value: &Value| matches!(value, Value::List(items) if items.is_empty());
+    server.get(STANDBY_KEY).is_some_and(|node| !is_empty(&node.value))
+}
+
+fn resolve_standby(
+    keys: StandbyKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<Option<Standby>, ScenarioError> {
+    match (keys.standby_for, keys.switchover_time) {
+        (None, None) => Ok(None),
+        (Some(primaries), _) if primaries.is_empty() => Ok(None),
+        (Some(primaries), Some(switchover_time)) => {
+            reject_duplicates(&primaries, STANDBY_KEY, table, reader)?;
+            let primaries = primaries.iter().map(Name::id).collect();
+            Ok(Some(Standby { primaries, switchover_time }))
+        }
+        (Some(_), None) => {
+            let message = "a standby needs the time that it takes to start; add a line such as \
+                           `switchover-time = \"5 min\"`";
+            Err(reader.error_at_keys(table, &[STANDBY_KEY], message))
+        }
+        (None, Some(_)) => {
+            let message = "only a standby has a switchover time; name its primary server with \
+                           `standby-for`";
+            Err(reader.error_at_keys(table, &["switchover-time"], message))
+        }
+    }
+}
+
+/// Checks that nothing in the scenario relies on a standby while it is idle.
+pub(in crate::scenario) fn check_standbys(
+    scenario: &Scenario,
+    root: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    for (index, (_, table)) in named_tables(root, EntityKind::Server).enumerate() {
+        let server = ServerId::from(index);
+        if let Some(message) = scenario.standby(server).and_then(|it| problem(scenario, server, it))
+        {
+            return Err(reader.error_at_keys(table, &[STANDBY_KEY], &message));
+        }
+    }
+    Ok(())
+}
+
+/// Describes the first conflict between the `role` of `server` and the rest of the scenario.
+fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<String> {
+    let name = scenario.server_name(server);
+    if role.primaries.contains(&server) {
+        return Some(format!("`{name}` cannot be its own standby; name another server"));
+    }
+    if let Some(&other) = role.primaries.iter().find(|&&it| scenario.standby(it).is_some()) {
+        let other = scenario.server_name(other);
+        return Some(format!("`{other}` is a standby itself; name only primary servers"));
+    }
+    if let Some(user) = user_of(scenario, server) {
+        return Some(format!(
+            "`{name}` is a standby and takes only its primary's work, but {user}; name the \
+             primary there instead"
+        ));
+    }
+    let needs_mirror =
+        scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().copies > 1);
+    let topology = PeerTopology::new(scenario);
+    let depends_on_standby = |&peer: &ServerId| {
+        topology.peers_of(peer).into_iter().all(|it| scenario.standby(it).is_some())
+    };
+    let peers = if needs_mirror { topology.peers_of(server) } else { Vec::new() };
+    let peer = scenario.server_name(peers.into_iter().find(depends_on_standby)?);
+    Some(format!(
+        "`copies` is 2, but an idle standby holds no copies and `{peer}` has no other peer; add a \
+         server or set `copies = 1`"
+    ))
+}
+
+/// Describes an entity that sends work to `server` by name.
+fn user_of(scenario: &Scenario, server: ServerId) -> Option<String> {
+    let is_server = |name: &Name<ServerId>| name.id() == server;
+    if let Some(group) = scenario.hunt_groups.iter().find(|it| it.servers.iter().any(is_server)) {
+        return Some(format!("the hunt group `{}` lists it", group.name));
+    }
+    let mut terminals = scenario.terminals.iter();
+    if let Some(it) = terminals.find(|it| it.servers[0] == server || it.number.servers == [server])
+    {
+        return Some(format!("the client `{}` has it as its `server` or `number`", it.name));
+    }
+    let mut traffic = scenario.traffic.iter();
+    if let Some(it) = traffic.find(|it| it.other_numbers.iter().any(|it| it.servers == [server])) {
+        return Some(format!("the traffic `{}` has it in `other-numbers`", it.name));
+    }
+    let user = scenario.servers.iter().find(|it| it.proxy.as_ref().is_some_and(is_server))?;
+    Some(format!("the server `{}` has it as its `proxy`", user.name))
+}

@@ -1,0 +1,376 @@
+//! The scenario sections that describe the network: LANs, bridges, fax servers, terminals (client
+//! PCs) and facsimiles (remote fax machines).
+
+use serde_json::Value as Json;
+
+use super::phone_numbers::{PhoneNumber, phone_number};
+use super::v34;
+use crate::engine::Distribution;
+use crate::ids::{LanId, ServerId};
+use crate::network::facsimile::{Coding, Modem};
+use crate::protocol::CallEnd;
+use crate::scenario::hours::{WeeklyHours, hours};
+use crate::scenario::syntax::error::ScenarioError;
+use crate::scenario::syntax::names::Name;
+use crate::scenario::syntax::parsers::{
+    ListParser, QuantityParser, ValueParser, boolean, check_ascending, choice_of, dots_per_inch,
+    float, fraction_below_one, inline_table, instant, integer, list, name, one_or_many,
+    positive_fraction, probability, quantity, reject_duplicates, time_distribution,
+};
+use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::tree::{Node, Table, Value};
+use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
+
+section! {
+    /// A LAN.
+    pub struct LanSpec => Self, check_lan {
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
+        count: Option<u32> = integer(1, 10_000), optional;
+        /// Transfers of any size take no time, as queueing theory assumes. The other keys are then
+        /// ignored, and no bridge can join this LAN.
+        ideal: bool = boolean(), default "false";
+        /// Bandwidth on the wire.
+        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
+        /// Fraction of the bandwidth that carries payload. The default is for full TCP segments on
+        /// Ethernet: 2 x 1,460 bytes in 2 x 1,538, plus an acknowledgement of 84.
+        efficiency: f64 = positive_fraction(), default "0.92";
+        /// One-way latency of a frame, end to end.
+        delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
+        /// Background load: the fraction of the bandwidth that other stations use from each time
+        /// on. Zero before the first entry.
+        other_traffic: Vec<OtherTraffic> = list(inline_table::<OtherTraffic>()), default "[]";
+        /// The LAN counts as congested when a new transfer would get less than this fraction of the
+        /// bandwidth.
+        congested_below: f64 = positive_fraction(), default "0.02";
+        /// The LAN counts as clear when a new transfer would get more than this fraction of the
+        /// bandwidth.
+        clear_above: f64 = positive_fraction(), default "0.05";
+        /// How long it must stay below `congested-below` to count as congested.
+        congested_after: Span = quantity("0 s", "1 d"), default r#""2 s""#;
+        /// How long it must stay above `clear-above` to count as clear again.
+        clear_after: Span = quantity("0 s", "1 d"), default r#""10 s""#;
+    }
+}
+
+section! {
+    /// Background load on a LAN from a given time on.
+    pub struct OtherTraffic {
+        /// Start time.
+        at: Time = instant(), required;
+        /// Fraction of the LAN's bandwidth in use, less than 1.
+        load: f64 = fraction_below_one(), required;
+    }
+}
+
+section! {
+    /// A bridge or router that joins LANs.
+    pub struct BridgeSpec => Self, check_bridge {
+        /// The LANs that it joins, at least two.
+        joins: Vec<Name<LanId>> = list(name::<LanId>()).at_least(2), required;
+        /// Forwarding bandwidth.
+        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
+        /// Forwarding latency of a frame.
+        delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
+    }
+}
+
+section! {
+    /// A fax server.
+    pub struct ServerSpec => Self, check_server {
+        /// Number of identical servers, for capacity or redundancy: `count = 3` turns `NAME` into
+        /// `NAME1`, `NAME2` and `NAME3`. Default: one, called `NAME`.
+        count: Option<u32> = integer(1, 10_000), optional;
+        /// Its LAN. Default: the only one.
+        lan: Name<LanId> = name(), filled;
+        /// The peers that it shares load with, in this order. Default: all other servers.
+        peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
+        /// With the policy `static-proxy`: the server that gets the faxes this one cannot send.
+        /// Default: the next peer.
+        proxy: Option<Name<ServerId>> = name(), optional;
+        /// With the policy `ranked` and custom selection strategies: the cost of a call from here,
+        /// as the waiting time worth spending to avoid it.
+        call_cost: Span = quantity("0 s", "30 d"), default r#""0 s""#;
+        /// Lines (ports) to the PSTN. Too few cause blocking and a backlog.
+        lines: u32 = integer(1, 10_000), default "1";
+        /// Idle lines reserved for its own clients: it takes over a fax only while more are idle
+        /// (trunk reservation).
+        own_lines: u32 = integer(0, 10_000), default "0";
+        /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
+        /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.
+        /// Ignored by `shared-queue` and `ideal-pool`.
+        waiting_room: Option<u32> = integer(0, 1_000_000), optional;
+        /// Size of its spool disk.
+        storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
+        /// The spool counts as full when free space is at or below this.
+        low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
+        /// Rendering speed, in bitmap bits per second.
+        imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""2 Mbit/s""#;
+        /// Duration of a self-diagnosis.
+        diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
+        /// Disk write speed for faxes received over the LANs. Default: unlimited.
+        storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
+        /// Speed of its clock; 1 is exact. It scales all its timeouts, but not times of day such as
+        /// `send-at`.
+        clock: f64 = float(0.1, 10.0), default "1";
+        /// The fastest mode of its fax modem. V.34 (Super G3) needs `ecm = true`, and falls back to
+        /// V.17 if the remote machine or the trunk lacks it.
+        modem: Modem = v34::modem(), default r#""14400 V.17""#;
+        /// Whether it supports error correction mode (T.30 Annex A).
+        ecm: bool = boolean(), default "true";
+        /// Retry limit: maximum call attempts per outgoing fax. This and the next four keys have
+        /// HylaFAX's defaults.
+        dials: u32 = integer(1, 1_000), default "12";
+        /// Retry limit: maximum calls per fax that connect and then drop.
+        tries: u32 = integer(1, 1_000), default "3";
+        /// Retry interval after a busy signal. This and the next two keys can be lists with one
+        /// interval per attempt; the last one repeats.
+        redial_after_busy: Span = first_interval(), default r#""180 s""#;
+        /// Retry interval after an unanswered call.
+        redial_after_no_answer: Span = first_interval(), default r#""300 s""#;
+        /// Retry interval after a dropped call.
+        redial_after_broken: Span = first_interval(), default r#""60 s""#;
+    } with {
+        // The `redial_after_*` fields above hold only the first interval of each list.
+        /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
+        pauses: RetryIntervals,
+    }
+}
+
+/// A server's retry intervals, with one list for each way in which a call can fail and one entry
+/// per attempt. A list is empty if a single interval applies to all attempts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RetryIntervals {
+    /// Intervals after a busy signal.
+    pub after_busy: Vec<Span>,
+    /// Intervals after an unanswered call.
+    pub after_no_answer: Vec<Span>,
+    /// Intervals after a dropped call.
+    pub after_broken: Vec<Span>,
+}
+
+impl RetryIntervals {
+    /// Returns the retry interval after the 1-based `attempt`, whose outcome was `end`. The last
+    /// interval of a list repeats. Returns `None` if a single interval applies to all attempts; the
+    /// server's `redial_after_*` field then holds it.
+    pub fn after(&self, end: CallEnd, attempt: u32) -> Option<Span> {
+        let intervals = match end {
+            CallEnd::Busy => &self.after_busy,
+            CallEnd::NoAnswer => &self.after_no_answer,
+            _ => &self.after_broken,
+        };
+        intervals.get(attempt.saturating_sub(1) as usize).or(intervals.last()).copied()
+    }
+}
+
+/// Accepts one retry interval or a list, and yields the first. [`check_server`] reads the full
+/// list.
+struct FirstIntervalParser(ListParser<QuantityParser<Span>>);
+
+fn first_interval() -> FirstIntervalParser {
+    FirstIntervalParser(one_or_many(quantity("1 s", "30 d")))
+}
+
+impl ValueParser for FirstIntervalParser {
+    type Output = Span;
+
+    fn schema(&self) -> Json {
+        self.0.schema()
+    }
+
+    fn expected(&self) -> String {
+        self.0.expected()
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Span, ScenarioError> {
+        Ok(self.0.read(node, reader)?[0])
+    }
+}
+
+section! {
+    /// A client of a fax server, such as a PC or workstation.
+    pub(in crate::scenario) struct TerminalKeys => TerminalSpec, resolve_terminal {
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
+        count: Option<u32> = integer(1, 10_000), optional;
+        /// The client's LAN. Default: that of its server.
+        lan: Name<LanId> = name(), filled;
+        /// The only server that the client uses. With the policy `hardened` it can be a failover
+        /// list: if the first is down or drained, the client uses the next available one. Default:
+        /// the only server.
+        server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
+        /// The server or hunt group whose number is dialled for the client's incoming faxes.
+        /// Default: its own server.
+        number: Option<PhoneNumber> = phone_number(), optional;
+        /// Time from the notification of a fax to the client's request to view it.
+        read_after: Distribution = time_distribution(), default r#""5 min""#;
+        /// Timeout after which the client repeats an unanswered request.
+        ask_again_after: Span = quantity("1 s", "30 d"), default r#""10 min""#;
+        /// How often the client polls its own server, and those of its number, for new faxes.
+        /// Default: it waits for a notification; under `conventional`, which sends none, it is
+        /// assumed to know.
+        search_every: Option<Span> = quantity("1 s", "30 d"), optional;
+        /// Resolution of the client's display or printer. The server that holds the fax scales the
+        /// image to it. Default: no scaling.
+        resolution: Option<DotsPerInch> = dots_per_inch(), optional;
+    }
+}
+
+/// A client of a fax server: a PC or workstation (reference numerals 52 to 55 in the patent).
+#[derive(Clone, Debug, PartialEq)]
+pub struct TerminalSpec {
+    /// The LAN that the terminal is attached to.
+    pub lan: Name<LanId>,
+    /// The terminal's primary server, followed by its failover servers. Under the `hardened`
+    /// policy, the terminal uses the first one that is neither down nor drained.
+    pub servers: Vec<ServerId>,
+    /// The number that callers dial to send a fax to this terminal.
+    pub number: PhoneNumber,
+    /// The time from the notification of a fax to the request to view it.
+    pub read_after: Distribution,
+    /// The timeout after which the terminal repeats an unanswered request.
+    pub ask_again_after: Span,
+    /// The interval at which the terminal polls for new faxes, if it polls.
+    pub search_every: Option<Span>,
+    /// The resolution that images are scaled to for this terminal, if any.
+    pub resolution: Option<DotsPerInch>,
+}
+
+section! {
+    /// A remote fax machine on the PSTN, or a group of identical ones.
+    pub struct FacsimileSpec => Self, check_facsimile {
+        /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
+        /// Default: one, called `NAME`.
+        count: Option<u32> = integer(1, 10_000), optional;
+        /// Its fastest modem mode. V.34 (Super G3) needs `ecm = true`.
+        modem: Modem = v34::modem(), default r#""9600 V.29""#;
+        /// Whether it supports error correction mode (T.30 Annex A).
+        ecm: bool = boolean(), default "false";
+        /// Its best encoding. MMR needs `ecm = true`.
+        coding: Coding = choice_of(&Coding::ALL), default r#""MH""#;
+        /// Its number of lines.
+        lines: u32 = integer(1, 10_000), default "1";
+        /// When it is switched on, such as "Mon-Fri 08:00-18:00". At other times it does not
+        /// answer, and its own faxes wait. Default: always.
+        hours: Option<WeeklyHours> = hours(), optional;
+        /// Probability that it is busy with a third party's call (far-end busy).
+        busy: f64 = probability(), default "0";
+        /// Probability that a call is not answered.
+        no_answer: f64 = probability(), default "0";
+        /// Probability that a call to or from it drops between the answer and the first page.
+        fails_before_page: f64 = probability(), default "0";
+        /// Probability per page that the call drops during that page.
+        fails_in_page: f64 = probability(), default "0";
+        /// Whether its retry after a dropped call sends only the remaining pages. Otherwise it
+        /// restarts from the first page.
+        resumes: bool = boolean(), default "false";
+        /// Whether servers know its encoding in advance. Otherwise they use MH until the first call
+        /// reveals it.
+        in_directory: bool = boolean(), default "true";
+    }
+}
+
+fn check_lan(
+    lan: LanSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<LanSpec, ScenarioError> {
+    if lan.clear_above <= lan.congested_below {
+        let message = format!(
+            "`clear-above` ({}) must be greater than `congested-below` ({})",
+            lan.clear_above, lan.congested_below
+        );
+        return Err(reader.error_at_keys(table, &["clear-above", "congested-below"], &message));
+    }
+    if let Some(node) = table.get("other-traffic") {
+        let start_times: Vec<_> = lan.other_traffic.iter().map(|change| change.at).collect();
+        check_ascending(&start_times, node, reader)?;
+    }
+    Ok(lan)
+}
+
+fn check_bridge(
+    bridge: BridgeSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<BridgeSpec, ScenarioError> {
+    reject_duplicates(&bridge.joins, "joins", table, reader)?;
+    let lan_tables = reader.root.table("lans");
+    let is_ideal = |lan: &&Name<LanId>| {
+        let lan_table = lan_tables.and_then(|lans| lans.table(&lan.to_string()));
+        lan_table
+            .and_then(|lan_table| lan_table.get("ideal"))
+            .is_some_and(|it| matches!(it.value, Value::Boolean(true)))
+    };
+    if let Some(lan) = bridge.joins.iter().find(is_ideal) {
+        let message =
+            format!("`{lan}` is an ideal LAN and cannot be bridged; merge the LANs into one");
+        return Err(reader.error_at_keys(table, &["joins"], &message));
+    }
+    Ok(bridge)
+}
+
+/// Checks a server's keys against each other, and reads its lists of retry intervals.
+fn check_server(
+    mut server: ServerSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<ServerSpec, ScenarioError> {
+    let read_intervals = |key: &str| match table.get(key) {
+        Some(node) if matches!(node.value, Value::List(_)) => first_interval().0.read(node, reader),
+        _ => Ok(Vec::new()),
+    };
+    server.pauses = RetryIntervals {
+        after_busy: read_intervals("redial-after-busy")?,
+        after_no_answer: read_intervals("redial-after-no-answer")?,
+        after_broken: read_intervals("redial-after-broken")?,
+    };
+    v34::check_ecm(server.ecm, table, reader)?;
+    if let Some(peers) = &server.peers {
+        reject_duplicates(peers, "peers", table, reader)?;
+    }
+    if server.low_water <= server.storage {
+        return Ok(server);
+    }
+    let message = format!(
+        "`low-water` ({}) must not exceed `storage` ({})",
+        server.low_water, server.storage
+    );
+    Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
+}
+
+/// Builds a terminal from its keys. The `server` key holds a list, with the primary server first.
+fn resolve_terminal(
+    keys: TerminalKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<TerminalSpec, ScenarioError> {
+    reject_duplicates(&keys.server, "server", table, reader)?;
+    let TerminalKeys { lan, server, number, read_after, .. } = keys;
+    let TerminalKeys { ask_again_after, search_every, resolution, .. } = keys;
+    let servers: Vec<_> = server.iter().map(Name::id).collect();
+    let number = number.unwrap_or_else(|| PhoneNumber { servers: vec![servers[0]] });
+    Ok(TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution })
+}
+
+fn check_facsimile(
+    facsimile: FacsimileSpec,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<FacsimileSpec, ScenarioError> {
+    if facsimile.busy + facsimile.no_answer > 1.0 {
+        let message = format!(
+            "the sum of `busy` ({}) and `no-answer` ({}) must not exceed 1",
+            facsimile.busy, facsimile.no_answer
+        );
+        return Err(reader.error_at_keys(table, &["no-answer", "busy"], &message));
+    }
+    v34::check_ecm(facsimile.ecm, table, reader)?;
+    if facsimile.coding != Coding::Mmr || facsimile.ecm {
+        return Ok(facsimile);
+    }
+    let message = "MMR needs error correction mode (T.30); set `ecm = true` or `coding = \"MR\"`";
+    Err(reader.error_at_keys(table, &["coding"], message))
+}

@@ -1,0 +1,62 @@
+//! Looks up how the file declares an entity, so that `--set` options can extend or copy it.
+
+use super::error::SourceLocation;
+use super::groups;
+use super::kind::EntityKind;
+use super::names::declared_names;
+use super::tree::Value;
+use crate::scenario::LoadedScenario;
+use crate::scenario::sections::extensions::named_tables;
+
+impl LoadedScenario {
+    /// Returns the name and size of the group (a table with a `count`) that `server` belongs to.
+    pub(crate) fn server_group(&self, server: &str) -> Option<(&str, usize)> {
+        let servers = self.root().table(EntityKind::Server.key())?;
+        let group = groups::group_of(&servers.entries, server)?;
+        let Value::Table(table) = &group.node.value else { return None };
+        match table.get(groups::COUNT_KEY)?.value {
+            Value::Integer(count) => Some((&group.key, count as usize)),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a member of the server group `group` has a table of its own.
+    pub(crate) fn has_member_tables(&self, group: &str) -> bool {
+        let mut servers = named_tables(self.root(), EntityKind::Server);
+        servers.any(|(name, _)| self.server_group(name).is_some_and(|(it, _)| it == group))
+    }
+
+    /// Returns the names of the file's client tables that leave `server` to its default.
+    pub(crate) fn clients_with_default_server(&self) -> Vec<&str> {
+        let is_default = |location: &SourceLocation| *location == SourceLocation::Default;
+        let clients = named_tables(self.root(), EntityKind::Terminal).filter(|(_, client)| {
+            !is_default(&client.location)
+                && client.get("server").is_none_or(|server| is_default(&server.location))
+        });
+        clients.map(|(name, _)| name).collect()
+    }
+
+    /// Returns the keys of the entity `name` under the top-level key `section`, each with its value
+    /// as TOML. Defaults are left out.
+    pub(crate) fn entity_keys(&self, section: &str, name: &str) -> Vec<(String, String)> {
+        let (root, _) = groups::expand(self.root());
+        let table = root.table(section).and_then(|entities| entities.table(name));
+        let entries = table.into_iter().flat_map(|table| &table.entries);
+        entries.map(|entry| (entry.key.clone(), entry.node.to_toml())).collect()
+    }
+
+    /// Returns `name`, with a number appended if an entity already has that name.
+    pub(crate) fn unused_name(&self, name: &str) -> String {
+        let is_taken = |name: &str| {
+            let mut declared =
+                EntityKind::ALL.into_iter().flat_map(|kind| declared_names(self.root(), kind));
+            declared.any(|(declared, _)| declared == name)
+        };
+        let (mut unused, mut number) = (name.to_owned(), 1);
+        while is_taken(&unused) {
+            number += 1;
+            unused = format!("{name}-{number}");
+        }
+        unused
+    }
+}

@@ -1,0 +1,123 @@
+//! Reads input files, with a size limit and helpful error messages. Text files may be in UTF-8 or
+//! UTF-16, with or without a byte-order mark and with any line endings.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read};
+use std::path::{self, Path};
+
+use super::error::ScenarioError;
+use crate::call_logs::decode_utf16;
+use crate::image;
+
+/// Maximum size of a scenario file, in megabytes.
+pub(in crate::scenario) const MAX_SCENARIO_MB: u64 = 64;
+
+/// Reads a text file and returns its display name and its contents.
+///
+/// `file_kind` (such as "a scenario") is used in error messages, and `missing_hint` is appended if
+/// the file does not exist. Files larger than `max_mb` megabytes are rejected.
+pub(in crate::scenario) fn read_text(
+    path: &Path,
+    file_kind: &str,
+    missing_hint: &str,
+    max_mb: u64,
+) -> Result<(String, String), ScenarioError> {
+    let name = path.display().to_string();
+    let octets = read_octets(path, file_kind, missing_hint, max_mb)
+        .map_err(|message| ScenarioError::new(&name, message))?;
+    if let Some(format) = image::detect_format(&octets).filter(|_| str::from_utf8(&octets).is_err())
+    {
+        let message = format!(
+            "this is {format}, but {file_kind} must be text; `faxsim explain` shows the transmission \
+             time of a TIFF or PDF"
+        );
+        return Err(ScenarioError::new(&name, message));
+    }
+    let text = decode_text(octets).map_err(|(valid_prefix, message)| {
+        let lines: Vec<_> = valid_prefix.split('\n').collect();
+        let column = lines[lines.len() - 1].chars().count() + 1;
+        ScenarioError::new(format!("{name}:{}:{column}", lines.len()), message)
+    })?;
+    Ok((name, text))
+}
+
+/// Reads a binary file, or returns an error message. The parameters are as for [`read_text`].
+pub(in crate::scenario) fn read_octets(
+    path: &Path,
+    file_kind: &str,
+    missing_hint: &str,
+    max_mb: u64,
+) -> Result<Vec<u8>, String> {
+    if is_device(path) {
+        return Err("Windows reserves this name for a device; use another file name".to_owned());
+    }
+    read_limited(path, max_mb.saturating_mul(1_000_000)).map_err(|error| match error.kind() {
+        ErrorKind::NotFound => format!("file not found; {missing_hint}"),
+        // Windows reports a directory only as "access denied", so test the path itself.
+        _ if path.is_dir() => format!("this is a directory; expected {file_kind} file"),
+        ErrorKind::FileTooLarge => {
+            format!(
+                "this file exceeds the limit of {max_mb} MB for {file_kind}; use a smaller file"
+            )
+        }
+        _ => format!("cannot read the file: {error}"),
+    })
+}
+
+/// Returns whether the regular file at `path` starts like an image that faxsim can read.
+pub(in crate::scenario) fn starts_like_image(path: &Path) -> bool {
+    let mut start = [0; 16];
+    path.is_file()
+        && File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+        && image::is_supported(&start)
+}
+
+/// Returns whether `path` looks like an ordinary file name but is treated by Windows as a device,
+/// such as `con.toml` or `nul`. Paths that explicitly start with the device prefix `\\.\` do not
+/// count. Which names are reserved depends on the version of Windows, so the system is asked to
+/// resolve the path.
+pub(crate) fn is_device(path: &Path) -> bool {
+    let has_device_prefix = |path: &Path| path.as_os_str().as_encoded_bytes().starts_with(br"\\.\");
+    !has_device_prefix(path)
+        && path::absolute(path).is_ok_and(|absolute| has_device_prefix(&absolute))
+}
+
+/// Reads a file, failing with `FileTooLarge` if it exceeds `max_octets`.
+fn read_limited(path: &Path, max_octets: u64) -> io::Result<Vec<u8>> {
+    let file = File::open(path)?;
+    let mut octets = Vec::new();
+    // Pipes and other special files report no size, so the read itself is limited too.
+    if file.metadata()?.len() <= max_octets {
+        file.take(max_octets.saturating_add(1)).read_to_end(&mut octets)?;
+        if octets.len() as u64 <= max_octets {
+            return Ok(octets);
+        }
+    }
+    Err(ErrorKind::FileTooLarge.into())
+}
+
+/// Decodes UTF-8 or UTF-16. On error, returns the text before the first invalid sequence and an
+/// error message.
+fn decode_text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {
+    let Some(chars) = decode_utf16(&octets) else {
+        return String::from_utf8(octets).map(normalize_newlines).map_err(|error| {
+            let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+            let message = "invalid UTF-8, possibly Latin-1 or Windows-1252; save the file as UTF-8";
+            (normalize_newlines(String::from_utf8_lossy(valid).into_owned()), message)
+        });
+    };
+    let mut text = String::with_capacity(octets.len() / 2);
+    for char in chars {
+        match char {
+            Ok(char) => text.push(char),
+            Err(message) => return Err((normalize_newlines(text), message)),
+        }
+    }
+    Ok(normalize_newlines(text))
+}
+
+/// Converts classic Mac OS line endings (a lone carriage return) to line feeds. Text that already
+/// contains a line feed is returned unchanged.
+fn normalize_newlines(text: String) -> String {
+    if text.contains('\n') { text } else { text.replace('\r', "\n") }
+}

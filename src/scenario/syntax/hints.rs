@@ -1,0 +1,83 @@
+//! Text helpers for error messages: "did you mean" suggestions, lists of valid names, and the
+//! spelling of keys.
+
+/// The maximum number of items that [`quoted_list`] prints.
+const MAX_LISTED: usize = 12;
+
+/// Formats `words` as "`a`, `b`, `c`", truncating long lists.
+pub(crate) fn quoted_list<S: AsRef<str>>(words: &[S]) -> String {
+    let mut listed: Vec<_> =
+        words.iter().take(MAX_LISTED).map(|word| format!("`{}`", word.as_ref())).collect();
+    if words.len() > MAX_LISTED {
+        listed.push(format!("and {} more", words.len() - MAX_LISTED));
+    }
+    listed.join(", ")
+}
+
+/// Formats `words` as "a, b or c".
+pub(super) fn join_with_or(words: &[&str]) -> String {
+    match words {
+        [] => String::new(),
+        [word] => (*word).to_owned(),
+        [leading @ .., last] => format!("{} or {last}", leading.join(", ")),
+    }
+}
+
+/// Returns a suggestion such as "did you mean `lines`?" if `word` is close to one of `candidates`,
+/// or else the result of `fallback`.
+pub(crate) fn hint<S: AsRef<str>>(
+    word: &str,
+    candidates: &[S],
+    fallback: impl Fn() -> String,
+) -> String {
+    match closest_match(word, candidates) {
+        Some(suggestion) => format!("did you mean `{suggestion}`?"),
+        None => fallback(),
+    }
+}
+
+/// Returns the candidate with the smallest edit distance to `word`, ignoring case. Candidates that
+/// differ too much for `word` to be a typo are not considered.
+fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&'a str> {
+    let word = word.to_lowercase();
+    let length = word.chars().count();
+    let max_distance = (length / 3).max(1);
+    candidates
+        .iter()
+        .map(AsRef::as_ref)
+        // The distance is slow to compute for a long word, and at least the difference in length.
+        .filter(|candidate| length <= candidate.len() + max_distance)
+        .map(|candidate| (strsim::damerau_levenshtein(&word, &candidate.to_lowercase()), candidate))
+        .filter(|&(distance, candidate)| {
+            distance <= max_distance && distance < candidate.chars().count()
+        })
+        .min_by_key(|&(distance, _)| distance)
+        .map(|(_, candidate)| candidate)
+}
+
+/// Converts a Rust field name to its kebab-case key, dropping the `r#` of a raw identifier.
+pub(in crate::scenario) fn key_for_field(field: &str) -> String {
+    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn closest_match_accepts_typos_but_not_unrelated_words() {
+        let known = ["lines", "lan", "low-water", "MH"];
+        assert_eq!(closest_match("line", &known), Some("lines"));
+        assert_eq!(closest_match("lnies", &known), Some("lines"));
+        assert_eq!(closest_match("low_water", &known), Some("low-water"));
+        assert_eq!(closest_match("mh", &known), Some("MH"));
+        assert_eq!(closest_match("colour", &known), None);
+        assert_eq!(closest_match("", &known), None);
+    }
+
+    #[test]
+    fn long_lists_are_truncated() {
+        let words: Vec<_> = (0..20).map(|number| format!("w{number}")).collect();
+        assert!(quoted_list(&words).ends_with("`w11`, and 8 more"));
+    }
+}

@@ -1,0 +1,30 @@
+//! Reads and writes the text of scenario files, whatever their keys mean.
+//!
+//! - `file` reads text in the common encodings, and `tree` holds it as TOML values with their
+//!   source locations. `overrides` applies the command line to the tree, and `groups` expands each
+//!   table with a `count` into its members.
+//! - `section` declares a table's keys. `parsers` reads single values, with the context in `reader`
+//!   and `names`. `error`, `hints` and `shorten` describe mistakes.
+//! - `writer` writes a commented file, and `source_edits` changes values in an existing one.
+//!   `explain` prints a scenario with every key, and `keys` lists all valid keys.
+//! - `equivalence` decides whether two files differ only in wording and layout, and `entity_tables`
+//!   looks up how a part is declared.
+
+mod entity_tables;
+pub(crate) mod equivalence;
+pub(super) mod error;
+pub(super) mod explain;
+pub(super) mod file;
+pub(super) mod groups;
+pub(super) mod hints;
+pub(super) mod keys;
+pub(super) mod kind;
+pub(super) mod names;
+pub(super) mod overrides;
+pub(super) mod parsers;
+pub(super) mod reader;
+pub(super) mod section;
+pub(super) mod shorten;
+pub(super) mod source_edits;
+pub(super) mod tree;
+pub(super) mod writer;

@@ -1,0 +1,275 @@
+//! Sections of a scenario file: tables with a fixed set of keys. The [`section`] macro generates a
+//! type from a single description of its keys. That description drives reading, defaults,
+//! validation, `--set`, the JSON schema, and `faxsim explain`, which prints a scenario with its
+//! defaults.
+
+use std::marker::PhantomData;
+
+use serde_json::{Value as Json, json};
+
+use super::error::ScenarioError;
+use super::hints::key_for_field;
+use super::names::NAME_PATTERN;
+use super::parsers::ValueParser;
+use super::reader::ScenarioReader;
+use super::tree::{Node, Table};
+
+/// A TOML table with a fixed set of keys.
+pub(in crate::scenario) trait Section: Sized {
+    /// The type that reading the section produces.
+    type Output;
+
+    /// Describes the section's keys.
+    fn description() -> SectionDescription;
+
+    /// Reads and validates the section from `table`.
+    fn read(table: &Table, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
+}
+
+/// A section that can share its table with another; see [`crate::scenario::sections::extensions`].
+pub(in crate::scenario) trait Extensible: Section {
+    /// Returns the Rust field names of the section's keys.
+    fn fields() -> Vec<&'static str>;
+
+    /// Reads and validates the section's own keys from `table`, and ignores any others.
+    fn read_fields(table: &Table, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
+}
+
+/// The documentation and keys of a section.
+pub(in crate::scenario) struct SectionDescription {
+    /// User-facing documentation.
+    pub(in crate::scenario) doc: String,
+    /// The keys, in the order in which `explain` prints them.
+    pub(in crate::scenario) keys: Vec<KeyDescription>,
+}
+
+/// The description of one key of a section.
+pub(in crate::scenario) struct KeyDescription {
+    /// The name as spelled in scenario files.
+    pub(in crate::scenario) name: String,
+    /// User-facing documentation.
+    pub(in crate::scenario) doc: String,
+    pub(in crate::scenario) presence: Presence,
+    /// The JSON schema of a plain value. That of nested sections follows from `content`.
+    pub(in crate::scenario) schema: Json,
+    /// Describes the valid values, such as "a whole number from 1 to 10".
+    pub(in crate::scenario) expected: String,
+    pub(in crate::scenario) content: KeyContent,
+}
+
+/// Whether a file must set a key, and what applies if it does not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::scenario) enum Presence {
+    /// Omitting the key is an error.
+    Required,
+    /// An omitted key has no value.
+    Optional,
+    /// If the file omits the key, the loader tries to infer it from the rest of the file and
+    /// inserts it into the table. By the time the section is read, the key is required.
+    Filled,
+    /// An omitted key has this TOML value.
+    Default(&'static str),
+}
+
+/// Whether a key holds a plain value or nested sections.
+pub(in crate::scenario) enum KeyContent {
+    /// A plain value.
+    Value,
+    /// One section: `[key]`.
+    Table(SectionDescription),
+    /// Sections with user-chosen names: `[key.NAME]`.
+    NamedTables(SectionDescription),
+    /// An array of sections: `[[key]]`.
+    TableArray(SectionDescription),
+}
+
+impl KeyContent {
+    /// Returns the JSON schema of nested sections, or `None` for a plain value.
+    pub(in crate::scenario) fn schema(&self) -> Option<Json> {
+        Some(match self {
+            Self::Value => return None,
+            Self::Table(section) => section.schema(),
+            Self::NamedTables(section) => json!({
+                "type": "object",
+                "propertyNames": { "pattern": NAME_PATTERN },
+                "additionalProperties": section.schema(),
+            }),
+            Self::TableArray(section) => json!({ "type": "array", "items": section.schema() }),
+        })
+    }
+}
+
+impl SectionDescription {
+    /// Looks up the key called `name`.
+    pub(in crate::scenario) fn key(&self, name: &str) -> Option<&KeyDescription> {
+        self.keys.iter().find(|key| key.name == name)
+    }
+
+    /// Returns the JSON schema of the section.
+    pub(in crate::scenario) fn schema(&self) -> Json {
+        let properties: serde_json::Map<_, _> =
+            self.keys.iter().map(|key| (key.name.clone(), key.full_schema())).collect();
+        let required_keys: Vec<_> =
+            self.keys.iter().filter(|key| key.presence == Presence::Required).collect();
+        let mut schema = json!({
+            "type": "object",
+            "description": self.doc,
+            "properties": properties,
+            "additionalProperties": false,
+        });
+        if !required_keys.is_empty() {
+            schema["required"] = required_keys.iter().map(|key| key.name.as_str()).collect();
+        }
+        schema
+    }
+}
+
+impl KeyDescription {
+    /// Describes the key for `field`. The `PhantomData` argument checks at compile time that the
+    /// field's type is the parser's output type.
+    pub(in crate::scenario) fn new<S: ValueParser>(
+        presence: Presence,
+        field: &str,
+        doc: &str,
+        _: PhantomData<S::Output>,
+        parser: &S,
+    ) -> Self {
+        let content = parser.content();
+        let schema =
+            if matches!(content, KeyContent::Value) { parser.schema() } else { Json::Null };
+        Self::from_parts(presence, field, doc, schema, parser.expected(), content)
+    }
+
+    /// The non-generic part of [`Self::new`], split off so that it is compiled only once.
+    #[inline(never)]
+    fn from_parts(
+        presence: Presence,
+        field: &str,
+        doc: &str,
+        schema: Json,
+        expected: String,
+        content: KeyContent,
+    ) -> Self {
+        Self {
+            name: key_for_field(field),
+            doc: doc.trim().to_owned(),
+            presence,
+            schema,
+            expected,
+            content,
+        }
+    }
+
+    /// Describes the key for an `Option` field, which is `None` if the key is omitted.
+    pub(in crate::scenario) fn optional<S: ValueParser>(
+        field: &str,
+        doc: &str,
+        _: PhantomData<Option<S::Output>>,
+        parser: &S,
+    ) -> Self {
+        Self::new(Presence::Optional, field, doc, PhantomData, parser)
+    }
+
+    /// Returns the JSON schema of the value, including its documentation and default.
+    fn full_schema(&self) -> Json {
+        let mut schema = self.content.schema().unwrap_or_else(|| self.schema.clone());
+        schema["description"] = self.doc.as_str().into();
+        if let (Presence::Default(default), KeyContent::Value) = (self.presence, &self.content) {
+            schema["default"] = Node::parse_default(default).to_json();
+        }
+        schema
+    }
+}
+
+/// Defines a struct and implements [`Section`] for it.
+///
+/// Each key is declared as `field: Type = parser, PRESENCE;`, where `PRESENCE` is `required`,
+/// `optional`, `filled` or `default "TOML"` (see [`Presence`]). Doc comments also go into the JSON
+/// schema.
+///
+/// With `=> Output, function` after the struct's name, `function` receives the struct, its table
+/// and the reader, and returns the output or an error. Fields in a trailing `with` block are not
+/// keys; `function` fills them in.
+macro_rules! section {
+    ($(#[doc = $section_doc:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
+        $($(#[doc = $doc:literal])* $field:ident: $type:ty = $parser:expr,
+            $presence:ident $($default:literal)?;)*
+    } $(with {
+        $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty,)*
+    })?) => {
+        $(#[doc = $section_doc])*
+        #[derive(Clone, Debug, PartialEq)]
+        $vis struct $name {
+            $($(#[doc = $doc])* $vis $field: $type,)*
+            $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
+        }
+
+        impl $crate::scenario::syntax::section::Section for $name {
+            type Output = $crate::scenario::syntax::section::section!(@output $($output)?);
+
+            fn description() -> $crate::scenario::syntax::section::SectionDescription {
+                use $crate::scenario::syntax::section;
+                section::SectionDescription {
+                    doc: concat!($($section_doc),*).trim().to_owned(),
+                    keys: vec![$(section::section!(
+                        @key $presence, stringify!($field), concat!($($doc),*),
+                        std::marker::PhantomData::<$type>, &$parser $(, $default)?
+                    ),)*],
+                }
+            }
+
+            fn read(
+                table: &$crate::scenario::syntax::tree::Table,
+                reader: &$crate::scenario::syntax::reader::ScenarioReader,
+            ) -> Result<Self::Output, $crate::scenario::syntax::error::ScenarioError> {
+                use $crate::scenario::syntax::section::Extensible as _;
+                reader.reject_unknown_fields(table, &Self::fields())?;
+                Self::read_fields(table, reader)
+            }
+        }
+
+        impl $crate::scenario::syntax::section::Extensible for $name {
+            fn fields() -> Vec<&'static str> {
+                vec![$(stringify!($field)),*]
+            }
+
+            #[allow(unused_variables, reason = "a section may have no keys")]
+            fn read_fields(
+                table: &$crate::scenario::syntax::tree::Table,
+                reader: &$crate::scenario::syntax::reader::ScenarioReader,
+            ) -> Result<Self::Output, $crate::scenario::syntax::error::ScenarioError> {
+                let parsed = Self {
+                    $($field: $crate::scenario::syntax::section::section!(
+                        @read $presence, reader, table, stringify!($field), &$parser
+                        $(, $default)?
+                    )?,)*
+                    $($($extra: Default::default(),)*)?
+                };
+                $crate::scenario::syntax::section::section!(@resolve parsed, table, reader $(, $resolve)?)
+            }
+        }
+    };
+    (@output) => { Self };
+    (@output $output:ty) => { $output };
+    (@resolve $parsed:ident, $table:ident, $reader:ident) => { Ok($parsed) };
+    (@resolve $parsed:ident, $table:ident, $reader:ident, $resolve:path) => {
+        $resolve($parsed, $table, $reader)
+    };
+    (@key required, $($args:expr),*) => {
+        section::KeyDescription::new(section::Presence::Required, $($args),*)
+    };
+    (@key filled, $($args:expr),*) => {
+        section::KeyDescription::new(section::Presence::Filled, $($args),*)
+    };
+    (@key optional, $($args:expr),*) => { section::KeyDescription::optional($($args),*) };
+    (@key default, $field:expr, $doc:expr, $type:expr, $parser:expr, $default:literal) => {
+        section::KeyDescription::new(
+            section::Presence::Default($default), $field, $doc, $type, $parser
+        )
+    };
+    (@read required, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
+    (@read optional, $reader:ident, $($rest:expr),*) => { $reader.optional($($rest),*) };
+    (@read filled, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
+    (@read default, $reader:ident, $($rest:expr),*) => { $reader.or_default($($rest),*) };
+}
+pub(in crate::scenario) use section;

@@ -1,0 +1,112 @@
+//! Excerpts of a scenario: runs that offer traffic only in some time windows.
+//!
+//! An excerpt has the same faxes in these windows as the full run with the same seed, down to their
+//! random numbers. So the two differ only in what earlier traffic has left behind.
+
+use super::busy_hour::{busiest_hours, disjoint_hours, step_times};
+use crate::engine::Distribution;
+use crate::record::window::Window;
+use crate::scenario::sections::root::Scenario;
+use crate::scenario::sections::traffic::{Arrivals, Route, Traffic};
+use crate::units::Time;
+
+/// Batches with this mean size can leave a backlog that outlasts the lead-in of an excerpt.
+const LARGE_BATCH: f64 = 10.0;
+
+/// Returns the mean size of a batch. Listed sizes are weighted by their faxes, so that many single
+/// faxes do not hide a few large batches.
+fn typical_batch(batch: &Distribution) -> f64 {
+    let Distribution::Empirical { values } = batch else { return batch.mean() };
+    let faxes: f64 = values.iter().map(|(size, weight)| size * weight).sum();
+    values.iter().map(|(size, weight)| size * size * weight).sum::<f64>() / faxes
+}
+
+impl Scenario {
+    /// Returns whether faxes can be left out without changing the others. Each must arrive
+    /// independently of what the servers do, be one job, and be due on arrival.
+    pub(crate) fn allows_excerpts(&self) -> bool {
+        let is_separable = |traffic: &Traffic| match &traffic.arrivals {
+            Arrivals::Poisson { mix, .. }
+            | Arrivals::Renewal { mix, .. }
+            | Arrivals::At { mix, .. } => {
+                !matches!(mix.route, Route::ToAll(..))
+                    && traffic.send_at.is_none()
+                    && traffic.hours.is_none()
+            }
+            Arrivals::Sources { .. } | Arrivals::Log(_) => false,
+        };
+        self.traffic.iter().filter(|traffic| traffic.active).all(is_separable)
+    }
+
+    /// Returns whether large batches of faxes arrive at random times or have random sizes. Most
+    /// failures then fall on a few runs.
+    pub(crate) fn has_random_surges(&self) -> bool {
+        let is_surge = |traffic: &Traffic| {
+            let is_fixed = matches!(traffic.arrivals, Arrivals::At { .. })
+                && matches!(traffic.batch, Distribution::Constant(_));
+            traffic.active && typical_batch(&traffic.batch) >= LARGE_BATCH && !is_fixed
+        };
+        self.traffic.iter().any(is_surge)
+    }
+
+    /// Makes this scenario an excerpt with traffic in `windows`, which are disjoint and in order.
+    pub(crate) fn restrict_traffic_to(&mut self, windows: &[Window]) {
+        self.settings.extensions.excerpt = windows.to_vec();
+    }
+
+    /// Returns the windows of an excerpt, or none for a full run.
+    pub(crate) fn excerpt(&self) -> &[Window] {
+        &self.settings.extensions.excerpt
+    }
+
+    /// Returns whether a fax that arrives at `now` is part of the run.
+    pub(crate) fn offers_traffic_at(&self, now: Time) -> bool {
+        let windows = self.excerpt();
+        windows.is_empty() || {
+            let next = windows.partition_point(|window| window.until <= now);
+            windows.get(next).is_some_and(|window| window.contains(now))
+        }
+    }
+
+    /// Returns the expected number of faxes that arrive in `window` of a full run.
+    pub(crate) fn expected_faxes_in(&self, window: Window) -> f64 {
+        let faxes = |traffic: &Traffic| {
+            traffic.expected_arrivals_until(self.load, window.until)
+                - traffic.expected_arrivals_until(self.load, window.from)
+        };
+        self.traffic.iter().filter(|traffic| traffic.active).map(faxes).sum()
+    }
+
+    /// Returns the expected number of faxes that a run simulates, those of the warm-up included.
+    pub(crate) fn simulated_faxes(&self) -> f64 {
+        match self.excerpt() {
+            [] => self.expected_faxes_in(Window { from: Time::ZERO, ..self.measured_window() }),
+            windows => windows.iter().map(|window| self.expected_faxes_in(*window)).sum(),
+        }
+    }
+
+    /// Returns the hours that the run's metrics with the suffix `.busiest_hour` cover, for all
+    /// calls or only for incoming ones. The scenario must allow excerpts.
+    pub(crate) fn busy_hours_of_calls(&self, incoming_only: bool) -> Vec<Window> {
+        let makes_calls = |traffic: &&Traffic| match traffic.mix().map(|mix| &mix.route) {
+            Some(Route::ToTerminal(..)) => true,
+            Some(Route::ToFacsimile(..)) => !incoming_only,
+            _ => false,
+        };
+        let sources = || {
+            let varying = self.traffic.iter().filter(|it| it.active && !it.is_stationary());
+            varying.filter(makes_calls)
+        };
+        if sources().next().is_none() {
+            return vec![self.measured_window()];
+        }
+        let steps = step_times(self);
+        let total_until = |at: &Time| sources().map(|it| it.expected_due_until(self, *at)).sum();
+        let cumulative: Vec<f64> = steps.iter().map(total_until).collect();
+        let hours = disjoint_hours(&busiest_hours(&cumulative));
+        hours
+            .iter()
+            .map(|&(from, until)| Window { from: steps[from], until: steps[until] })
+            .collect()
+    }
+}

@@ -1,0 +1,7 @@
+//! The load that a scenario's traffic offers over time, computed from its rates without a run.
+
+pub(crate) mod busy_hour;
+mod busy_metric;
+mod excerpt;
+mod offered_load;
+pub(crate) mod peaks;
