@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
-use super::screen::with_program_name;
+use super::output::screen::with_program_name;
 use crate::scenario::{ScenarioError, shorten_message};
 use crate::study_store::StoreError;
 

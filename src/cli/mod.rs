@@ -1,51 +1,16 @@
-//! The command-line interface, with one module for each subcommand. It connects the library's
-//! modules and contains no simulation or protocol logic of its own.
+//! The command-line interface. It connects the library's modules and contains no simulation or
+//! protocol logic of its own.
+//!
+//! `commands` has the subcommands, which share `options` and `output`. They make their runs through
+//! `runner`, or through `study` if the runs are saved.
 
-mod arguments;
-mod busy_signals;
-mod call_file;
-mod check;
-mod compare;
-mod completions;
-mod counterexample_files;
+mod commands;
 mod exit;
-mod explain;
-mod facts;
-mod failover;
-mod folder;
-mod fuzz;
-mod help;
 mod interrupts;
-mod job_file;
-mod keys;
-mod live;
-mod man;
-mod merge;
-mod metrics;
-mod mutants;
-mod new;
-mod nodes;
-mod output_file;
-mod plan;
-mod policy_names;
-mod policy_option;
-mod queue_warning;
-mod replay;
-mod reporting;
-mod run;
+mod options;
+mod output;
 mod runner;
-mod scenario_notes;
-mod schema;
-mod screen;
-mod search_terms;
-mod skipped_rows;
-mod spelling;
 mod study;
-mod test;
-mod trace;
-mod what_if;
-#[cfg(windows)]
-mod window;
 
 use std::ffi::OsString;
 use std::io::{self, Write as _};
@@ -55,9 +20,15 @@ use std::sync::LazyLock;
 
 use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use arguments::{ScenarioArguments, file_name, load, option_args};
+use commands::{
+    check, compare, completions, explain, facts, failover, fuzz, keys, live, man, merge, metrics,
+    mutants, new, plan, replay, run, schema, test, trace,
+};
 pub use exit::{Exit, Failure};
-use help::help_footer;
+use options::arguments::{ScenarioArguments, file_name, load, option_args};
+use options::help::help_footer;
+use options::{help, nodes, policy_option, spelling};
+use output::screen;
 
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
@@ -152,8 +123,8 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let arguments: Vec<_> = arguments.into_iter().collect();
     #[cfg(windows)]
-    if arguments.len() == 1 && window::is_sole_console_process() {
-        return window::run_prompt();
+    if arguments.len() == 1 && output::window::is_sole_console_process() {
+        return output::window::run_prompt();
     }
     let result = match parse(arguments) {
         Ok((cli, matches)) => {

@@ -5,8 +5,8 @@ use std::num::NonZeroUsize;
 use std::path::Path;
 
 use crate::cli::exit::Failure;
-use crate::cli::job_file::job_row;
-use crate::cli::output_file::OutputFile;
+use crate::cli::output::job_file::job_row;
+use crate::cli::output::output_file::OutputFile;
 use crate::cli::runner;
 use crate::experiment::design::Design;
 use crate::record::causes::LatencyBreakdown;

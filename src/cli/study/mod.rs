@@ -21,8 +21,8 @@ use clap::Args;
 use tempfile::TempDir;
 
 use super::exit::{Exit, Failure};
-use super::folder::is_ignorable;
 use super::interrupts;
+use super::output::folder::is_ignorable;
 use super::runner::{self, CountProgress};
 use crate::experiment::cases::CaseRules;
 use crate::experiment::design::{Design, WorkUnit};

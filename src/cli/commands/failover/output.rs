@@ -1,0 +1,63 @@
+//! Writes the findings of `faxsim failover` to the console and to its folder.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use crate::cli::commands::compare::OutputFormat;
+use crate::cli::exit::Failure;
+use crate::cli::interrupts;
+use crate::record::failover::FailoverFindings;
+use crate::report::failover::{csv, render_brief, render_text};
+use crate::report::json;
+use crate::study_store::manifest::{is_read_only, write_atomically};
+use crate::study_store::ownership::check_replaceable;
+
+/// Formats the findings for standard output. `file` is the path of the scenario.
+pub(super) fn render(
+    findings: &FailoverFindings,
+    file: &str,
+    format: OutputFormat,
+    is_brief: bool,
+) -> String {
+    match format {
+        OutputFormat::Json => json::failover::render(findings, file),
+        OutputFormat::Csv => {
+            let mut bytes = Vec::new();
+            csv::failures(findings, &mut bytes).expect("writing to memory succeeds");
+            String::from_utf8_lossy(&bytes).into_owned()
+        }
+        OutputFormat::Table if is_brief => render_brief(findings),
+        OutputFormat::Table => render_text(findings, file),
+    }
+}
+
+/// Writes the data files. Returns `false` if the folder is read-only. `file` is the name of the
+/// folder's copy of the scenario.
+pub(super) fn write_data(
+    folder: &Path,
+    findings: &FailoverFindings,
+    file: &str,
+) -> Result<bool, Failure> {
+    let _deferral = interrupts::defer_exit();
+    if is_read_only(folder) {
+        let folder = folder.display();
+        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
+        return Ok(false);
+    }
+    check_replaceable(folder, [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE])?;
+    write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
+    write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
+    let json = json::failover::render(findings, file);
+    write_atomically(&folder.join(json::failover::FILE), |out| out.write_all(json.as_bytes()))?;
+    Ok(true)
+}
+
+/// Writes the page and its charts, each given as a name and its contents.
+pub(super) fn write_page(folder: &Path, files: Vec<(String, String)>) -> Result<(), Failure> {
+    let _deferral = interrupts::defer_exit();
+    check_replaceable(folder, files.iter().map(|(name, _)| name))?;
+    for (name, text) in files {
+        write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,147 @@
+//! `faxsim merge`: combines the shards of a study into the same output that a single machine would
+//! produce.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::compare::OutputFormat;
+use super::failover::Failover;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::help_footer;
+use crate::cli::options::spelling;
+use crate::cli::output::screen;
+use crate::cli::study::figure_options::FigureArguments;
+use crate::cli::study::{
+    check_replications, check_revisions, output, unit_repeater, units_between,
+};
+use crate::experiment::findings::Findings;
+use crate::report::{comparison, format};
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::study_store::journal::Journal;
+use crate::study_store::manifest::StudyManifest;
+use crate::study_store::results::ReportContext;
+use crate::study_store::{revisions, run_log};
+
+const EXAMPLES: &str = "  faxsim merge study
+  faxsim merge study --format csv";
+
+const HOLDS_SEARCH: &str = "holds a search of `faxsim plan`, which has no shards; repeat that \
+                            command to continue it or see its answer";
+
+/// Maximum number of missing replications to list in the error message.
+const MAX_MISSING_LISTED: usize = 10;
+
+/// Combine the shards of a study that ran on several machines
+///
+/// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does on one machine. Missing
+/// runs are listed, and shards that contradict each other are rejected. For `faxsim failover`, also tries the remedies.
+#[derive(Debug, Args)]
+#[command(after_help = help_footer(EXAMPLES))]
+pub(in crate::cli) struct Merge {
+    /// The study folder that the machines share
+    #[arg(value_name = "DIR")]
+    folder: PathBuf,
+    /// Also write plots and a report, index.html
+    #[arg(long)]
+    report: bool,
+    #[command(flatten)]
+    figures: FigureArguments,
+    /// Output format
+    #[arg(long, value_name = "FORMAT", default_value = "table")]
+    format: OutputFormat,
+}
+
+impl Merge {
+    pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        let chart_options = self.figures.resolve()?;
+        let folder = &self.folder;
+        let refuse =
+            |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
+        let Some(manifest) = StudyManifest::read(folder)? else {
+            return Err(refuse(if folder.join(run_log::FILE).exists() {
+                HOLDS_SEARCH
+            } else {
+                "holds no study; give the folder of `faxsim compare --out`"
+            }));
+        };
+        if let Some(entry) = &manifest.failover {
+            if let Some(node) = manifest.missing_node() {
+                let node = format::shell_quote(&node);
+                return Err(refuse(&format!(
+                    "needs further runs of a program; to allow that, add --node {node}"
+                )));
+            }
+            spelling::adopt_from_study(&manifest, folder);
+            let files = (&**folder, manifest.scenario_path(folder));
+            return Failover::merge(files, entry, self.report, self.format);
+        }
+        if manifest.precision.is_some() {
+            return Err(refuse(
+                "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
+            ));
+        }
+        spelling::adopt_from_study(&manifest, folder);
+        let plan =
+            manifest.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
+        let mut journal = Journal::read(folder, &plan, &manifest.default_journal_metrics())?;
+        // If the journal files (the per-run results) do not all record the same revision of the
+        // simulation model, some runs may have to be repeated to find out which revision wrote
+        // them. The study's design is needed only for that.
+        let design = revisions::has_mixed_revisions(&journal)
+            .then(|| manifest.design(folder, &plan))
+            .flatten();
+        let repeat = design.as_ref().map(unit_repeater);
+        check_revisions(&mut journal, folder, false, repeat.as_ref().map(|it| it as _), None)?;
+        drop(repeat);
+        let revision = journal.revision();
+        check_replications(u64::from(manifest.replications) * plan.variations.len() as u64)?;
+        let replications = vec![manifest.replications; plan.variations.len()];
+        // A unit is one replication of one variation under all policies.
+        let units = units_between(&vec![0; plan.variations.len()], &replications);
+        let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
+        if !missing.is_empty() && manifest.is_search() {
+            let message = format_args!("{} {HOLDS_SEARCH}", folder.display());
+            return Err(Failure::new(Exit::Undecided, message));
+        }
+        if !missing.is_empty() {
+            let listed: Vec<_> =
+                missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
+            let more_suffix = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
+                0 => String::new(),
+                unlisted => format!(", and {unlisted} more"),
+            };
+            let message = format_args!(
+                "{} of {} replications are missing: {}{more_suffix}; rerun their shards",
+                missing.len(),
+                units.len(),
+                listed.join(", "),
+            );
+            return Err(Failure::new(Exit::Undecided, message));
+        }
+        let mut accumulated_results = Findings::new(plan.clone());
+        for unit in units {
+            accumulated_results.add(unit.variation as usize, &journal.outcome(unit)?);
+        }
+        let summaries: Vec<_> = accumulated_results.all(DEFAULT_CONFIDENCE).collect();
+        output::write_tables(folder, &plan, &mut journal, &replications, &summaries)?;
+        if self.report {
+            output::write_report(
+                folder,
+                (&plan, &summaries),
+                (&mut journal, &replications),
+                &ReportContext {
+                    provenance: manifest.provenance(&plan, &replications, revision),
+                    warnings: &manifest.warnings,
+                    design: design.or_else(|| manifest.design(folder, &plan)).as_ref(),
+                },
+                chart_options,
+            )?;
+        }
+        let headline = match self.format {
+            OutputFormat::Table if !manifest.is_search() => comparison::headline(&plan, &summaries),
+            _ => String::new(),
+        };
+        screen::print(&(headline + &self.format.render(revision, &plan, &summaries)?))
+    }
+}

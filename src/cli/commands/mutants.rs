@@ -1,0 +1,146 @@
+//! `faxsim mutants`: tests whether the model checker and the fuzzer detect bugs that are
+//! deliberately injected into the protocol.
+
+use std::io::{IsTerminal, stdout};
+use std::num::NonZeroUsize;
+use std::time::{Duration, Instant};
+
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::reporting::ReportArguments;
+use crate::cli::output::screen;
+use crate::cli::{help_footer, option_args, runner};
+use crate::protocol::hardened::AnyMutant;
+use crate::report::origin::Command;
+use crate::report::page::mutants::{self as page, MutantResult};
+use crate::report::{invariants, tables};
+use crate::verify::mutants;
+
+const EXAMPLES: &str = "  faxsim mutants
+  faxsim mutants --filter round
+  faxsim mutants --report mutants --open
+  faxsim check --mutant void-of-any-round";
+
+/// Test the checkers: inject known bugs into `hardened`, and report which are detected
+///
+/// Injects one bug (a mutant) at a time, and looks for it with the methods of `faxsim check` and `faxsim fuzz`.
+/// The output is tab-separated unless it goes to a terminal.
+#[derive(Debug, Args)]
+#[command(after_help = help_footer(EXAMPLES))]
+pub(in crate::cli) struct Mutants {
+    /// Test only the mutants whose names contain this text
+    #[arg(long, value_name = "TEXT")]
+    filter: Option<String>,
+    #[command(flatten)]
+    report: ReportArguments,
+}
+
+/// Returns the parser for a mutant's name on the command line.
+pub(super) fn name_parser() -> impl TypedValueParser<Value = AnyMutant> {
+    let by_name = |name: String| AnyMutant::all().find(|mutant| mutant.name() == name);
+    PossibleValuesParser::new(AnyMutant::all().map(AnyMutant::name))
+        .map(move |name| by_name(name).expect("the parser accepts only mutant names"))
+}
+
+impl Mutants {
+    pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        let filter = self.filter.as_deref().unwrap_or_default();
+        let selected = AnyMutant::all().filter(|mutant| mutant.name().contains(filter));
+        let selected: Vec<AnyMutant> = selected.collect();
+        if selected.is_empty() {
+            let message = format_args!("no mutant has `{filter}` in its name");
+            return Err(Failure::new(Exit::Vacuous, message));
+        }
+        let words =
+            std::iter::once("mutants".to_owned()).chain(option_args("--filter", &self.filter));
+        let command = Command::new(words, None);
+        let report_writer = self.report.start(&command)?;
+        let results = runner::with_silent_panics(|| {
+            // Test one mutant at a time. Running several in parallel would gain little: a few
+            // mutants take most of the time, and the test of one mutant already uses all
+            // processors.
+            let threads = Some(NonZeroUsize::MIN);
+            runner::run_parallel(&selected, threads, "mutants", |&mutant, should_continue| {
+                test_mutant(mutant, || should_continue(()))
+            })
+        })?;
+        let is_terminal = stdout().is_terminal();
+        let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed, is_terminal));
+        if is_terminal {
+            screen::print(&tables::mutants(rows, screen::width()))?;
+        } else {
+            let heading = tables::MUTANT_COLUMNS.map(str::to_owned).to_vec();
+            let lines = std::iter::once(heading).chain(rows).map(|row| row.join("\t") + "\n");
+            screen::print(&lines.collect::<String>())?;
+        }
+        let results: Vec<_> = results.into_iter().map(|(result, _)| result).collect();
+        if let Some(mut report_writer) = report_writer {
+            report_writer.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
+            let figures = page::figures(&results);
+            report_writer
+                .finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
+            self.report.open_if_requested()?;
+        }
+        match results.iter().filter(|result| !result.is_found()).count() {
+            0 => Ok(()),
+            1 => Err(Failure::new(Exit::CheckFailed, "1 mutant was not detected")),
+            missed => Err(Failure::new(
+                Exit::CheckFailed,
+                format_args!("{missed} mutants were not detected"),
+            )),
+        }
+    }
+}
+
+/// Tries to detect a mutant (an injected bug) with the model checker and with the fuzzer. Returns
+/// the result and the elapsed time, or `None` if interrupted.
+fn test_mutant(
+    mutant: AnyMutant,
+    mut should_continue: impl FnMut() -> bool,
+) -> Option<(MutantResult, Duration)> {
+    let started = Instant::now();
+    let check_report = mutants::search_for(mutant, &mut should_continue);
+    let fuzz_outcome = mutants::fuzz_for(
+        mutant,
+        1..=mutants::MAX_RUNS,
+        runner::thread_count(None),
+        should_continue,
+    );
+    if runner::is_interrupted() {
+        return None;
+    }
+    // `broken` lists the violations found: counterexamples for the model checker, failed runs for
+    // the fuzzer.
+    let counterexample = check_report.broken.first();
+    let result = MutantResult {
+        mutant: mutant.name(),
+        fault: mutant.fault(),
+        law: counterexample.map(|counterexample| counterexample.violation.law),
+        steps: counterexample.map(|counterexample| counterexample.steps.len()),
+        states: counterexample.map_or(check_report.states, |counterexample| counterexample.states),
+        runs: (!fuzz_outcome.broken.is_empty()).then_some(fuzz_outcome.runs),
+    };
+    Some((result, started.elapsed()))
+}
+
+/// Returns a mutant's table row. The violated invariant (`law`) is shown by its display name on a
+/// terminal, and by its identifier in tab-separated output.
+fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
+    let invariant = if is_terminal {
+        result.law.map_or("none: not detected", invariants::display_name)
+    } else {
+        result.law.unwrap_or("none: it is not found")
+    };
+    let format_count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
+    vec![
+        result.mutant.to_owned(),
+        result.fault.to_owned(),
+        invariant.to_owned(),
+        format_count(result.steps.map(|steps| steps as u64)),
+        result.states.to_string(),
+        format_count(result.runs),
+        format!("{:.1} s", elapsed.as_secs_f64()),
+    ]
+}

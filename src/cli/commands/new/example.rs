@@ -1,0 +1,145 @@
+//! `faxsim new --example`: the example scenarios, embedded because an installed program has no
+//! `scenarios/` folder.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::Path;
+
+use super::file::write_new;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::screen;
+use crate::report::format;
+use crate::scenario::hint;
+
+struct Example {
+    /// The path under `scenarios/`, without the extension.
+    name: &'static str,
+    text: &'static str,
+    /// The contents of the `.letters` file: the sequence of messages, each written as its
+    /// one-letter code, that `faxsim test` expects.
+    letters: Option<&'static str>,
+    /// The names and contents of the call logs that the scenario reads.
+    logs: &'static [(&'static str, &'static str)],
+}
+
+macro_rules! include_scenario {
+    ($($path:literal),+) => {
+        include_str!(concat!("../../../../scenarios/", $($path),+))
+    };
+}
+
+macro_rules! example {
+    ($name:literal) => {
+        Example { name: $name, text: include_scenario!($name, ".toml"), letters: None, logs: &[] }
+    };
+    ($name:literal, letters) => {
+        Example { letters: Some(include_scenario!($name, ".letters")), ..example!($name) }
+    };
+}
+
+/// The built-in examples, with the six most useful first. Those under `seed/` reproduce cases from the patent.
+const EXAMPLES: &[Example] = &[
+    example!("two-data-centres"),
+    example!("hospital-2026"),
+    example!("office-1993"),
+    Example {
+        logs: &[
+            ("north.xferfaxlog", include_scenario!("replay/north.xferfaxlog")),
+            ("south.xferfaxlog", include_scenario!("replay/south.xferfaxlog")),
+        ],
+        ..example!("replay/hylafax")
+    },
+    example!("study/packet-loss"),
+    example!("choices/who-helps"),
+    example!("choices/own-policy"),
+    example!("hardened/drain"),
+    example!("hardened/hunt-group"),
+    example!("hardened/list-of-servers"),
+    example!("seed/claim-4"),
+    example!("seed/claim-5"),
+    example!("seed/conventional", letters),
+    example!("seed/embodiment-1", letters),
+    example!("seed/embodiment-2", letters),
+    example!("seed/embodiment-3", letters),
+    example!("seed/embodiment-4", letters),
+    example!("seed/embodiment-5", letters),
+    example!("services/board"),
+    example!("services/broadcast"),
+    example!("services/circulation"),
+    example!("services/deferred"),
+    example!("services/display"),
+    example!("services/dropped"),
+    example!("services/mail"),
+    example!("services/print"),
+    example!("services/priority"),
+    example!("services/retries"),
+    example!("services/search"),
+    example!("study/holes"),
+    example!("study/neighbours"),
+    example!("systems/shared-queue-send"),
+];
+
+/// Formats the name and title of each example, one on each line.
+pub(super) fn list() -> String {
+    let width = EXAMPLES.iter().map(|example| example.name.len()).max().unwrap_or(0);
+    EXAMPLES.iter().fold(String::new(), |mut text, example| {
+        let table = example.text.parse::<toml::Table>().unwrap_or_default();
+        let title = table.get("title").and_then(toml::Value::as_str).unwrap_or_default();
+        let _ = writeln!(text, "{:width$}  {title}", example.name);
+        text
+    })
+}
+
+/// Writes an example and its supporting files, either all or none. Without a `path`, prints the
+/// example, or fails if it needs call logs.
+pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
+    let example = find(name)?;
+    let Some(path) = path else {
+        if example.logs.is_empty() {
+            return screen::print(example.text);
+        }
+        let message = format_args!(
+            "this example comes with log files; use `faxsim new FILE --example {name}`"
+        );
+        return Err(Failure::new(Exit::Usage, message));
+    };
+    let mut files = vec![(path.to_owned(), example.text)];
+    files.extend(example.letters.map(|text| (path.with_extension("letters"), text)));
+    let logs = example.logs.iter().map(|(name, text)| (path.with_file_name(name), *text));
+    // An earlier copy of the example may have written the same logs.
+    files.extend(logs.filter(|(path, text)| !fs::read(path).is_ok_and(|it| it == text.as_bytes())));
+    for (written_count, (path, text)) in files.iter().enumerate() {
+        let write_result = if written_count > 0 && path.exists() {
+            let path = path.display();
+            let message =
+                format_args!("the example needs {path}, which already exists; use another folder");
+            Err(Failure::new(Exit::Usage, message))
+        } else {
+            write_new(path, text)
+        };
+        write_result.inspect_err(|_| {
+            for (path, _) in &files[..written_count] {
+                let _ = fs::remove_file(path);
+            }
+        })?;
+    }
+    let names: Vec<_> = files.iter().map(|(path, _)| path.display().to_string()).collect();
+    let file = format::path_argument(path);
+    screen::print(&format!("Wrote {}. Simulate it with `faxsim run {file}`.\n", names.join(", ")))
+}
+
+/// Finds an example by name, or by its path in the repository.
+fn find(requested: &str) -> Result<&'static Example, Failure> {
+    let name = requested.strip_prefix("scenarios/").unwrap_or(requested);
+    let name = name.strip_suffix(".toml").unwrap_or(name);
+    EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
+        let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
+        let fallback_hint = || "`faxsim new --list-examples` lists them".to_owned();
+        let contains_base_name = |it: &&&str| it.contains(name.rsplit('/').next().unwrap_or(name));
+        let hint = match names.iter().filter(contains_base_name).collect::<Vec<_>>()[..] {
+            [candidate] => format!("did you mean `{candidate}`?"),
+            _ => hint(name, &names, fallback_hint),
+        };
+        Failure::new(Exit::Usage, format_args!("there is no example `{requested}`; {hint}"))
+    })
+}

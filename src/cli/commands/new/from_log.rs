@@ -1,0 +1,207 @@
+//! `faxsim new --from-log`: fits a scenario to a site's call log, summarizes the log and reports
+//! the quality of the fit.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use toml::{Table, Value};
+
+use super::file::check_new;
+use super::{reading, validation};
+use crate::call_logs::ReadOptions;
+use crate::cli::exit::Failure;
+use crate::cli::output::scenario_notes;
+use crate::report::format;
+use crate::scenario::SiteLog;
+use crate::study_store::manifest::write_atomically;
+
+#[derive(Debug, Args)]
+pub(super) struct FromLogArguments {
+    /// Fit the scenario to call detail records (CDRs) and report how well it fits. Reads the logs of HylaFAX,
+    /// Asterisk, FreeSWITCH, Cisco, 3CX, Avaya, Panasonic and FRITZ!Box, and any table or JSON list of call times and numbers
+    #[arg(
+        long = "from-log",
+        value_name = "LOG",
+        num_args = 1..,
+        conflicts_with_all = ["servers", "lines", "faxes", "pages"]
+    )]
+    logs: Vec<PathBuf>,
+    /// Replay exactly the logged faxes, instead of fitting rates and distributions to them
+    #[arg(long, requires = "logs")]
+    replay: bool,
+    /// Keep the server names from the logs instead of numbering the servers
+    #[arg(long, requires = "logs")]
+    keep_names: bool,
+    /// Map fields to columns by name or number if they are not detected, such as
+    /// start=1,duration=3,caller=From,callee=To. A duration may have a unit, such as duration=3:ms
+    #[arg(long, requires = "logs", value_name = "FIELD=COLUMN", value_delimiter = ',')]
+    columns: Vec<String>,
+    /// Give the meaning of result words that are not known: WORD=completed, WORD=busy, WORD=no-answer or WORD=failed.
+    /// For a word in a direction column: WORD=incoming, WORD=outgoing or WORD=internal
+    #[arg(long, requires = "logs", value_name = "WORD=RESULT", value_delimiter = ',')]
+    results: Vec<String>,
+    /// Your fax numbers, if the log does not distinguish fax calls from voice calls
+    #[arg(long, requires = "logs", value_name = "NUMBER", value_delimiter = ',')]
+    fax_numbers: Vec<String>,
+    /// Order of ambiguous dates such as 03/04/26: day-first, month-first or year-first
+    #[arg(long, requires = "logs", value_name = "ORDER")]
+    date_order: Option<String>,
+    /// Year of the first call, for logs whose dates have none
+    #[arg(long, requires = "logs", value_parser = clap::value_parser!(i32).range(1970..2199))]
+    year: Option<i32>,
+    /// Local time zone, such as Europe/Berlin, for logs with UTC timestamps
+    #[arg(long, requires = "logs", value_name = "ZONE")]
+    time_zone: Option<String>,
+    /// Also write the calls, as faxsim understood them, to this new CSV file
+    #[arg(long, requires = "logs", value_name = "CSV")]
+    write_calls: Option<PathBuf>,
+}
+
+/// A scenario fitted to a call log.
+pub(super) struct FittedScenario {
+    site_log: SiteLog,
+    /// The comparison of the scenario with the log, as text.
+    comparison: String,
+    /// The file for the interpreted calls, if they are wanted.
+    calls_path: Option<PathBuf>,
+    /// The scenario as TOML.
+    pub(super) text: String,
+    /// Whether it has the logged faxes instead of fitted ones.
+    pub(super) is_replay: bool,
+}
+
+impl FromLogArguments {
+    /// Fits a scenario to the logs, if any were given. It will be written to `file`. Prints notes
+    /// about bad rows.
+    pub(super) fn fit(&self, file: Option<&Path>) -> Result<Option<FittedScenario>, Failure> {
+        if self.logs.is_empty() {
+            return Ok(None);
+        }
+        self.write_calls.iter().try_for_each(|path| check_new(path))?;
+        let site_log = SiteLog::open(&self.logs, &self.log_options()?)?;
+        scenario_notes::print_new(&site_log.log.notes());
+        let (text, comparison) = if self.replay {
+            (site_log.replay_scenario(self.traffic_keys(file)), String::new())
+        } else {
+            let validation = validation::compare(&site_log, &self.replay_command(&site_log))?;
+            (
+                site_log.fit_scenario(self.keep_names, &validation.warnings),
+                validation.report + &self.server_legend(&site_log),
+            )
+        };
+        Ok(Some(FittedScenario {
+            site_log,
+            comparison,
+            calls_path: self.write_calls.clone(),
+            text,
+            is_replay: self.replay,
+        }))
+    }
+
+    /// Says which server of the log has which number in the model, if there are several.
+    fn server_legend(&self, site_log: &SiteLog) -> String {
+        let names = site_log.logged_server_names();
+        if self.keep_names || names.len() < 2 {
+            return String::new();
+        }
+        let entries = (1..)
+            .zip(names)
+            .map(|(number, name)| format!("server{number} is `{}`", name.escape_debug()));
+        format!("In the model, {}.\n", entries.collect::<Vec<_>>().join(", "))
+    }
+
+    /// Returns the options for reading the log that were given, by the names that they share with the
+    /// keys of a traffic source.
+    fn reading_options(&self) -> Vec<(&'static str, Value)> {
+        let lists = [
+            ("columns", &self.columns),
+            ("results", &self.results),
+            ("fax-numbers", &self.fax_numbers),
+        ];
+        let lists =
+            lists.map(|(name, list)| (name, (!list.is_empty()).then(|| list.clone().into())));
+        let values = [
+            ("date-order", self.date_order.clone().map(Value::from)),
+            ("year", self.year.map(Value::from)),
+            ("time-zone", self.time_zone.clone().map(Value::from)),
+        ];
+        lists.into_iter().chain(values).filter_map(|(name, value)| Some((name, value?))).collect()
+    }
+
+    /// Returns the keys of a traffic source in `file` that replays the logs.
+    fn traffic_keys(&self, file: Option<&Path>) -> Table {
+        // A scenario's paths are relative to its own folder.
+        let is_elsewhere = file.and_then(Path::parent).is_some_and(|it| it != "" && it != ".");
+        let path = |log: &PathBuf| {
+            let absolute = std::path::absolute(log).ok().filter(|_| is_elsewhere);
+            absolute.as_ref().unwrap_or(log).to_string_lossy().into_owned()
+        };
+        let logs = ("log", Value::from(self.logs.iter().map(path).collect::<Vec<_>>()));
+        let keys = [logs].into_iter().chain(self.reading_options());
+        keys.map(|(name, value)| (name.to_owned(), value)).collect()
+    }
+
+    /// Returns this command with `--replay`. It goes into the model, so it has placeholders for
+    /// telephone numbers, and for paths that name servers.
+    fn replay_command(&self, site_log: &SiteLog) -> String {
+        let paths: Vec<_> = self.logs.iter().map(format::path_argument).collect();
+        let hides_paths = !self.keep_names && site_log.replay_server_names().len() > 1;
+        let logs = if hides_paths { "LOGS".to_owned() } else { paths.join(" ") };
+        let mut command =
+            format!("faxsim new {} --replay --from-log {logs}", validation::REPLAY_FILE);
+        for (name, value) in self.reading_options() {
+            let text = match value {
+                _ if name == "fax-numbers" => "NUMBERS".to_owned(),
+                Value::Array(items) => {
+                    items.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(",")
+                }
+                Value::String(text) => text,
+                value => value.to_string(),
+            };
+            let _ = write!(command, " --{name} {}", format::shell_quote(&text));
+        }
+        command
+    }
+
+    fn log_options(&self) -> Result<ReadOptions, Failure> {
+        let mut options = ReadOptions::default();
+        options.fax_numbers.clone_from(&self.fax_numbers);
+        options.year = self.year;
+        let usage_error = |reason: String| Failure::new(super::Exit::Usage, reason);
+        self.columns
+            .iter()
+            .try_for_each(|column| options.add_column_mapping(column))
+            .map_err(usage_error)?;
+        self.results
+            .iter()
+            .try_for_each(|result| options.add_result(result))
+            .map_err(usage_error)?;
+        self.date_order
+            .iter()
+            .try_for_each(|order| options.set_date_order(order))
+            .map_err(usage_error)?;
+        self.time_zone
+            .iter()
+            .try_for_each(|zone| options.set_time_zone(zone))
+            .map_err(usage_error)?;
+        Ok(options)
+    }
+}
+
+impl FittedScenario {
+    /// Writes the interpreted calls, if they are wanted.
+    pub(super) fn write_calls(&self) -> Result<(), Failure> {
+        let Some(path) = &self.calls_path else { return Ok(()) };
+        // The scenario may have been written under the same name.
+        check_new(path)?;
+        Ok(write_atomically(path, |file| self.site_log.log.write_calls(file))?)
+    }
+
+    /// Formats a summary of the log and a comparison of the scenario with it.
+    pub(super) fn format_report(&self) -> String {
+        validation::summarize_log(&self.site_log)
+            + &reading::summarize(&self.site_log.log)
+            + &self.comparison
+    }
+}

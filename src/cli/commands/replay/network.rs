@@ -1,0 +1,136 @@
+//! Replays a log of `faxsim fuzz`. Its actions apply to the timed simulation of a scenario's
+//! network, unlike those of `faxsim check`, which apply to an untimed model.
+
+use std::fmt::Write as _;
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use super::super::trace;
+use super::{Replay, ReplayFormat};
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::load;
+use crate::cli::output::screen;
+use crate::cli::runner::ConsoleDriver;
+use crate::ids::JobId;
+use crate::report::format;
+use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
+use crate::trace::ScenarioRun;
+use crate::trace::checked_run::CheckedRun;
+use crate::verify::fuzz::generator;
+use crate::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use crate::verify::fuzz::trial::{self, TrialResult};
+use crate::verify::log::format_comment;
+
+/// Replays `log`, given its parsed `header`.
+pub(super) fn replay(
+    replay: &Replay,
+    log: &ActionLog,
+    header: NetworkHeader,
+) -> Result<(), Failure> {
+    let NetworkHeader { scenario: scenario_path, set, seed, length } = header;
+    let overrides = Overrides { seed: None, set: set.clone() };
+    let file = find_scenario(&scenario_path, &replay.log).ok_or_else(|| {
+        let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
+                       correct the path, or run the command from where the path is valid";
+        log.problem_of_key("scenario", message)
+    })?;
+    let network = BaseNetwork::new(&scenario_path, &load(&file, &overrides)?);
+    let parse_action = |line: &LogLine| {
+        let problem = |message| log.problem_of_line(line, 0..line.text.len(), message);
+        PlanAction::parse(&line.text).map_err(problem)
+    };
+    let actions = log.lines().iter().map(parse_action).collect::<Result<Vec<_>, _>>()?;
+    let mut plan = FuzzPlan { seed, length, actions };
+    let mut skipped = Vec::new();
+    if network.apply_plan(&plan).is_err() {
+        // The actions do not form a valid scenario together. Add them one at a time, and skip each
+        // one that makes the scenario invalid.
+        for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
+            plan.actions.push(action);
+            if let Err(problem) = network.apply_plan(&plan) {
+                plan.actions.pop();
+                let description =
+                    format!("line {}, `{}`: {}", line.number, line.text, problem.message());
+                let _ = writeln!(io::stderr(), "{}: skipped {description}", log.name());
+                skipped.push(description);
+            }
+        }
+    }
+    let log_action_count = plan.actions.len();
+    if let Some(seed) = replay.tail {
+        generator::append_random_actions(&network, &mut plan, seed, replay.steps)?;
+    }
+    let loaded = network.apply_plan(&plan)?;
+    let checked_run = trial::run_scenario(&loaded);
+    let loaded = super::titled_by(checked_run.broken.as_ref(), &loaded);
+    match replay.format {
+        None => screen::print(&format_summary(&plan, log_action_count, &skipped, &checked_run))?,
+        Some(ReplayFormat::Log) => {
+            let violation_comment =
+                checked_run.broken.as_ref().map_or(String::new(), format_comment);
+            screen::print(&(violation_comment + &plan.log(&scenario_path, &set)))?;
+        }
+        Some(ReplayFormat::Animation) => {
+            trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;
+        }
+        Some(ReplayFormat::Trace(format)) => {
+            replay.print_trace(&CheckedRun::new(&loaded, &checked_run), format)?;
+        }
+    }
+    // `broken` is the first invariant violation, if any.
+    match &checked_run.broken {
+        None => super::check_nothing_skipped(log, skipped.is_empty()),
+        Some(violation) => {
+            let elapsed = format::span(checked_run.end.as_secs_f64());
+            let message = format_args!(
+                "an invariant is violated after {elapsed}: {}",
+                super::describe_violation(violation)
+            );
+            Err(Failure::new(Exit::CheckFailed, message))
+        }
+    }
+}
+
+/// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one
+/// of its ancestors.
+fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
+    let log = log.canonicalize().unwrap_or_default();
+    let fallbacks = log.ancestors().skip(1).map(|folder| folder.join(scenario));
+    std::iter::once(PathBuf::from(scenario)).chain(fallbacks).find(|path| path.exists())
+}
+
+/// Summarizes a replay. The first `log_action_count` actions of `plan` came from the log, and the
+/// rest are random.
+fn format_summary(
+    plan: &FuzzPlan,
+    log_action_count: usize,
+    skipped: &[String],
+    checked_run: &TrialResult,
+) -> String {
+    let mut text = format!("{} replayed", super::format_action_count(log_action_count));
+    if skipped.is_empty() {
+        text.push_str(", none skipped\n");
+    } else {
+        let _ = writeln!(text, ", {} skipped:", skipped.len());
+        for description in skipped {
+            let _ = writeln!(text, "  {description}");
+        }
+    }
+    if plan.actions.len() > log_action_count {
+        let _ = writeln!(
+            text,
+            "{} added at random",
+            super::format_action_count(plan.actions.len() - log_action_count)
+        );
+    }
+    let disturbances =
+        plan.actions.iter().filter(|action| action.kind == PlanActionKind::Disturbance);
+    // `disturbed` holds the number of messages that each disturbance affected.
+    for (action, _) in disturbances.zip(&checked_run.disturbed).filter(|&(_, &count)| count == 0) {
+        let _ = writeln!(text, "had no effect: {action}");
+    }
+    if checked_run.broken.is_none() {
+        text.push_str("The system is idle. No invariant is violated.\n");
+    }
+    text
+}

@@ -1,0 +1,157 @@
+//! `faxsim run`: simulates a scenario once, prints the result tables and optionally writes files to
+//! a folder.
+
+mod notes;
+mod report;
+mod stories;
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use self::report::RESULT_FILES;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::call_file::CallLogWriter;
+use crate::cli::output::folder::StagedFolder;
+use crate::cli::output::job_file::JobCsvWriter;
+use crate::cli::output::what_if::SliderArguments;
+use crate::cli::output::{screen, what_if};
+use crate::cli::runner::ErrorSlot;
+use crate::cli::study::output::report_location;
+use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
+use crate::record::{Record, Results};
+use crate::report::origin::{self, Origin};
+use crate::report::tables::{self, Extent};
+use crate::report::{csv, json, page};
+use crate::scenario::LoadedScenario;
+use crate::simulation::TimelineRecorder;
+use crate::units::Span;
+use crate::what_if::PageInput;
+
+const EXAMPLES: &str = "  faxsim run office.toml
+  faxsim run office.toml --seed 7 --set server1.lines=6
+  faxsim run office.toml --report monday --open
+  faxsim run office.toml --out monday";
+
+/// Simulate a scenario once and show the results
+#[derive(Debug, Args)]
+#[command(after_help = help_footer(EXAMPLES))]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
+pub(in crate::cli) struct Run {
+    #[command(flatten)]
+    pub(in crate::cli) scenario: ScenarioArguments,
+    /// Show every table, cause, server and LAN. By default, a terminal gets only the main tables, and a table of more
+    /// than ten servers or LANs has only the top three
+    #[arg(long)]
+    all: bool,
+    /// Print the findings and all metrics as JSON instead of text
+    #[arg(long)]
+    json: bool,
+    // The clap group "place" holds the two alternative output folders, `--out` and `--report`.
+    /// Write the results to this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, a call log in HylaFAX
+    /// format (xferfaxlog), and origin.json, which records the command. An existing folder is replaced only if
+    /// the same command created it
+    #[arg(long, value_name = "DIR", group = "place")]
+    out: Option<PathBuf>,
+    /// Write the files of --out plus a report: index.html (summary and charts), film.html (an animation of the run),
+    /// what-if.html (where readers can change the inputs), and each chart as SVG with its data as CSV
+    #[arg(long, value_name = "DIR", group = "place")]
+    report: Option<PathBuf>,
+    #[command(flatten)]
+    sliders: SliderArguments,
+    /// Open the report in your browser
+    #[arg(long, requires = "report")]
+    open: bool,
+    /// Replace the folder even if a different faxsim command created it
+    #[arg(long, requires = "place")]
+    force: bool,
+}
+
+impl Run {
+    pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        let loaded = self.scenario.load()?;
+        let scenario = &loaded.scenario;
+        notes::print(scenario);
+        let results = if let Some(path) = self.report.as_ref().or(self.out.as_ref()) {
+            self.run_into_folder(path, &loaded)?
+        } else {
+            runner::run(scenario)?
+        };
+        check_not_vacuous(&results.record)?;
+        let text = if self.json {
+            crate::cli::output::scenario_notes::print_new(&scenario.caveats());
+            json::run::render(&results)
+        } else {
+            let tables = match (self.all, screen::is_brief(self.all)) {
+                (true, _) => tables::render_results(&results, Extent::All),
+                (_, true) => tables::render_results(&results, Extent::Brief),
+                _ => tables::render_results(&results, Extent::EveryTable),
+            };
+            let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
+            tables + &tables::render_caveats(&scenario.caveats()) + &location.unwrap_or_default()
+        };
+        screen::print(&text)?;
+        match &self.report {
+            Some(path) if self.open => screen::open(&path.join(page::FILE)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Runs the scenario and writes its output files to the folder `path`.
+    fn run_into_folder(&self, path: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
+        let scenario = &loaded.scenario;
+        let mut command = self.scenario.command_line("run", loaded);
+        command.words.extend(option_args("--vary", &self.sliders.vary));
+        let folder = StagedFolder::new(path, self.force, &command)?;
+        let error_slot = ErrorSlot::default();
+        let job_writer = JobCsvWriter::new(&folder, scenario, &error_slot)?;
+        let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
+        let mut observers =
+            (job_writer, (CallLogWriter::new(&folder, scenario, &error_slot)?, timeline_recorder));
+        let (results, series) =
+            runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
+        let (job_writer, (call_writer, timeline_recorder)) = observers;
+        job_writer.finish()?;
+        call_writer.finish()?;
+        let mut files: Vec<String> = RESULT_FILES.map(str::to_owned).into();
+        let record = &results.record;
+        check_not_vacuous(record)?;
+        folder.write("metrics.csv", &|out| csv::write_values(results.values(), out))?;
+        folder
+            .write("servers.csv", &|out| csv::servers_with_values(record, results.values(), out))?;
+        folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
+        if let Some(timeline_recorder) = timeline_recorder {
+            let timeline = timeline_recorder.finish();
+            let page_options =
+                PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
+            let what_if_html = what_if::page(&self.scenario.file, loaded, page_options);
+            let extra_page = what_if_html.map(|page| (page::WHAT_IF_FILE, page));
+            files.extend(report::write(
+                &folder,
+                scenario,
+                &results,
+                (series, &timeline),
+                (&command, extra_page),
+            )?);
+        }
+        let origin_json = Origin::new(command.clone(), Some(record), files).to_json();
+        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
+        folder.publish()?;
+        Ok(results)
+    }
+}
+
+/// Fails if no fax was offered, because the results would be meaningless.
+fn check_not_vacuous(record: &Record) -> Result<(), Failure> {
+    if record.jobs().offered > 0 {
+        return Ok(());
+    }
+    let Record { length, warm_up, .. } = record;
+    let warm_up_text = match *warm_up {
+        Span::ZERO => String::new(),
+        warm_up => format!(" after the warm-up of {warm_up}"),
+    };
+    let message = format!("no faxes were offered in this run of {length}{warm_up_text}");
+    Err(Failure::new(Exit::Vacuous, message))
+}

@@ -1,0 +1,114 @@
+//! Prints notes to standard error before a run, about behaviour that the user may not expect.
+
+use std::io::{self, Write};
+
+use crate::cli::output::{queue_warning, skipped_rows};
+use crate::experiment::lan_load::lan_loads;
+use crate::scenario::{Arrivals, Scenario, ServerBehaviour};
+use crate::units::Time;
+
+pub(super) fn print(scenario: &Scenario) {
+    note_skipped_input(scenario);
+    if let Some(warning) = queue_warning::for_policies(scenario, [scenario.rules]) {
+        let _ = writeln!(io::stderr(), "note: {warning}");
+    }
+    note_missing_single_numbers(scenario);
+    note_monitoring_cost(scenario);
+    note_overloaded_lans(scenario);
+}
+
+/// Warns if servers are told to batch faxes or hold numbers, but no remote machine is a single
+/// number. A profile sets these keys among others, and gets no warning.
+fn note_missing_single_numbers(scenario: &Scenario) {
+    let mut behaviours = (0..scenario.servers.len()).map(|it| scenario.behaviour_of(it.into()));
+    if behaviours.any(ServerBehaviour::groups_by_number_without_profile)
+        && scenario.facsimiles.iter().all(|facsimile| facsimile.lines > 1)
+    {
+        let _ = writeln!(
+            io::stderr(),
+            "note: `faxes-per-call` and `hold-number-during-retry` have no effect, because no remote fax machine has `lines = 1`"
+        );
+    }
+}
+
+/// Warns about LANs whose load exceeds their capacity. The backlog on such a LAN grows throughout
+/// the run.
+fn note_overloaded_lans(scenario: &Scenario) {
+    let loads = lan_loads(scenario);
+    let overloaded: Vec<_> =
+        scenario.lans.iter().zip(loads).filter(|(_, load)| *load > 1.0).collect();
+    let Some((lan, load)) = overloaded.iter().max_by(|a, b| a.1.total_cmp(&b.1)) else {
+        return;
+    };
+    let others_suffix = match overloaded.len() - 1 {
+        0 => String::new(),
+        1 => " (1 other LAN is overloaded too)".to_owned(),
+        others => format!(" ({others} other LANs are overloaded too)"),
+    };
+    let _ = writeln!(
+        io::stderr(),
+        "note: faxes need {load:.1} times the capacity of {}{others_suffix}, so the backlog at the clients keeps growing",
+        lan.name
+    );
+}
+
+/// Up to this many servers can all monitor each other without a note about the cost.
+const MAX_FULL_MESH_SERVERS: usize = 500;
+
+/// Suggests the scenario key `neighbours`, which limits each server's peers, if many servers all
+/// monitor each other.
+fn note_monitoring_cost(scenario: &Scenario) {
+    let server_count = scenario.servers.len();
+    let policy = scenario.rules_of(scenario.rules);
+    let monitors_peers = policy.is_some_and(|policy| policy.assumptions().watches_peers);
+    let has_peer_limit = scenario.neighbours.is_some()
+        || scenario.servers.iter().any(|server| server.peers.is_some());
+    if server_count > MAX_FULL_MESH_SERVERS && monitors_peers && !has_peer_limit {
+        let _ = writeln!(
+            io::stderr(),
+            "note: each of the {server_count} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
+             takes less time and memory"
+        );
+    }
+}
+
+/// Reports call log rows that are not replayed, and faults, drains, disturbances and traffic that
+/// are scheduled after the end of the run.
+fn note_skipped_input(scenario: &Scenario) {
+    let end = Time::ZERO + scenario.length;
+    let faults = scenario.faults.iter().filter(|fault| fault.active);
+    let faults = faults.filter_map(|fault| Some((&fault.name, fault.when.earliest()?)));
+    let drains = scenario.drains.iter().filter(|drain| drain.active);
+    let drains = drains.map(|drain| (&drain.name, drain.at));
+    let disturbances = scenario.disturbances.iter().filter(|disturbance| disturbance.active);
+    let disturbances = disturbances.map(|disturbance| (&disturbance.name, disturbance.at));
+    let traffic = scenario.traffic.iter().filter(|traffic| traffic.active);
+    let traffic = traffic.filter_map(|traffic| Some((&traffic.name, traffic.arrivals.first()?)));
+    let scheduled = faults.chain(drains).chain(disturbances).chain(traffic);
+    let late = scheduled.filter(|(_, at)| *at > end);
+    let mut late: Vec<_> = late.map(|(name, _)| name.as_str()).collect();
+    // The fault of a failure domain appears once for each part.
+    late.dedup();
+    if !late.is_empty() {
+        let _ =
+            writeln!(io::stderr(), "note: the run ends before the start of {}", late.join(", "));
+    }
+    for traffic in &scenario.traffic {
+        let Arrivals::Log(replay) = &traffic.arrivals else { continue };
+        let (row_count, late_count) =
+            (replay.rows.len(), replay.rows.iter().filter(|row| row.at > end).count());
+        // If all rows are late, the note above has already named this traffic.
+        if traffic.active && (1..row_count).contains(&late_count) {
+            let _ = writeln!(
+                io::stderr(),
+                "note: {}: the run ends before {late_count} of the {row_count} faxes in its log; remove `length` to replay them all",
+                traffic.name
+            );
+        }
+        if replay.left_out.is_empty() {
+            continue;
+        }
+        let summary = skipped_rows::summarize(&replay.left_out);
+        let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {summary}", traffic.name);
+    }
+}

@@ -1,0 +1,312 @@
+//! `faxsim test`: checks scenarios against their expectations and golden records.
+
+mod failed;
+mod github;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::Args;
+
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::reporting::{ReportArguments, ReportWriter};
+use crate::cli::output::screen;
+use crate::cli::runner::{self, ConsoleDriver};
+use crate::cli::{help_footer, load, option_args};
+use crate::record::verdict::{CheckRecord, CheckVerdict};
+use crate::report::junit;
+use crate::report::origin::Command;
+use crate::report::page::checks as page;
+use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
+use crate::simulation::Progress;
+use crate::test_runner::{
+    self, CulpritFax, GOLDEN_EXTENSION, Host, LETTERS_EXTENSION, RunOutput, STORY_EXTENSION,
+    TestError, TestSuite,
+};
+use crate::trace::RunError;
+
+const EXAMPLES: &str = "  faxsim test office.toml
+  faxsim test scenarios --junit results.xml
+  faxsim test scenarios --filter lost
+  faxsim test scenarios --report checks --open
+  faxsim test office.toml --set server1.lines=3
+  faxsim test office.toml --bless
+  faxsim test scenarios --rerun-failed";
+
+/// Check scenarios against their expectations and golden records
+///
+/// Checks each scenario's `[[expect]]` tables, and compares its run with the records stored next to it. For
+/// office.toml these are office.golden (messages, outcomes and metrics; written by --bless), office.story (the
+/// event log) and office.letters (the message sequence). In a folder, checks every scenario that has any of
+/// these, and reports those that cannot be read.
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
+#[derive(Debug, Args)]
+#[command(after_help = help_footer(EXAMPLES))]
+pub(in crate::cli) struct Test {
+    /// Scenario files or folders [default: the current folder]
+    #[arg(value_name = "FILE|FOLDER")]
+    paths: Vec<PathBuf>,
+    /// Run only the checks whose names (see --list) contain this text
+    #[arg(long, value_name = "TEXT")]
+    filter: Option<String>,
+    /// Run only the checks that did not pass last time in the current folder. Their names are kept in
+    /// .faxsim-failed, unless the CI environment variable is set
+    #[arg(long)]
+    rerun_failed: bool,
+    /// List the checks without running them
+    #[arg(long)]
+    list: bool,
+    /// Write the golden record of each named scenario file; in a folder, update only existing records. Leaves
+    /// .letters files with comments unchanged. Not allowed if the CI environment variable is set
+    #[arg(long, conflicts_with = "list")]
+    bless: bool,
+    /// Override a value in every scenario, such as `server1.lines=6`; can be repeated. Golden records are then
+    /// skipped
+    #[arg(long, value_name = "PATH=VALUE", conflicts_with = "bless")]
+    pub(in crate::cli) set: Vec<String>,
+    /// Check exact values (`~`) with the duration and replications in the scenario's `[full]` table, and
+    /// require narrow confidence intervals
+    #[arg(long)]
+    full: bool,
+    /// Write the results to this file as JUnit XML
+    #[arg(long, value_name = "FILE", conflicts_with = "list")]
+    junit: Option<PathBuf>,
+    #[command(flatten)]
+    report: ReportArguments,
+}
+
+impl Test {
+    pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        if self.bless && is_env_set("CI") {
+            let message = "--bless is not allowed when the CI environment variable is set; run it locally, \
+                           review the changes, and commit them";
+            return Err(Failure::new(Exit::Usage, message));
+        }
+        if let Some(path) = &self.junit {
+            check_junit_path(path)?;
+        }
+        let (suites, all_check_names) = self.select_suites()?;
+        if suites.is_empty() {
+            return Err(self.no_checks_failure());
+        }
+        if self.list {
+            return screen::print(&format_names(&suites));
+        }
+        let command = self.command_line(&suites);
+        let report = self.report.start(&command)?;
+        let (mut checks, durations, culprit_faxes) =
+            test_runner::run_checks(&ConsoleDriver, &suites, self.bless)?;
+        for check in &mut checks {
+            check.report = screen::with_program_name(&check.report).into_owned();
+        }
+        let annotations =
+            if is_env_set("GITHUB_ACTIONS") { github::annotations(&checks) } else { String::new() };
+        screen::print(&(format_results(&checks) + &annotations))?;
+        // Report an error in writing the job summary, but let the checks decide the exit code.
+        let _ = github::append_summary(&checks, &format_totals(&checks)).map_err(Failure::report);
+        if let Some(path) = &self.junit {
+            write_junit(path, &checks, &durations)?;
+        }
+        if !is_env_set("CI") {
+            // Report an error in saving the failed names, but let the checks decide the exit code.
+            let _ = failed::update(&checks, &all_check_names).map_err(Failure::report);
+        }
+        if let Some(report) = report {
+            write_report(report, &checks, &culprit_faxes, &suites)?;
+            self.report.open_if_requested()?;
+        }
+        match exit_status(&checks) {
+            Exit::Fine => Ok(()),
+            exit => Err(Failure::silent(exit)),
+        }
+    }
+
+    /// Returns a suite for each scenario, holding its selected checks. Also returns the names of
+    /// all checks, selected or not.
+    fn select_suites(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
+        let failed = if self.rerun_failed { Some(failed::read_names()?) } else { None };
+        let discovered = test_runner::find_scenarios(&self.paths)?;
+        let mut suites: Vec<_> = discovered
+            .iter()
+            .map(|discovered| {
+                TestSuite::new(&ConsoleDriver, discovered, self.bless, self.full, &self.set)
+            })
+            .collect();
+        let names =
+            test_runner::filter_checks(&mut suites, self.filter.as_deref(), failed.as_ref());
+        for suite in &suites {
+            crate::cli::output::scenario_notes::print(&suite.scenarios_to_run());
+        }
+        Ok((suites, names))
+    }
+
+    /// Returns the command line, with a hash of the scenario files and their golden records.
+    fn command_line(&self, suites: &[TestSuite]) -> Command {
+        let mut hash = blake3::Hasher::new();
+        for TestSuite { path, .. } in suites {
+            hash.update(&fs::read(path).unwrap_or_default());
+            for extension in [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION] {
+                hash.update(&fs::read(path.with_extension(extension)).unwrap_or_default());
+            }
+        }
+        let flags =
+            [("--rerun-failed", self.rerun_failed), ("--bless", self.bless), ("--full", self.full)];
+        let flags =
+            flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag.to_owned());
+        let words = std::iter::once("test".to_owned())
+            .chain(self.paths.iter().map(|path| path.display().to_string()))
+            .chain(option_args("--filter", &self.filter))
+            .chain(option_args("--set", &self.set))
+            .chain(flags);
+        Command::new(words, Some(hash.finalize().to_hex().to_string()))
+    }
+
+    fn no_checks_failure(&self) -> Failure {
+        let message = match self {
+            Self { rerun_failed: true, filter: Some(filter), .. } => {
+                format!("no failed check has `{filter}` in its name; omit --filter")
+            }
+            Self { rerun_failed: true, .. } => {
+                "none of these checks failed last time; omit --rerun-failed"
+                    .to_owned()
+            }
+            Self { filter: Some(filter), .. } => {
+                format!("no check has `{filter}` in its name; --list prints all names")
+            }
+            _ => "there is nothing to check; add [[expect]] to a scenario, or write its golden record \
+                  with --bless"
+                .to_owned(),
+        };
+        Failure::new(Exit::Vacuous, message)
+    }
+}
+
+impl Host for ConsoleDriver {
+    fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
+        load(path, overrides)
+    }
+
+    fn run_all(
+        &self,
+        count: usize,
+        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
+    ) -> Result<Vec<RunOutput>, RunError> {
+        let indices: Vec<_> = (0..count).collect();
+        runner::try_run_parallel(&indices, None, "runs", |&index, progress| run(index, progress))
+    }
+}
+
+impl From<TestError> for Failure {
+    fn from(error: TestError) -> Self {
+        match error {
+            TestError::Run(error) => error.into(),
+            TestError::Trace(error) => error.into(),
+            TestError::Read { path, error } => {
+                let message = match error.kind() {
+                    ErrorKind::NotFound => format!("{}: no such file or folder", path.display()),
+                    _ => format!("{} can't be read: {error}", path.display()),
+                };
+                Self::new(Exit::Usage, message)
+            }
+            TestError::Write { path, error } => Self::writing(&path, error),
+        }
+    }
+}
+
+/// Returns whether the environment `variable` is set and not empty.
+fn is_env_set(variable: &str) -> bool {
+    std::env::var_os(variable).is_some_and(|value| !value.is_empty())
+}
+
+/// Formats the names of all checks, one on each line.
+fn format_names(suites: &[TestSuite]) -> String {
+    suites.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
+}
+
+/// Formats one line for each check, then the details of those that did not pass, then the totals.
+fn format_results(checks: &[CheckRecord]) -> String {
+    let summary_line = |check: &CheckRecord| {
+        format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
+    };
+    let mut lines: Vec<_> = checks.iter().map(summary_line).collect();
+    for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
+        let CheckRecord { file, line, name, verdict, report, .. } = check;
+        let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
+        lines.push(format!("\n{} {file}{line_suffix}: {name}", verdict.word()));
+        lines.extend(report.lines().map(|line| format!("  {line}")));
+    }
+    lines.push(format!("\n{}\n", format_totals(checks)));
+    lines.join("\n")
+}
+
+/// Formats the number of checks with each verdict, such as "7 passed, 1 failed".
+fn format_totals(checks: &[CheckRecord]) -> String {
+    let verdicts = [
+        (CheckVerdict::Passed, "passed"),
+        (CheckVerdict::Failed, "failed"),
+        (CheckVerdict::Undecided, "not decided"),
+        (CheckVerdict::Vacuous, "vacuous"),
+        (CheckVerdict::Wrong, "invalid"),
+    ];
+    let count = |verdict| checks.iter().filter(|check| check.verdict == verdict).count();
+    let counts = verdicts.map(|(verdict, word)| (count(verdict), word)).into_iter();
+    let counts = counts.filter(|(count, _)| *count > 0);
+    counts.map(|(count, word)| format!("{count} {word}")).collect::<Vec<_>>().join(", ")
+}
+
+/// Writes the HTML report. `culprit_faxes` holds, for each check, the fax that explains its
+/// failure, if there is one.
+fn write_report(
+    mut report: ReportWriter<'_>,
+    checks: &[CheckRecord],
+    culprit_faxes: &[Option<CulpritFax>],
+    suites: &[TestSuite],
+) -> Result<(), Failure> {
+    report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
+    report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
+    let charts = test_runner::failure_charts(&ConsoleDriver, checks, culprit_faxes, suites)?;
+    for chart in &charts {
+        report.add_text(&chart.file, &chart.svg)?;
+    }
+    let figures = page::figures(checks);
+    report.finish(&figures, |command_and_files| {
+        page::html(checks, &format_totals(checks), (&charts, &figures), command_and_files)
+    })
+}
+
+/// Fails if writing to `path` would overwrite a file that is not XML.
+fn check_junit_path(path: &Path) -> Result<(), Failure> {
+    // Read only regular files: pipes and terminals have no contents to lose, and reading them would
+    // block.
+    let existing = if path.is_file() { fs::read(path).unwrap_or_default() } else { Vec::new() };
+    if existing.is_empty() || existing.starts_with(b"<?xml") {
+        return Ok(());
+    }
+    let message =
+        format_args!("{} exists and is not XML; choose another file for --junit", path.display());
+    Err(Failure::new(Exit::Usage, message))
+}
+
+fn write_junit(path: &Path, checks: &[CheckRecord], durations: &[Duration]) -> Result<(), Failure> {
+    let xml =
+        junit::xml_with_times(checks, durations).map_err(|error| Failure::writing(path, error))?;
+    path.parent()
+        .map_or(Ok(()), fs::create_dir_all)
+        .and_then(|()| fs::write(path, xml))
+        .map_err(|error| Failure::writing(path, error))
+}
+
+/// Returns the exit status for the most severe verdict, in the order of `CheckVerdict`. Invalid
+/// checks (`Wrong`) outrank failed ones, which outrank undecided ones.
+fn exit_status(checks: &[CheckRecord]) -> Exit {
+    match checks.iter().map(|check| check.verdict).max() {
+        Some(CheckVerdict::Passed) => Exit::Fine,
+        Some(CheckVerdict::Undecided) => Exit::Undecided,
+        Some(CheckVerdict::Failed) => Exit::CheckFailed,
+        Some(CheckVerdict::Wrong) => Exit::Usage,
+        Some(CheckVerdict::Vacuous) | None => Exit::Vacuous,
+    }
+}

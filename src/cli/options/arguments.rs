@@ -1,0 +1,74 @@
+//! Arguments that several commands share, and helpers that write arguments back as a command line.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use super::spelling;
+use crate::cli::output::scenario_notes;
+use crate::report::origin;
+use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
+use crate::study_store::fingerprint::fingerprint;
+
+/// The scenario file and the overrides to apply to it.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct ScenarioArguments {
+    /// The scenario file
+    #[arg(value_name = "FILE")]
+    pub(in crate::cli) file: PathBuf,
+    /// Random seed: any non-negative integer
+    #[arg(long, value_name = "N")]
+    pub(in crate::cli) seed: Option<u64>,
+    /// Override a scenario value, such as `server1.lines=6` or `length="2 h"`; repeatable
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub(in crate::cli) set: Vec<String>,
+}
+
+impl ScenarioArguments {
+    /// Loads the scenario and prints the notes about it.
+    pub(in crate::cli) fn load(&self) -> Result<LoadedScenario, ScenarioError> {
+        load(&self.file, &Overrides { seed: self.seed, set: self.set.clone() })
+            .inspect(|loaded| scenario_notes::print(&[&loaded.scenario]))
+    }
+
+    /// Returns the command line that runs `subcommand` on this scenario, together with a hash of
+    /// the scenario's content.
+    pub(in crate::cli) fn command_line(
+        &self,
+        subcommand: &str,
+        loaded: &LoadedScenario,
+    ) -> origin::Command {
+        let words = [subcommand.to_owned(), file_name(&self.file)].into_iter();
+        let words =
+            words.chain(option_args("--seed", self.seed)).chain(option_args("--set", &self.set));
+        origin::Command::new(words, Some(fingerprint(loaded, "")))
+    }
+}
+
+/// Loads a scenario, and names the bad rows of its logs. One policy has two names, `patent` and
+/// `seed`. From here on, output uses whichever of them the scenario file uses.
+pub(in crate::cli) fn load(
+    path: &Path,
+    overrides: &Overrides,
+) -> Result<LoadedScenario, ScenarioError> {
+    scenario::load(path, overrides).inspect(|loaded| {
+        spelling::adopt_from_scenario(loaded.text());
+        scenario_notes::print_new(loaded.page_notes());
+        scenario_notes::print_new(&loaded.log_notes);
+    })
+}
+
+/// Returns the last component of `path`, prefixed with `./` if it would otherwise be parsed as an
+/// option.
+pub(in crate::cli) fn file_name(path: &Path) -> String {
+    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
+    if name.starts_with('-') { format!("./{name}") } else { name }
+}
+
+/// Returns the command-line arguments that pass the option `name` once for each of `values`.
+pub(in crate::cli) fn option_args(
+    name: &str,
+    values: impl IntoIterator<Item = impl ToString>,
+) -> impl Iterator<Item = String> {
+    values.into_iter().flat_map(move |value| [name.to_owned(), value.to_string()])
+}

@@ -1,0 +1,9 @@
+//! Arguments and options that several commands share, and their help.
+
+pub(super) mod arguments;
+pub(super) mod help;
+pub(super) mod nodes;
+pub(super) mod policy_names;
+pub(super) mod policy_option;
+pub(super) mod search_terms;
+pub(super) mod spelling;

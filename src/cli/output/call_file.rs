@@ -1,0 +1,149 @@
+//! Writes the calls of a run as a HylaFAX `xferfaxlog`. Each call is written when it ends, so
+//! memory use stays constant. Calls between servers are omitted, because a HylaFAX log lists only
+//! faxes sent and received.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{BufWriter, Result, Write};
+use std::path::PathBuf;
+
+use super::folder::StagedFolder;
+use crate::cli::exit::Failure;
+use crate::cli::runner::ErrorSlot;
+use crate::ids::ServerId;
+use crate::protocol::CallEnd;
+use crate::record::events::{Annotation, AnnotationKind};
+use crate::report::xferfaxlog::{CallRecord, LogWriter};
+use crate::scenario::Scenario;
+use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
+use crate::units::{Span, Time};
+
+const FILE_NAME: &str = "xferfaxlog";
+
+/// An observer that writes one log record for each call.
+pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
+    writer: LogWriter<W>,
+    path: PathBuf,
+    scenario: &'r Scenario,
+    /// Receives the first write error, which stops the run.
+    error_slot: &'r ErrorSlot,
+    /// The latest annotation since the last call. A V.34 call has one just before its record.
+    annotation: Option<Annotation>,
+    /// The pages of the call that is about to be reported.
+    pages: u32,
+    /// Whether another fax follows in that call.
+    is_continued: bool,
+    is_shortened: bool,
+    /// The communication ID of each call in which another fax follows, by server and line.
+    open_calls: BTreeMap<(ServerId, u32), u32>,
+}
+
+impl<'r> CallLogWriter<'r, BufWriter<File>> {
+    /// Creates an empty log in `folder`.
+    pub(in crate::cli) fn new(
+        folder: &StagedFolder<'_>,
+        scenario: &'r Scenario,
+        error_slot: &'r ErrorSlot,
+    ) -> std::result::Result<Self, Failure> {
+        let file = BufWriter::with_capacity(1 << 16, folder.create(FILE_NAME)?);
+        Ok(Self::with_writer(file, folder.final_path(FILE_NAME), scenario, error_slot))
+    }
+}
+
+impl<'r, W: Write> CallLogWriter<'r, W> {
+    /// Writes the log to `out`. `path` is used only in error messages.
+    pub(super) fn with_writer(
+        out: W,
+        path: PathBuf,
+        scenario: &'r Scenario,
+        error_slot: &'r ErrorSlot,
+    ) -> Self {
+        Self {
+            writer: LogWriter::new(out),
+            path,
+            scenario,
+            error_slot,
+            annotation: None,
+            pages: 0,
+            is_continued: false,
+            is_shortened: false,
+            open_calls: BTreeMap::new(),
+        }
+    }
+
+    /// Flushes the log.
+    pub(in crate::cli) fn finish(self) -> std::result::Result<(), Failure> {
+        self.writer.finish().map_err(|error| Failure::writing(&self.path, error))
+    }
+
+    fn write(&mut self, now: Time, call: &FinishedCall) -> Result<()> {
+        let v34 = self.annotation.take().and_then(Annotation::v34_rate);
+        let is_outgoing = call.direction == Direction::Outgoing;
+        let open_call = self.open_calls.remove(&(call.server, call.line));
+        // A further fax in a call is connected from its start.
+        let answered = if open_call.is_some() { Some(call.dialled) } else { call.answered };
+        // For the server, an incoming call starts when it is answered. An unanswered one is not
+        // logged.
+        let start = if is_outgoing { Some(call.dialled) } else { answered };
+        let Some(start) = start else { return Ok(()) };
+        let record = CallRecord {
+            date: self.scenario.date(start),
+            sent: is_outgoing,
+            server: &self.scenario.servers[call.server.index()].name,
+            line: call.line + 1,
+            job: call.job.0,
+            terminal: &self.scenario.terminals[call.terminal.index()].name,
+            facsimile: &self.scenario.facsimiles[call.facsimile.index()].name,
+            params: call.answered.map_or(0, |_| call.session.params_with(v34)),
+            pages: self.pages,
+            job_time: now.since(start),
+            connection_time: answered.map_or(Span::ZERO, |answered| now.since(answered)),
+            reason: if self.is_shortened {
+                SHORTENED
+            } else {
+                failure_reason(call.end, is_outgoing)
+            },
+            dcs: &call.answered.map_or(String::new(), |_| call.session.dcs_with(v34)),
+        };
+        let id = self.writer.write_in_call(&record, open_call)?;
+        if self.is_continued {
+            self.open_calls.insert((call.server, call.line), id);
+        }
+        Ok(())
+    }
+}
+
+/// HylaFAX's message for a fax that it has shortened after a crash.
+const SHORTENED: &str = "Internal botch; bad post-page handling string";
+
+/// Returns HylaFAX's message for a failed call (from `ClassModem::callStatus` and the session
+/// errors of its Class 1 driver), or an empty string for a successful one.
+const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
+    match (call_end, is_outgoing) {
+        (CallEnd::Complete, _) => "",
+        (CallEnd::Busy, _) => "Busy signal detected",
+        (CallEnd::NoAnswer, _) => "No answer from remote",
+        (CallEnd::NotDialled | CallEnd::UnitFailed, _) => "Unknown problem",
+        (CallEnd::Broken, true) => "Unspecified Transmit Phase C error",
+        (CallEnd::Broken, false) => "T.30 T2 timeout, expected page not received",
+        (CallEnd::Unconfirmed, _) => "No response to EOP repeated 3 tries",
+    }
+}
+
+impl<W: Write> Observer for CallLogWriter<'_, W> {
+    fn annotate(&mut self, _: Time, annotation: &Annotation) {
+        self.annotation = Some(*annotation);
+        if let AnnotationKind::CallSummary { pages, is_continued, is_shortened } = annotation.0 {
+            (self.pages, self.is_continued, self.is_shortened) =
+                (pages, is_continued, is_shortened);
+        }
+    }
+
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let TraceEvent::CallOver(call) = event else { return };
+        if let Err(error) = self.write(now, call) {
+            let failure = Failure::writing(&self.path, error);
+            self.error_slot.borrow_mut().get_or_insert(failure);
+        }
+    }
+}

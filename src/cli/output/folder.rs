@@ -1,0 +1,244 @@
+//! Writes an output folder so that it appears either complete or not at all.
+//!
+//! Files are written to a temporary directory first. A new folder is then renamed into place. An
+//! existing folder is kept and only its files are replaced, because it may be a mount point or a
+//! shell's working directory. Files that faxsim did not write are never overwritten: each output
+//! folder has an origin file, `origin.json`, which records the command that wrote it and lists its
+//! files with their hashes.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::path::{self, Path, PathBuf};
+
+use tempfile::TempDir;
+
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::{interrupts, runner};
+use crate::report::origin::{self, Command, Origin};
+use crate::study_store::manifest::{StudyManifest, TEMP_PREFIX};
+
+/// A directory that even a freshly mounted volume may contain.
+const LOST_AND_FOUND: &str = "lost+found";
+
+/// An output folder whose files are staged until [`Self::publish`] is called.
+pub(in crate::cli) struct StagedFolder<'c> {
+    destination: PathBuf,
+    /// Holds the files until they are published. Removed on drop.
+    staging: TempDir,
+    force: bool,
+    command: &'c Command,
+}
+
+impl<'c> StagedFolder<'c> {
+    /// Starts staging a folder for `destination`. If the destination has contents, they must be the
+    /// output of the same `command`, or of any faxsim command if `force` is set.
+    pub(in crate::cli) fn new(
+        destination: &Path,
+        force: bool,
+        command: &'c Command,
+    ) -> Result<Self, Failure> {
+        // From here on, Ctrl-C must not skip the removal of the staging directory.
+        runner::listen_for_interrupts()?;
+        check_replaceable(destination, force, command)?;
+        let destination =
+            absolute_path(destination).map_err(|error| Failure::writing(destination, error))?;
+        // Stage in the destination or its nearest existing ancestor, because renaming works only
+        // within one file system.
+        let staging_parent =
+            destination.ancestors().find(|path| path.exists()).unwrap_or(&destination);
+        let staging = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(staging_parent);
+        let staging = staging.map_err(|error| Failure::writing(staging_parent, error))?;
+        interrupts::remove_on_exit(staging.path());
+        let folder = Self { destination, staging, force, command };
+        fs::create_dir(folder.staged_path())
+            .map_err(|error| Failure::writing(&folder.destination, error))?;
+        Ok(folder)
+    }
+
+    fn staged_path(&self) -> PathBuf {
+        self.staging.path().join("new")
+    }
+
+    /// Creates the file `name` in the folder.
+    pub(in crate::cli) fn create(&self, name: &str) -> Result<File, Failure> {
+        let _deferral = interrupts::defer_exit();
+        File::create(self.staged_path().join(name))
+            .map_err(|error| Failure::writing(&self.final_path(name), error))
+    }
+
+    /// Creates the file `name` in the folder and fills it by calling `write_contents`.
+    pub(in crate::cli) fn write(
+        &self,
+        name: &str,
+        write_contents: &dyn Fn(File) -> csv::Result<()>,
+    ) -> Result<(), Failure> {
+        write_contents(self.create(name)?)
+            .map_err(|error| Failure::writing(&self.final_path(name), error))
+    }
+
+    /// Returns the path that the file `name` will have once published, for use in messages.
+    pub(super) fn final_path(&self, name: &str) -> PathBuf {
+        self.destination.join(name)
+    }
+
+    /// Moves the staged files to the destination.
+    pub(in crate::cli) fn publish(self) -> Result<(), Failure> {
+        self.record_hashes()?;
+        let _deferral = interrupts::defer_exit();
+        check_replaceable(&self.destination, self.force, self.command)?;
+        if self.destination.exists() {
+            return self.replace_files();
+        }
+        self.rename_into_place().map_err(|error| Failure::writing(&self.destination, error))
+    }
+
+    /// Adds the hash of each staged file to the staged origin file.
+    fn record_hashes(&self) -> Result<(), Failure> {
+        let folder = self.staged_path();
+        let Some(mut origin) = read_origin(&folder) else { return Ok(()) };
+        for name in &origin.files {
+            let hash = hash_of(&folder.join(name));
+            let hash = hash.map_err(|error| Failure::writing(&self.final_path(name), error))?;
+            origin.hashes.insert(name.clone(), hash);
+        }
+        self.write(origin::FILE, &|mut out| Ok(out.write_all(origin.to_json().as_bytes())?))
+    }
+
+    fn rename_into_place(&self) -> io::Result<()> {
+        self.destination.parent().map_or(Ok(()), fs::create_dir_all)?;
+        fs::rename(self.staged_path(), &self.destination)
+    }
+
+    /// Replaces the files of an existing folder. While this is under way, a temporary origin file
+    /// with an empty command marks the folder as unfinished. That file lists both the old and the
+    /// new files, so that a later command may overwrite them after a crash.
+    fn replace_files(&self) -> Result<(), Failure> {
+        let (staged_dir, destination) = (self.staged_path(), &self.destination);
+        let staged_origin_path = staged_dir.join(origin::FILE);
+        let new_files =
+            fs::read_to_string(&staged_origin_path).ok().and_then(|text| Origin::from_json(&text));
+        let new_files = new_files.map_or_else(Vec::new, |origin| origin.files);
+        // The user may have removed some of the old files.
+        let existing =
+            file_names(destination).map_err(|error| Failure::writing(destination, error))?;
+        let mut old_files = read_origin(destination).map_or_else(Vec::new, |origin| origin.files);
+        old_files.retain(|name| existing.contains(name));
+        let all_files = new_files.iter().chain(&old_files).cloned().collect();
+        let unfinished_origin_path = self.staging.path().join(origin::FILE);
+        let text = Origin::new(Command::new([], None), None, all_files).to_json();
+        fs::write(&unfinished_origin_path, text)
+            .map_err(|error| Failure::writing(&unfinished_origin_path, error))?;
+        let replace = |source: &Path, name: &str| {
+            let target = destination.join(name);
+            fs::rename(source, &target).map_err(|error| Failure::writing(&target, error))
+        };
+        replace(&unfinished_origin_path, origin::FILE)?;
+        for name in &new_files {
+            replace(&staged_dir.join(name), name)?;
+        }
+        for name in old_files.iter().filter(|name| !new_files.contains(name)) {
+            let obsolete_path = destination.join(name);
+            fs::remove_file(&obsolete_path)
+                .map_err(|error| Failure::writing(&obsolete_path, error))?;
+        }
+        replace(&staged_origin_path, origin::FILE)
+    }
+}
+
+/// Returns the absolute form of `path`, canonicalized where possible. On Windows it is never
+/// canonicalized, because canonical paths there start with `\\?\`, which is unsuitable for display.
+pub(in crate::cli) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
+    let canonical = if cfg!(windows) { path::absolute(path) } else { fs::canonicalize(path) };
+    canonical.or_else(|_| path::absolute(path))
+}
+
+fn read_origin(folder: &Path) -> Option<Origin> {
+    let text = fs::read_to_string(folder.join(origin::FILE)).ok()?;
+    Origin::from_json(&text)
+}
+
+/// Returns a short hash of the file at `path`. It ignores carriage returns, which Git may add.
+fn hash_of(path: &Path) -> io::Result<String> {
+    let (mut file, mut hasher) = (File::open(path)?, blake3::Hasher::new());
+    let mut buffer = vec![0; 1 << 16];
+    loop {
+        let length = file.read(&mut buffer)?;
+        if length == 0 {
+            return Ok(hasher.finalize().to_hex()[..16].to_owned());
+        }
+        for piece in buffer[..length].split(|&byte| byte == b'\r') {
+            hasher.update(piece);
+        }
+    }
+}
+
+/// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
+/// user data.
+pub(in crate::cli) fn is_ignorable(name: &str) -> bool {
+    name.starts_with(TEMP_PREFIX) || name == LOST_AND_FOUND
+}
+
+/// Fails if `destination` contains files that faxsim did not write or, unless `force` is set, the
+/// output of a different command.
+fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Result<(), Failure> {
+    let refuse = |reason: &str| {
+        Err(Failure::new(Exit::Usage, format!("{} {reason}", destination.display())))
+    };
+    let names = match file_names(destination) {
+        Ok(names) => names,
+        Err(_) if fs::symlink_metadata(destination).is_err() => return Ok(()),
+        Err(error) if error.kind() == ErrorKind::NotADirectory => {
+            return refuse("is not a folder; choose a new folder name");
+        }
+        Err(error) => return Err(Failure::writing(destination, error)),
+    };
+    let origin = read_origin(destination);
+    let is_ours = |name: &String| {
+        origin.as_ref().is_some_and(|origin| name == origin::FILE || origin.files.contains(name))
+    };
+    if let Some(other) = names.iter().find(|name| !is_ours(name)) {
+        if matches!(StudyManifest::read(destination), Ok(Some(_))) {
+            return refuse("holds the runs of a study; choose another folder");
+        }
+        return refuse(&format!(
+            "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
+        ));
+    }
+    let is_changed = |name: &&String| {
+        let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(*name));
+        recorded.is_some_and(|recorded| {
+            hash_of(&destination.join(name)).is_ok_and(|it| it != *recorded)
+        })
+    };
+    if let Some(changed) = names.iter().find(is_changed) {
+        return refuse(&format!(
+            "contains {changed}, which has been changed since faxsim wrote it, so it will not be overwritten; move it, or choose another folder"
+        ));
+    }
+    // An empty command marks an unfinished folder, which any command may replace.
+    match origin {
+        Some(origin)
+            if !force && !origin.command.words.is_empty() && origin.command != *command =>
+        {
+            refuse(
+                "contains the output of a different command; choose another folder or use --force",
+            )
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns the sorted names in `folder`, except for ignorable ones. Names of subfolders end in `/`.
+fn file_names(folder: &Path) -> io::Result<Vec<String>> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let slash = if entry.file_type()?.is_file() { "" } else { "/" };
+        if !is_ignorable(&name) {
+            names.push(name + slash);
+        }
+    }
+    names.sort_unstable();
+    Ok(names)
+}

@@ -1,0 +1,120 @@
+//! `--report DIR`: writes a command's results to a folder as an HTML page with its charts and data.
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use super::folder::StagedFolder;
+use super::screen;
+use crate::cli::exit::Failure;
+use crate::report::diagram::Diagram;
+use crate::report::figure::Figure;
+use crate::report::origin::{self, Command, Origin};
+use crate::report::page;
+use crate::scenario::Scenario;
+
+/// The options of commands that can write a report.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct ReportArguments {
+    /// Write a report to this folder: index.html, its charts, and their data as CSV
+    #[arg(long, value_name = "DIR")]
+    report: Option<PathBuf>,
+    /// Open the report in your browser
+    #[arg(long, requires = "report")]
+    open: bool,
+    /// Replace the folder even if a different faxsim command created it
+    #[arg(long, requires = "report")]
+    force: bool,
+}
+
+impl ReportArguments {
+    /// Returns the report's folder, if a report was requested.
+    pub(in crate::cli) fn folder(&self) -> Option<&Path> {
+        self.report.as_deref()
+    }
+
+    /// Starts the report of `command`, if one was requested. Fails if the folder may not be
+    /// overwritten.
+    pub(in crate::cli) fn start<'c>(
+        &self,
+        command: &'c Command,
+    ) -> Result<Option<ReportWriter<'c>>, Failure> {
+        self.folder().map(|path| ReportWriter::start(path, self.force, command)).transpose()
+    }
+
+    /// Opens the report in the browser if `--open` was given.
+    pub(in crate::cli) fn open_if_requested(&self) -> Result<(), Failure> {
+        match self.folder() {
+            Some(path) if self.open => screen::open(&path.join(page::FILE)),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Collects the files of a report in a staging folder, so that they appear at their final path
+/// together.
+pub(in crate::cli) struct ReportWriter<'c> {
+    folder: StagedFolder<'c>,
+    command: &'c Command,
+    files: Vec<String>,
+}
+
+impl<'c> ReportWriter<'c> {
+    /// Starts the report of `command` in the folder `path`. Fails if the folder may not be
+    /// overwritten.
+    pub(in crate::cli) fn start(
+        path: &Path,
+        force: bool,
+        command: &'c Command,
+    ) -> Result<Self, Failure> {
+        let folder = StagedFolder::new(path, force, command)?;
+        Ok(Self { folder, command, files: Vec::new() })
+    }
+}
+
+impl ReportWriter<'_> {
+    /// Adds the file `name` by calling `write_contents` on it.
+    pub(in crate::cli) fn add(
+        &mut self,
+        name: &str,
+        write_contents: &dyn Fn(&mut dyn Write) -> csv::Result<()>,
+    ) -> Result<(), Failure> {
+        self.folder.write(name, &|mut out| write_contents(&mut out))?;
+        self.files.push(name.to_owned());
+        Ok(())
+    }
+
+    /// Adds the file `name`, containing `text`.
+    pub(in crate::cli) fn add_text(&mut self, name: &str, text: &str) -> Result<(), Failure> {
+        self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
+    }
+
+    /// Adds the diagram of the site of `scenario`, and returns it for the page.
+    pub(in crate::cli) fn add_diagram(&mut self, scenario: &Scenario) -> Result<Diagram, Failure> {
+        let diagram = Diagram::of_site(scenario);
+        let (name, svg) = diagram.file();
+        self.add_text(&name, &svg)?;
+        Ok(diagram)
+    }
+
+    /// Adds the charts, the HTML page and `origin.json` (which records the command), then publishes
+    /// the folder by moving it from its staging location to its final path. `render_html` renders
+    /// the page from the command and the names of the other files.
+    pub(in crate::cli) fn finish(
+        mut self,
+        figures: &[Figure],
+        render_html: impl FnOnce((&Command, &[&str])) -> String,
+    ) -> Result<(), Failure> {
+        for figure in figures {
+            self.add_text(&format!("{}.svg", figure.name), &figure.svg)?;
+        }
+        let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
+        let html = render_html((self.command, &file_names));
+        self.add_text(page::FILE, &html)?;
+        let Self { folder, command, files } = self;
+        let origin_json = Origin::new(command.clone(), None, files).to_json();
+        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
+        folder.publish()
+    }
+}

@@ -1,0 +1,51 @@
+//! Prints notes and warnings about a scenario's values and image files to standard error.
+
+use std::collections::BTreeSet;
+use std::io::{self, Write};
+use std::path::Path;
+use std::sync::{Mutex, PoisonError};
+
+use crate::scenario::{self, Overrides, Scenario};
+
+/// The notes printed so far. A command may load one file many times, with different overrides.
+static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+
+/// Prints the new notes and warnings about the values of `variations`.
+pub(in crate::cli) fn print(variations: &[&Scenario]) {
+    print_new(&scenario::notes(variations));
+    print_labelled("warning", &scenario::warnings(variations));
+    print_new(&variations.iter().filter_map(|it| it.availability_warning()).collect::<Vec<_>>());
+}
+
+/// Like [`print()`], for a command that has loaded `base` from `file` with the overrides `set`, but
+/// runs it only with one of `choices`, which are further overrides. Those may answer a note, for
+/// example by choosing the policy.
+pub(in crate::cli) fn print_for_choices(
+    base: &Scenario,
+    file: &Path,
+    set: &[String],
+    choices: &[Vec<String>],
+) {
+    if scenario::notes(&[base]).is_empty() && scenario::warnings(&[base]).is_empty() {
+        return;
+    }
+    let mut variations = Vec::new();
+    for choice in choices.iter().filter(|choice| !choice.is_empty()) {
+        // The command itself reports a choice that is invalid.
+        let loaded = scenario::load(file, &Overrides { seed: None, set: [set, choice].concat() });
+        variations.extend(loaded.ok().map(|loaded| loaded.scenario));
+    }
+    if variations.is_empty() { print(&[base]) } else { print(&Vec::from_iter(&variations)) }
+}
+
+/// Prints those of `notes` that have not been printed yet.
+pub(in crate::cli) fn print_new(notes: &[impl ToString]) {
+    print_labelled("note", notes);
+}
+
+fn print_labelled(label: &str, notes: &[impl ToString]) {
+    let mut printed = PRINTED.lock().unwrap_or_else(PoisonError::into_inner);
+    for note in notes.iter().map(ToString::to_string).filter(|note| printed.insert(note.clone())) {
+        let _ = writeln!(io::stderr(), "{label}: {note}");
+    }
+}

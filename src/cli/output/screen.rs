@@ -1,0 +1,64 @@
+//! Presents output to the user: printing to standard output, the terminal width, and opening pages
+//! in a browser.
+
+use std::borrow::Cow;
+use std::io::{self, BufWriter, ErrorKind, IsTerminal as _, StdoutLock, Write};
+use std::path::Path;
+
+use clap::CommandFactory as _;
+
+use crate::cli::Cli;
+use crate::cli::exit::{Exit, Failure};
+use crate::report::format;
+
+/// Returns the output width in columns, from `COLUMNS` or else the terminal; `None` if neither
+/// gives one.
+pub(in crate::cli) fn width() -> Option<u16> {
+    let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
+    columns.or_else(|| comfy_table::Table::new().width()).filter(|&columns| columns > 0)
+}
+
+/// Returns whether a command prints only what fits on a screen: on a terminal, unless the user wants
+/// `all`.
+pub(in crate::cli) fn is_brief(all: bool) -> bool {
+    !all && io::stdout().is_terminal()
+}
+
+/// Replaces `faxsim` with the running program's name in the commands that `text` suggests. The
+/// names differ in a user's program that is built on this library.
+pub(in crate::cli) fn with_program_name(text: &str) -> Cow<'_, str> {
+    let program = format::program_name();
+    if program == "faxsim" {
+        return Cow::Borrowed(text);
+    }
+    let cli = Cli::command();
+    let subcommands = cli.get_subcommands().map(clap::Command::get_name);
+    Cow::Owned(subcommands.fold(text.to_owned(), |text, subcommand| {
+        text.replace(&format!("faxsim {subcommand}"), &format!("{program} {subcommand}"))
+    }))
+}
+
+/// Prints `text`, adapting suggested commands to the program's name. For large output, use
+/// [`stream`]. ANSI styles are kept only on a terminal and without `NO_COLOR`. A broken pipe is
+/// ignored, so that the command still finishes its remaining work.
+pub(in crate::cli) fn print(text: &str) -> Result<(), Failure> {
+    let mut out = anstream::stdout().lock();
+    let printed = out.write_all(with_program_name(text).as_bytes()).and_then(|()| out.flush());
+    match printed {
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Failure::printing(&error)),
+        _ => Ok(()),
+    }
+}
+
+/// Returns buffered standard output, for large amounts of unstyled text.
+pub(in crate::cli) fn stream() -> BufWriter<StdoutLock<'static>> {
+    BufWriter::with_capacity(1 << 16, io::stdout().lock())
+}
+
+/// Opens `page` in the user's browser.
+pub(in crate::cli) fn open(page: &Path) -> Result<(), Failure> {
+    ::open::that_detached(page).map_err(|_| {
+        let message = format_args!("cannot open {}: no browser could be started", page.display());
+        Failure::new(Exit::Unwritable, message)
+    })
+}
