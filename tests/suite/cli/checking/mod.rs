@@ -1,0 +1,13 @@
+//! Tests of the commands that check protocols and scenarios.
+
+mod check;
+mod custom_protocol;
+mod fuzz;
+mod golden;
+mod hardened;
+mod live;
+mod mutants;
+mod nodes;
+mod replay;
+mod test;
+mod verification_reports;

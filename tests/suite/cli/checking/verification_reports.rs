@@ -1,0 +1,189 @@
+//! Tests the reports of `faxsim test`, `fuzz` and `check`: the HTML page and the files next to it.
+
+use std::fs;
+use std::path::Path;
+
+use crate::cli::{OFFICE, TestDir, file_names};
+
+/// Returns an office scenario with one passing and one failing expectation.
+fn office_with_failing_check() -> String {
+    format!("{OFFICE}\n[[expect]]\nthat = [\"lost == 0\", \"delivered == 7\"]\n")
+}
+
+/// Returns whether the file `name` is an action log: a counterexample that `faxsim replay` can run.
+fn is_action_log(name: &str) -> bool {
+    Path::new(name).extension().is_some_and(|extension| extension == "log")
+}
+
+#[test]
+fn report_of_faxsim_test_leads_with_the_failed_checks() {
+    let dir = TestDir::new(&office_with_failing_check());
+    let output = dir.faxsim("test office.toml --report page");
+    let without_report = dir.faxsim("test office.toml");
+    assert_eq!(
+        (output.code, &output.stdout),
+        (1, &without_report.stdout),
+        "a report changes nothing else"
+    );
+    let expected_files = ["checks.csv", "exact-values.csv", "index.html", "origin.json"];
+    assert_eq!(file_names(&dir.path("page")), expected_files);
+    let read = |name: &str| fs::read_to_string(dir.path("page").join(name)).unwrap();
+    let page = read("index.html");
+    assert!(page.contains("<h1>1\u{a0}of 2\u{a0}checks failed.</h1>"), "{page}");
+    assert!(page.contains("expected  delivered == 7\nseen      3\n"), "{page}");
+    assert!(page.contains("faxsim test office.toml --report DIR"), "{page}");
+    let rows = read("checks.csv");
+    let rows: Vec<_> = rows.lines().collect();
+    assert_eq!(rows[0], "file,line,check,verdict,seen");
+    assert!(rows[1].ends_with(",lost == 0,ok,0"), "{rows:?}");
+    assert!(rows[2].ends_with(",delivered == 7,FAIL,3"), "{rows:?}");
+    // The same command may overwrite the report; a different command may not.
+    assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
+    let refused = dir.faxsim("test office.toml --filter lost --report page");
+    assert_eq!(refused.code, 2);
+    assert!(refused.stderr.contains("contains the output of a different command"), "{refused:?}");
+    assert_eq!(dir.faxsim("test office.toml --filter lost --report page --force").code, 0);
+}
+
+/// `--bless` stores a run's results as the scenario's golden record, with which later runs are
+/// compared.
+#[test]
+fn golden_mismatch_gets_a_sequence_chart() {
+    let dir = TestDir::new(OFFICE);
+    assert_eq!(dir.faxsim("test office.toml --bless").code, 0);
+    assert_eq!(dir.faxsim("test office.toml --report before").code, 0);
+    assert!(!dir.path("before/run-1.svg").exists(), "a matching run needs no chart");
+    let delayed = OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = [\"0 s\", \"2 s\"]");
+    fs::write(dir.path("office.toml"), delayed).unwrap();
+    assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    assert!(page.contains("FAIL golden") && page.contains("\"run-1.svg\""), "{page}");
+    let chart = fs::read_to_string(dir.path("page/run-1.svg")).unwrap();
+    assert_eq!(dir.faxsim("trace office.toml --format svg").stdout, chart);
+}
+
+/// An exact value is a theoretical result that an expectation names after `~`.
+#[test]
+fn exact_values_are_plotted() {
+    let expectation = "\n[[expect]]\nthat = [\"offered ~ 7.7\"]\nreplications = 3\n";
+    let random_arrivals = OFFICE.replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"");
+    let dir = TestDir::new(&(random_arrivals + expectation));
+    dir.faxsim("test office.toml --report page");
+    assert!(dir.path("page/exact-values.svg").exists());
+    let values = fs::read_to_string(dir.path("page/exact-values.csv")).unwrap();
+    let row = values.lines().nth(1).expect("one exact value");
+    assert!(row.starts_with("office.toml,\"offered ~ 7.7, mean of 3 runs\",7.7,"), "{row}");
+}
+
+/// The policy `seed` is the patent's protocol, which violates invariants. The `marks` files show
+/// the fuzzer's coverage.
+#[test]
+fn fuzz_report_includes_counterexamples() {
+    let dir = TestDir::new(OFFICE);
+    let command_line = "fuzz office.toml --set rules=seed --runs 60";
+    let output = dir.faxsim(&format!("{command_line} --report page"));
+    assert_eq!(output.code, 1, "{output:?}");
+    // Without `--report`, counterexamples go to the folder `found`.
+    assert!(!dir.path("found").exists(), "all files belong in the report folder");
+    let files = file_names(&dir.path("page"));
+    let log = files.iter().find(|name| is_action_log(name)).expect("a log");
+    let stem = log.strip_suffix(".log").unwrap();
+    for expected in [format!("{stem}.toml"), "marks.csv".to_owned(), "marks.svg".to_owned()] {
+        assert!(files.contains(&expected), "{expected}: {files:?}");
+    }
+    assert!(output.stdout.contains(&format!("faxsim replay page/{log}")), "{}", output.stdout);
+    let replayed = dir.faxsim(&format!("replay page/{log}"));
+    assert_eq!(replayed.code, 1, "the log should reproduce the violation: {replayed:?}");
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    for expected in ["<dd>60</dd>", "Violated: ", "can get ", "Event log", log] {
+        assert!(page.contains(expected), "{expected}");
+    }
+    let coverage = fs::read_to_string(dir.path("page/marks.csv")).unwrap();
+    assert!(coverage.contains("\ndocument accepted,"), "{coverage}");
+    // `--report` and `--out` cannot be combined.
+    assert_eq!(dir.faxsim(&format!("{command_line} --report page --out other")).code, 2);
+}
+
+#[test]
+fn time_limited_fuzz_report_states_the_run_count() {
+    let dir = TestDir::new(OFFICE);
+    let output = dir.faxsim("fuzz office.toml --set rules=hardened --for 100ms --report page");
+    let runs = output.stdout.split(' ').next().unwrap();
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    let hint = format!("use <code>--runs {runs}</code> to stop at the same point");
+    assert!(page.contains(&hint), "{hint}: {page}");
+}
+
+/// The patent's protocol (`seed`) violates three invariants, and each gets one log.
+#[test]
+fn check_report_includes_shortest_counterexamples() {
+    let dir = TestDir::new(OFFICE);
+    let output = dir.faxsim("check --rules seed --report page");
+    assert_eq!(output.code, 1, "{output:?}");
+    let files = file_names(&dir.path("page"));
+    let logs: Vec<_> = files.iter().filter(|name| is_action_log(name)).collect();
+    assert_eq!(logs.len(), 3, "{files:?}");
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    for expected in ["2 servers, 1 fax", "A fax can get stuck", "Shortest counterexample: 5 steps"]
+    {
+        assert!(page.contains(expected), "{expected}");
+    }
+    for log in logs {
+        assert_eq!(dir.faxsim(&format!("replay page/{log}")).code, 1, "{log}");
+    }
+    let depths = fs::read_to_string(dir.path("page/depths.csv")).unwrap();
+    let printed_state_count = output
+        .stdout
+        .split(" states (search complete)")
+        .next()
+        .and_then(|it| it.rsplit('\n').next());
+    let state_count_in_last_row = depths.lines().last().and_then(|row| row.rsplit(',').next());
+    assert_eq!(state_count_in_last_row, printed_state_count, "the last row has all states");
+}
+
+/// The report has a specific heading for each invariant that it knows. Any other invariant gets a
+/// generic heading, and only that heading contains the word "invariant".
+#[test]
+fn each_known_invariant_has_a_specific_heading() {
+    use faxsim::report::origin::Command;
+    use faxsim::report::page::{search, violation::ViolationReport};
+    use faxsim::verify::fuzz::campaign::DETERMINISM;
+    use faxsim::verify::invariants as invariant_names;
+
+    let known = [
+        invariant_names::NO_JOB_LOST,
+        invariant_names::REPORTED_ONCE,
+        invariant_names::DELIVERED_ONCE,
+        invariant_names::REQUESTS_ARE_VALID,
+        invariant_names::EVERY_JOB_COMPLETES,
+        invariant_names::NO_RESOURCE_LEAKED,
+        DETERMINISM,
+    ];
+    let heading_for = |invariant| {
+        let counterexample = ViolationReport {
+            law: invariant,
+            what: String::new(),
+            told: Vec::new(),
+            actions: Vec::new(),
+            chart: None,
+            story: Vec::new(),
+            files: Vec::new(),
+        };
+        let summary = search::SearchSummary {
+            system: "",
+            states: 1,
+            transitions: 0,
+            depth: 0,
+            octets: 1,
+            is_exhausted: true,
+            never: Vec::new(),
+        };
+        let command = Command::new(["check".to_owned()], None);
+        let page = search::html(&summary, &[counterexample], &[], (&command, &[]));
+        page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().to_owned()
+    };
+    assert_eq!(heading_for("another"), "An invariant can be violated: another.");
+    for invariant in known {
+        assert!(!heading_for(invariant).contains("invariant"), "{invariant}");
+    }
+}

@@ -1,0 +1,66 @@
+//! Checks that the commands accept and show the service metrics.
+
+use std::fs;
+
+use crate::cli::TestDir;
+
+const BACKLOG: &str = include_str!("../../../fixtures/failover/backlog.toml");
+const YEAR: &str = include_str!("../../../fixtures/failover/year.toml");
+
+#[test]
+fn service_metrics_are_found_by_their_usual_names() {
+    let dir = TestDir::new("");
+    for (term, metric) in [
+        ("backlog", "backlog.max"),
+        ("backlog", "recovery_time"),
+        ("recovery", "recovery_time"),
+        ("availability", "incoming.availability"),
+        ("availability", "downtime"),
+        ("RTO", "downtime.max"),
+    ] {
+        let found = dir.faxsim(&format!("metrics {term}")).expect_success();
+        assert!(found.contains(&format!("\n{metric}\t")), "{term}: {found}");
+    }
+}
+
+#[test]
+fn run_reports_when_the_backlog_is_cleared() {
+    let dir = TestDir::new(BACKLOG);
+    let metrics = &dir.faxsim("run office.toml --json").json()["metrics"];
+    let value = |name: &str| metrics[name].as_f64().expect("the metric has a value");
+    // Some 83 faxes meet a spare capacity of 30 an hour.
+    assert!((78.0..=90.0).contains(&value("backlog.max")), "{metrics}");
+    assert!((2.5..3.0).contains(&(value("recovery_time") / 3_600.0)), "{metrics}");
+    let text = dir.faxsim("run office.toml").expect_success();
+    assert!(text.contains("service availability 90.0 %, downtime 1 h 00 min\n"), "{text}");
+    let text = dir.faxsim("run office.toml --set fax.lines=3").expect_success();
+    assert!(text.contains("not recovered by the end"), "{text}");
+}
+
+#[test]
+fn plan_finds_the_lines_that_clear_the_backlog_in_time() {
+    let dir = TestDir::new(BACKLOG);
+    let target = "recovery_time <= 1 h";
+    let plan = dir.run(["plan", "office.toml", "--choose", "fax.lines=1..12", "--target", target]);
+    let text = plan.expect_success();
+    assert!(text.contains("fax.lines = 6"), "{text}");
+}
+
+#[test]
+fn expectations_on_a_backlog_that_never_clears_fail() {
+    let expect = "\n[[expect]]\nthat = [\"availability >= 89 %\", \"recovery_time < 30 d\"]\n";
+    TestDir::new(&format!("{BACKLOG}{expect}")).faxsim("test office.toml").expect_success();
+    let overloaded = BACKLOG.replace("lines = 4", "lines = 3");
+    assert_eq!(TestDir::new(&(overloaded + expect)).faxsim("test office.toml").code, 1);
+}
+
+#[test]
+fn report_of_a_year_shows_its_length_and_a_time_axis() {
+    let dir = TestDir::new(&YEAR.replace("2 /h", "1 /d"));
+    let text = dir.faxsim("run office.toml --report out").expect_success();
+    assert!(text.contains("from Mon 08:00 to Tue 08:00 (day 366)"), "{text}");
+    let page = fs::read_to_string(dir.path("out/index.html")).expect("the page exists");
+    for expected in ["365 d from Mon 08:00", ">120 d<", ">300 d<"] {
+        assert!(page.contains(expected), "{expected}");
+    }
+}

@@ -1,0 +1,591 @@
+//! The page of `faxsim failover`: its claims are checked with the commands that it names.
+
+use std::fs;
+
+use serde_json::Value;
+
+use crate::browser;
+use crate::cli::TestDir;
+use crate::support::{doc_figures, showcase};
+
+const EXAMPLE: &str = include_str!("../../../../scenarios/two-data-centres.toml");
+
+/// Returns a small site in which `servers` share the traffic of one number.
+fn site(servers: u32, lines: u32, extra: &str) -> String {
+    format!(
+        "rules = 'conventional'\nlength = '3 h'\nlans.lan.rate = '1 Gbit/s'\n\
+         servers.fax = {{ count = {servers}, lines = {lines}, storage = '1 GiB', imaging-rate = '400 Mbit/s' }}\n\
+         hunt-groups.main.servers = ['fax']\n\
+         terminals.pc = {{ count = {servers}, server = 'fax', number = 'main' }}\n\
+         traffic = [{{ rate = '40 /h' }}, {{ from = 'remote', rate = '40 /h' }}]\n{extra}"
+    )
+}
+
+fn between<'t>(text: &'t str, start: &str, end: &str) -> &'t str {
+    let (_, rest) = text.split_once(start).unwrap_or_else(|| panic!("no {start} in {text}"));
+    rest.split(end).next().unwrap()
+}
+
+fn read_page(dir: &TestDir) -> String {
+    fs::read_to_string(dir.path("page/index.html")).unwrap()
+}
+
+fn changes_heading(page: &str) -> &str {
+    between(page, "id=\"changes\"><h2>", "<")
+}
+
+/// Runs the page's command with all changes, as a user would in a shell.
+fn rerun(dir: &TestDir, page: &str) -> Value {
+    let command = between(between(page, "id=\"changes\"", "</section>"), "<pre>faxsim ", "</pre>");
+    let command = command.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<");
+    let script = format!("\"$0\" {command} --json");
+    let output = dir.command_for("sh", ["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).output();
+    serde_json::from_slice(&output.unwrap().stdout).unwrap()
+}
+
+/// Returns the names of the failures with `verdict`, or of all.
+fn failures(findings: &Value, verdict: Option<&str>) -> Vec<String> {
+    let mut names = Vec::new();
+    for failure in findings["failures"].as_array().unwrap() {
+        if verdict.is_none_or(|it| failure["verdict"] == it) {
+            let all = failure["identical"].as_array().unwrap().iter().chain([&failure["part"]]);
+            names.extend(all.map(|it| it.as_str().unwrap().to_owned()));
+        }
+    }
+    names
+}
+
+#[test]
+#[cfg(unix)]
+fn changes_hold_when_their_command_is_run() {
+    let trunk = "trunks.sip.channels = 6";
+    for (servers, lines, extra) in
+        [(2, 3, ""), (3, 1, trunk), (2, 6, "failover = true"), (1, 6, trunk)]
+    {
+        let dir = TestDir::new(&site(servers, lines, extra));
+        let targets = [
+            "--target",
+            "calls.incoming.answered >= 90 %",
+            "--target",
+            "outgoing.within(10 min) >= 85 %",
+        ];
+        let options =
+            ["failover", "office.toml", "--replications", "10", "--json", "--report", "page"];
+        let before = dir.run(options.into_iter().chain(targets)).json();
+        let page = read_page(&dir);
+        let after = rerun(&dir, &page);
+        let (heading, all) = (changes_heading(&page), failures(&after, None).len());
+        assert!(heading.contains(&format!("missed in 1 of {all} failures")), "{heading}: {all}");
+        for name in failures(&after, Some("inconclusive")) {
+            assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
+        }
+        let listed = between(&page, "<ol class=\"changes\">", "</ol>");
+        let command = between(between(&page, "id=\"changes\"", "</section>"), "<pre>", "</pre>");
+        let options = listed.split("<span>").skip(1).map(|it| it.split("</span>").next().unwrap());
+        for option in options {
+            assert!(command.contains(option), "{option} is not in {command}");
+        }
+        // Nothing replaces the only LAN.
+        assert_eq!(failures(&after, Some("missed")), ["lan"], "{servers} servers: {heading}");
+        assert!(page.contains("cut off in the failure of lan."));
+        assert!(failures(&before, Some("missed")).len() > 1);
+    }
+}
+
+/// The limit is the mean of the runs, so no number of them can decide it. Half of the callers get no
+/// answer until the load balancer notices the failure.
+#[test]
+#[cfg(unix)]
+fn failure_at_the_limit_gets_the_setting_that_settles_it() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '30 min'\nservers.fax = { count = 2, lines = 8 }\n\
+         hunt-groups.front = { servers = ['fax'], routing = 'round-robin', overflow = true, health-check-delay = '5 min' }\n\
+         terminals.pc = { count = 2, server = 'fax', number = 'front' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '30 s' }\n\
+         traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n",
+    );
+    let analyse = |limit: f64, options: &str| {
+        let target = format!("calls.incoming.answered >= {limit}");
+        let options = format!("failover office.toml --part fax1 --for 15min --json {options}");
+        dir.run(options.split(' ').chain(["--target", &target])).json()
+    };
+    let mean = &analyse(0.5, "--replications 200")["failures"][0]["targets"][0]["mean"];
+    let before = analyse(mean.as_f64().unwrap() - 1e-4, "--report page");
+    assert_eq!(failures(&before, Some("inconclusive")), ["fax1"]);
+    let page = read_page(&dir);
+    assert_eq!(changes_heading(&page), "With 1 change, the targets hold in the failures tried");
+    assert!(between(&page, "<ol class=\"changes\">", "</ol>").contains("health-check-delay"));
+    assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+}
+
+#[test]
+fn second_copy_that_stops_the_service_is_explained() {
+    for (servers, options, is_explained) in
+        [(2, "", true), (3, "", false), (2, " --set settings.hardened.accept-one-copy=true", false)]
+    {
+        let dir = TestDir::new(&site(servers, 3, ""));
+        let command = format!("failover office.toml --part fax1 --replications 10{options}");
+        let text = dir.faxsim(&command).stdout;
+        let row = between(&text, "\na second copy", "\n");
+        assert_eq!(row.contains("down for"), is_explained, "{text}");
+        assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
+    }
+}
+
+#[test]
+fn last_server_without_a_second_copy_is_explained() {
+    for (servers, part, is_explained) in
+        [(2, "fax1", true), (2, "fax1.storage", true), (2, "lan", false), (3, "fax1", false)]
+    {
+        let dir = TestDir::new(&site(servers, 3, "failover = true"));
+        let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
+        let text = dir.faxsim(&format!("failover office.toml --part {part} {options}")).stdout;
+        assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn site_with_two_copies_gets_the_setting_before_a_server() {
+    let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \
+                   --set settings.hardened.copies=2 --target calls.incoming.answered>90%";
+    for extra in ["failover = true", ""] {
+        let dir = TestDir::new(&site(2, 8, extra));
+        dir.faxsim(&format!("{options} --target outgoing.within(10min)>85%"));
+        let page = read_page(&dir);
+        let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+        assert!(
+            changes.contains("accept-one-copy=true") && !changes.contains("count="),
+            "{changes}"
+        );
+        assert!(page.contains("with one copy is lost"));
+        assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
+    }
+
+    // A target can forbid the setting.
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    dir.faxsim(&format!("{options} --target accepted_with_one_copy<1"));
+    let page = read_page(&dir);
+    assert!(!between(&page, "id=\"changes\"", "</section>").contains("accept-one-copy"));
+
+    // With three servers, each survivor has a peer.
+    let dir = TestDir::new(&site(3, 8, "failover = true"));
+    dir.faxsim(options);
+    assert!(!read_page(&dir).contains("accept-one-copy"));
+}
+
+/// While the LAN is down, no outgoing fax takes a line, so more calls are answered than without a
+/// failure. The limit is the mean of the runs without a failure, which therefore cannot decide it.
+#[test]
+fn headline_agrees_with_the_verdict_without_a_failure() {
+    let dir = TestDir::new(&site(2, 1, ""));
+    let analyse = |limit: f64, options: &str| {
+        dir.faxsim(&format!(
+            "failover office.toml --part lan --replications 20 --target calls.incoming.answered>{limit} {options}"
+        ))
+    };
+    let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
+    for (limit, code, sentence) in [
+        (0.1, 0, "The targets hold in every failure tried."),
+        (mean, 5, "The targets are inconclusive when nothing fails."),
+        (0.99, 1, "The targets are missed even without a failure."),
+    ] {
+        let output = analyse(limit, "");
+        assert_eq!(output.code, code, "{}", output.stdout);
+        assert!(output.stdout.contains(sentence), "{}", output.stdout);
+    }
+}
+
+#[test]
+fn merge_refers_a_search_to_plan() {
+    let dir = TestDir::new(&site(2, 3, ""));
+    dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=1..12 --out saved");
+    let stderr = dir.faxsim("merge saved").expect_error(5);
+    assert!(stderr.contains("search of `faxsim plan`") && !stderr.contains("missing"), "{stderr}");
+    dir.faxsim("plan office.toml --replications 5 --out general");
+    assert!(dir.faxsim("merge general").expect_error(2).contains("search of `faxsim plan`"));
+}
+
+#[test]
+fn claims_name_their_policy_and_leave_out_pairs() {
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    let command =
+        "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
+    let output =
+        dir.faxsim(&format!("{command} --part fax1.storage --policy hardened,conventional"));
+    let lines: Vec<_> = output.stdout.lines().collect();
+    assert!(lines[0].starts_with("The targets hold under hardened"), "{}", output.stdout);
+    assert!(lines[1].starts_with("The targets are missed under conventional"), "{}", lines[1]);
+    assert_eq!(output.code, 1);
+    assert!(changes_heading(&read_page(&dir)).starts_with("No change is needed under hardened"));
+
+    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    assert_eq!(dir.faxsim(&format!("{command} --part fax1,fax2 --pairs")).code, 1);
+    assert!(changes_heading(&read_page(&dir)).ends_with("in the single failures tried"));
+}
+
+#[test]
+fn report_of_plan_does_not_replace_saved_runs() {
+    let dir = TestDir::new(&site(2, 3, ""));
+    let command = "plan office.toml --replications 10 --choose fax.lines=5..6";
+    dir.faxsim(&format!("{command} --out saved"));
+    let stderr = dir.faxsim(&format!("{command} --report saved")).expect_error(2);
+    assert!(stderr.contains("saved holds the runs of a study"), "{stderr}");
+}
+
+#[test]
+fn capacity_is_that_of_plan() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let output = dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
+    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
+    let needed = between(&plan, "Baseline  ", "  ").trim();
+    assert!(needed.contains("to spare"), "{plan}");
+    let page = read_page(&dir);
+    assert!(
+        page.contains(&format!("12 lines per server are enough: {needed}.")),
+        "{plan}\n{output:?}"
+    );
+}
+
+#[test]
+fn targets_that_ignore_busy_lines_do_not_make_one_line_enough() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
+    let needed = between(&plan, "Baseline  ", "  ").trim();
+    dir.faxsim(
+        "failover office.toml --part fax1 --target lost<0.1 --replications 40 --report page",
+    );
+    let capacity = read_page(&dir);
+    let capacity = between(&capacity, "<h2>Capacity</h2>", "</section>");
+    assert!(capacity.contains("adds its default targets: 99"), "{capacity}");
+    assert!(capacity.contains(&format!("enough: {needed}.")), "{capacity}");
+}
+
+/// 4 erlangs are offered to incoming lines, and callers do not redial.
+#[test]
+fn plan_warns_of_busy_signals_that_no_target_counts() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
+         { name = 'out', rate = '2 /h' }, \
+         { name = 'few', from = 'remote', rate = '2 /h', active = false }]\n",
+    );
+    let plan = |options: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
+        (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    for options in ["", "--set fax.lines=1", "--choose fax.lines=1..3"] {
+        for target in ["lost<0.1", "out.calls.busy<90%", "out.blocked<90%"] {
+            let text = plan(&format!("--target {target} {options}"));
+            let warning = between(&text, "do not count unanswered calls.", " % of incoming");
+            let percentage: f64 = warning.rsplit(' ').next().unwrap().parse().unwrap();
+            // Erlang B: one line blocks 4 / (1 + 4) of the calls.
+            assert!((percentage - 80.0).abs() < 2.0, "{target} {options}: {text}");
+        }
+    }
+    let text = plan("--target few.calls.busy<99% --set fax.lines=1 --set few.active=true");
+    assert!(text.contains("do not count unanswered calls"), "{text}");
+    for target in ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"] {
+        let text = plan(&format!("--target {target}"));
+        assert!(text.contains("to spare") && !text.contains("do not count"), "{text}");
+    }
+}
+
+/// One line sends at most 40 faxes of 90 s in an hour. With `no-answer`, a fax has one attempt.
+#[test]
+fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '8 h'\nservers.fax = { lines = 12, dials = 1, storage = '1 GiB' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\nfacsimiles.far.lines = 1000\n\
+         traffic = [{ name = 'out', rate = '80 /h' }, { from = 'far', rate = '1 /h' }]\n",
+    );
+    let plan = |options: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
+        (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let percentage = |options: &str| -> Option<f64> {
+        let text = plan(options);
+        let (_, rest) = text.split_once("undelivered faxes. In the baseline, ")?;
+        rest.split(' ').next()?.parse().ok()
+    };
+    assert_eq!(percentage("--target lost<0.1"), None);
+    assert!(percentage("--target lost<0.1 --set fax.lines=1").is_some_and(|it| it > 50.0));
+    let any_delay = "--target outgoing.delivery_time.p95<9h";
+    assert_eq!(percentage(&format!("{any_delay} --set fax.lines=1 --set length=2h")), None);
+    let failed = percentage(&format!("{any_delay} --set far.no-answer=0.3")).unwrap();
+    assert!((failed - 30.0).abs() < 3.0, "{failed}");
+    let text = plan("--set far.no-answer=0.3");
+    assert!(text.contains("faxes fail on their last attempt") && !text.contains("main delay"));
+}
+
+/// Two servers with a trunk each, and too few lines at the branch.
+const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lines = 1000\n\
+    servers = { hq.lines = 8, br.lines = 3 }\nterminals = { office.server = 'hq', shop.server = 'br' }\n\
+    trunks.sip-hq = { channels = 8, servers = ['hq'] }\ntrunks.sip-br = { channels = 3, servers = ['br'] }\n\
+    traffic = [{ rate = '30 /h' }, { from = 'far', rate = '120 /h' }]\n";
+
+#[test]
+#[cfg(unix)]
+fn each_size_is_the_lowest_that_its_failure_allows() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim(
+        "failover office.toml --target calls.incoming.answered>90% --part hq,br --replications 10 --report page",
+    );
+    let page = read_page(&dir);
+    let (listed, command) = page.split_once("</ol>").unwrap();
+    let mut checked = 0;
+    for item in between(listed, "<ol class=\"changes\">", "</ol>").split("<li>") {
+        for option in item.split("--set ").skip(1).map(|it| it.split('<').next().unwrap()) {
+            let Some((path, Ok(count))) =
+                option.split_once('=').map(|it| (it.0, it.1.parse::<u32>()))
+            else {
+                continue;
+            };
+            let fewer = command.replace(option, &format!("{path}={}", count - 1));
+            let findings = rerun(&dir, &format!("{listed}{fewer}"));
+            if item.contains("even without a failure") {
+                assert_ne!(findings["baseline"]["verdict"].as_str().unwrap(), "met", "{item}");
+            } else {
+                let reason = between(item, "for the failure of ", "<").to_owned();
+                assert!(!failures(&findings, Some("met")).contains(&reason), "{item}");
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked >= 2, "{listed}");
+    assert_eq!(failures(&rerun(&dir, &page), Some("met")).len(), 2);
+}
+
+#[test]
+fn page_keeps_the_scope_of_a_target_apart_from_the_default_targets() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim(
+        "failover office.toml --target hq.calls.busy<5% --part br --replications 10 --report page",
+    );
+    let page = read_page(&dir);
+    let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
+    assert!(capacity.contains("of calls answered (missed, with"), "{capacity}");
+    assert!(capacity.contains("only at your own targets"), "{capacity}");
+    assert!(page.contains("of calls not blocked (hq)"));
+}
+
+/// A second copy needs the LAN, so without it no fax is accepted and none is lost.
+#[test]
+fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
+    let dir = TestDir::new(BRANCH);
+    dir.faxsim("failover office.toml --target lost<1 --replications 10 --report page");
+    let page = read_page(&dir);
+    assert!(changes_heading(&page).ends_with("but one failure does more harm"));
+    assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "lan");
+}
+
+/// A server in the domain `dc` makes up for the modem of `west`, but one outside it does that too.
+#[test]
+#[ignore = "makes thousands of runs"]
+fn server_that_a_later_one_replaces_is_dropped() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nlans.core.rate = '1 Gbit/s'\nfacsimiles.far.lines = 10000\n\
+         servers = { east.lines = 6, west.lines = 6, spare = { lines = 6, standby-for = 'east', switchover-time = '10 min' } }\n\
+         trunks = { sip-e = { channels = 6, servers = ['east'] }, sip-w = { channels = 6, servers = ['west'] } }\n\
+         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '2 min' }\n\
+         failure-domains = { dc-e.parts = ['east', 'sip-w'], dc.parts = ['west'] }\n\
+         terminals = { a = { server = 'east', number = 'lb' }, b.server = 'west' }\n\
+         traffic = [{ rate = '60 /h' }, { from = 'far', rate = '90 /h' }]\n",
+    );
+    dir.faxsim("failover office.toml --report page");
+    assert_eq!(read_page(&dir).matches("<b>One more server").count(), 1);
+}
+
+/// Both servers of `east` fail, and the load balancer sends them calls for five more minutes.
+#[test]
+fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nfailover = true\ntrunks.sip.channels = 30\n\
+         servers = { east = { count = 2, lines = 8 }, west.lines = 1 }\n\
+         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '5 min' }\n\
+         failure-domains.dc.parts = ['east']\nterminals.pc = { server = 'west', number = 'lb' }\n\
+         traffic = [{ from = 'remote', rate = '100 /h' }]\n",
+    );
+    let plan = |set: &str| {
+        let options = ["plan", "office.toml", "--also", "dc down for 2 h", "--replications", "10"];
+        dir.run(options.into_iter().chain(set.split_whitespace())).stdout
+    };
+    for set in ["", "--set west.lines=30"] {
+        let text = plan(set);
+        assert!(text.contains("shorten `health-check-delay`"), "{set}: {text}");
+    }
+    let text = plan("--set west.lines=30 --set lb.health-check-delay=1s");
+    assert!(!text.contains("missed"), "{text}");
+}
+
+#[test]
+fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
+    let dir = TestDir::new(
+        "rules = 'shared-queue'\nlength = '3 h'\nfailover = true\nlans = { a = {}, b = {} }\n\
+         bridges.link.joins = ['a', 'b']\nservers = { east = { lan = 'a', lines = 6 }, west = { lan = 'b', lines = 6 } }\n\
+         failure-domains.dc.parts = ['east', 'a']\nterminals.pc = { server = 'west', lan = 'b' }\n\
+         traffic = [{ rate = '30 /h' }]\n",
+    );
+    let plan = |set: &str| {
+        let options = ["plan", "office.toml", "--also", "dc down for 1 h", "--replications", "10"];
+        dir.run(options.into_iter().chain(set.split_whitespace())).stdout
+    };
+    let text = plan("");
+    assert!(text.contains("the shared queue is cut off while LAN a is down"), "{text}");
+    let text = plan("--set queues.queue={lan='b'}");
+    assert!(text.contains("target met") && !text.contains("missed"), "{text}");
+}
+
+#[test]
+fn bottom_of_a_range_is_not_called_the_number_needed() {
+    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let plan = |range: &str| {
+        let options =
+            ["plan", "office.toml", "--replications", "10", "--also", "fax1 down for 1 h"];
+        let output = dir.run(options.into_iter().chain(["--choose", range])).stdout;
+        output.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let text = plan("fax.lines=11..12");
+    assert!(text.contains("Baseline at most 11 needed, at least 1 to spare"), "{text}");
+    let text = plan("fax.lines=12..12");
+    assert!(text.contains("at most 12 needed") && !text.contains("just enough"), "{text}");
+    assert!(!plan("fax.lines=1..12").contains("at most"));
+}
+
+#[test]
+fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nlans = { north = {}, south = {} }\n\
+         bridges.wan.joins = ['north', 'south']\nservers.fax = { lan = 'north', lines = 4 }\n\
+         hunt-groups.main.servers = ['fax']\nterminals.pc = { lan = 'south', number = 'main' }\n\
+         failure-domains = { dc1.parts = ['fax', 'north'], dc2.parts = ['south'] }\n\
+         traffic = [{ from = 'remote', rate = '40 /h' }]\n",
+    );
+    let text = dir.faxsim("failover office.toml --part dc1 --replications 5 --json").stdout;
+    assert!(text.contains("spare.lan=south"), "{text}");
+    assert!(text.contains("failure-domains.dc2.parts=['south','spare']"), "{text}");
+}
+
+/// Each server is sending one fax on average when it fails, and 60 are offered in the outage.
+#[test]
+fn faxes_held_on_a_failed_server_count_against_the_target() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 9 }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\ntraffic = [{ rate = '60 /h' }]\n",
+    );
+    let plan = |outage: &str, percent: &str| {
+        let target = format!("outgoing.within(10 min) >= {percent} %");
+        let options = ["--also", outage, "--target", &target, "--replications", "40"];
+        dir.run(["plan", "office.toml"].into_iter().chain(options)).stdout
+    };
+    for (outage, percent) in [("fax1 down for 1 h", "99.8"), ("fax1.storage down for 2 min", "95")]
+    {
+        let text = plan(outage, percent);
+        assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
+    }
+    let text = plan("fax1 down for 1 h", "90");
+    assert!(text.starts_with("9 lines per server are enough"), "{text}");
+}
+
+#[test]
+fn target_on_one_server_does_not_cover_the_calls_of_another() {
+    let dir = TestDir::new(&site(2, 1, "").replace(", number = 'main'", ""));
+    let is_warned = |targets: &str| {
+        let output = dir.faxsim(&format!("plan office.toml --replications 5 {targets}"));
+        (output.stdout + &output.stderr).contains("do not count unanswered calls")
+    };
+    assert!(is_warned("--target fax1.calls.busy<99%"));
+    assert!(!is_warned("--target fax1.calls.busy<99% --target fax2.calls.busy<99%"));
+}
+
+#[test]
+fn lines_are_not_added_to_a_server_that_is_down() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '3 h'\nservers.primary.lines = 10\n\
+         servers.spare = { lines = 2, standby-for = 'primary', switchover-time = '1 s' }\n\
+         terminals.pc.server = 'primary'\ntrunks.sip.channels = 20\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ from = 'remote', rate = '100 /h' }]\n",
+    );
+    dir.faxsim("failover office.toml --part primary --replications 10 --report page");
+    let page = read_page(&dir);
+    let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+    assert!(changes.contains("spare.lines="), "{changes}");
+    assert!(!changes.contains("primary.lines=") && !changes.contains("channels="), "{changes}");
+}
+
+#[test]
+fn run_names_the_failure_domain_of_the_part_to_blame() {
+    let faults = |part: &str| {
+        format!(
+            "failure-domains.east.parts = ['fax1', 'fax2']\n\
+             faults = [{{ part = '{part}', at = '1 h', repair-after = '1 h' }}]"
+        )
+    };
+    let run = |part| TestDir::new(&site(2, 4, &faults(part))).faxsim("run office.toml").stdout;
+    let text = run("east");
+    assert!(text.contains("in the outage of east.") && text.contains("the rest of east"), "{text}");
+    assert!(!run("fax1").contains("of east"));
+}
+
+#[test]
+fn chosen_parts_limit_the_claim() {
+    let dir = TestDir::new(&site(2, 8, ""));
+    dir.faxsim("failover office.toml --part fax1 --target calls.incoming.answered>80% --target late<3 --report page");
+    let page = read_page(&dir);
+    assert!(
+        changes_heading(&page).ends_with("hold in the failures tried"),
+        "{}",
+        changes_heading(&page)
+    );
+    assert!(page.contains("These runs try only fax1."));
+}
+
+#[test]
+fn no_change_meets_a_target_by_stopping_service() {
+    // Each server has its own number, so the failure alone does not stop service.
+    let dir = TestDir::new(&site(2, 8, "").replace(", number = 'main'", ""));
+    dir.faxsim("failover office.toml --part fax1.storage --target lost<0.1 --replications 20 --report page");
+    let page = read_page(&dir);
+    assert!(page.contains("<h1>The targets are missed"));
+    // With two servers, a second copy has nowhere to go, so by itself it lets no fax be accepted.
+    let changes = between(&page, "id=\"changes\"", "</section>");
+    assert_eq!(changes.contains("copies=2"), changes.contains("accept-one-copy=true"), "{changes}");
+}
+
+#[test]
+fn missed_targets_lead_and_are_no_error() {
+    let dir = TestDir::new(&site(2, 6, ""));
+    let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
+    let lines: Vec<_> = output.stdout.lines().collect();
+    assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
+    assert!(lines[1].starts_with("There is no single point of failure"), "{}", lines[1]);
+    assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "makes thousands of runs"]
+fn published_decision_for_two_data_centres() {
+    let dir = TestDir::new("");
+    fs::write(dir.path("two-data-centres.toml"), EXAMPLE).unwrap();
+    dir.faxsim("explain two-data-centres.toml --diagram site.svg").expect_success();
+    doc_figures::check_image("docs/site.svg", &fs::read(dir.path("site.svg")).unwrap());
+    let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
+    showcase::publish(&dir.path("page"), "reports/two-data-centres");
+    browser::assert_printed_sheets(&dir.path("page"), 2);
+    let page = read_page(&dir);
+    let remaining = failures(&rerun(&dir, &page), Some("missed"));
+    assert!(
+        remaining.iter().all(|it| it == "campus" || it.ends_with("-lan") || it.ends_with("-link"))
+    );
+    let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());
+    let changes = between(changes_heading(&page), "With ", ",");
+    let text = format!(
+        "This example site misses its service targets in {missed} of its {all} possible failures. faxsim finds {changes} \
+         that leave only {} such failures, all of LANs or bridges, and writes [one page to forward](reports/two-data-centres).",
+        remaining.len()
+    );
+    doc_figures::check_section("README.md", "decision", &text);
+}

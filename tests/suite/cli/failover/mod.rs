@@ -1,0 +1,9 @@
+//! Tests of `faxsim failover`, and of what other commands say about outages.
+
+mod availability;
+mod contingency;
+mod decision;
+mod outages;
+mod peaks;
+mod single_points;
+mod year;

@@ -1,0 +1,470 @@
+//! Checks what `faxsim plan`, `run` and `compare` conclude about outages and bottlenecks, on small
+//! sites whose correct answers are known. Most of the sites are in `tests/fixtures/failover`, where
+//! each file starts with a description.
+//!
+//! A situation is a what-if case for `plan`, such as "server down for 1 h". A part is a component
+//! that can fail. A search is the search of `plan` for the smallest sufficient number of lines or
+//! channels. In the comments, B(n, a) is the Erlang B blocking probability for n lines and an
+//! offered load of a erlangs.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::cli::{CommandOutput, TestDir};
+
+/// Creates a test directory with the failover fixture `name` as `office.toml`.
+fn fixture_dir(name: &str) -> TestDir {
+    let path = format!("{}/tests/fixtures/failover/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    TestDir::new(&fs::read_to_string(path).unwrap())
+}
+
+/// Creates a test directory with a scenario from `faxsim new`: two servers on one trunk.
+fn clinic_dir() -> TestDir {
+    let dir = TestDir::new("");
+    fs::remove_file(dir.path("office.toml")).unwrap();
+    dir.faxsim("new office.toml --servers 2 --channels 12 --faxes 500/day --received 800/day");
+    dir
+}
+
+/// Runs `faxsim plan` with one `--also` per situation, and 30 replications unless `options` sets
+/// the count.
+fn run_plan(dir: &TestDir, situations: &[&str], options: &[&str]) -> CommandOutput {
+    let situations = situations.iter().flat_map(|situation| ["--also", situation]);
+    let replications =
+        ["--replications", "30"].into_iter().filter(|_| !options.contains(&"--replications"));
+    dir.run(
+        ["plan", "office.toml"]
+            .into_iter()
+            .chain(situations)
+            .chain(replications)
+            .chain(options.iter().copied()),
+    )
+}
+
+/// Returns the `situations` array of the plan's JSON output. Element 0 is the baseline (normal
+/// operation), and the given `situations` follow in order.
+fn plan_situations(dir: &TestDir, situations: &[&str], options: &[&str]) -> Vec<Value> {
+    let json = run_plan(dir, situations, &[options, &["--json"]].concat()).json();
+    json["situations"].as_array().unwrap().clone()
+}
+
+#[track_caller]
+fn assert_near(value: &Value, expected: f64, tolerance: f64) {
+    assert!((value.as_f64().unwrap() - expected).abs() <= tolerance, "{value} is not {expected}");
+}
+
+/// Asserts that the search result `needed` is consistent with a required capacity of `capacity`.
+/// Either the search found `capacity` to be the smallest sufficient value (`enough`), or it was
+/// inconclusive about that value.
+#[track_caller]
+fn assert_needs(needed: &Value, capacity: u64) {
+    let is_inconclusive = needed["inconclusive"].as_array().unwrap().contains(&json!(capacity));
+    assert!(needed["enough"] == capacity || is_inconclusive, "{needed} lacks {capacity}");
+}
+
+#[track_caller]
+fn assert_contains_all(text: &str, fragments: &[&str]) {
+    for fragment in fragments {
+        assert!(text.contains(fragment), "{fragment:?} is not in\n{text}");
+    }
+}
+
+#[test]
+fn the_only_server_is_a_single_point_of_failure() {
+    let output = run_plan(&fixture_dir("one-server"), &["server down for 1 h"], &[]);
+    assert_eq!(output.code, 1);
+    let headline = output.stdout.lines().next().unwrap();
+    assert_contains_all(
+        headline,
+        &["from 08:15 to 09:15", "missed", "server fax is a single point of failure"],
+    );
+    assert_contains_all(
+        &output.stdout,
+        &["0.00 % (target missed)", "75 % of incoming calls are answered"],
+    );
+}
+
+#[test]
+fn target_that_ignores_an_outage_is_met_with_a_warning() {
+    let (dir, target) = (fixture_dir("one-server"), ["--target", "calls.busy < 2 %"]);
+    let outage = &plan_situations(&dir, &["server down for 1 h"], &target)[1];
+    // A blind spot is a metric that the outage ruins although the targets are met.
+    assert_eq!(
+        (&outage["verdict"], &outage["blind_spots"][0]["mean"]),
+        (&json!("met"), &json!(0.0))
+    );
+    let search_options =
+        [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
+    let evaluated = run_plan(&dir, &["server down for 1 h"], &target).expect_success();
+    let searched = run_plan(&dir, &[], &search_options).expect_success();
+    for warning in [&evaluated, &searched].map(|text| text.lines().nth(1).unwrap()) {
+        assert_contains_all(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
+    }
+    assert!(!run_plan(&dir, &[], &target).expect_success().contains("Warning"));
+}
+
+#[test]
+fn search_evaluates_targets_during_the_outage() {
+    let search_options = ["--choose", "fax.lines=4..12", "--survive-server=1 h", "--json"];
+    let output = run_plan(&fixture_dir("one-server"), &[], &search_options);
+    let json = output.json();
+    assert_eq!((output.code, &json["search"]["enough"]), (1, &Value::Null));
+    assert_eq!([0, 1].map(|index| &json["situations"][index]["verdict"]), ["met", "missed"]);
+}
+
+#[test]
+fn failover_is_recommended_when_callers_dial_a_dead_server() {
+    let outage = &plan_situations(&fixture_dir("no-failover"), &["server down"], &[])[1];
+    assert_eq!(
+        (&outage["verdict"], &outage["remedy"]["limit"]),
+        (&json!("missed"), &json!("failover"))
+    );
+    assert_eq!(outage["needed"]["enough"], Value::Null);
+    let remedied = &plan_situations(
+        &fixture_dir("no-failover"),
+        &["server down"],
+        &["--set", "failover=true"],
+    )[1];
+    assert_eq!(remedied["verdict"], "met");
+}
+
+#[test]
+fn outage_after_the_busy_hour_is_evaluated() {
+    let outage =
+        &plan_situations(&fixture_dir("afternoon-trunk"), &["provider down at 11:00 for 4 h"], &[])
+            [1];
+    // `window_s` is the period in which the targets are evaluated, in seconds from the start at
+    // 09:00.
+    assert_eq!(
+        (&outage["verdict"], &outage["window_s"]),
+        (&json!("missed"), &json!([7_200.0, 21_600.0]))
+    );
+    assert_near(&outage["counts"]["callers_gave_up"], 440.0, 20.0);
+    let situations = ["server down at 11:00 for 4 h", "server down at 10:00 for 4 h"];
+    let results = plan_situations(&fixture_dir("afternoon"), &situations, &[]);
+    assert_eq!([0, 1, 2].map(|index| &results[index]["verdict"]), ["met", "missed", "missed"]);
+    // One server with 6 lines remains. It is offered 3.67 erlangs from 11:00, and 4 erlangs in the
+    // hour before: B(6, 3.67) is 9.3 %, and B(6, 4) is 11.7 %.
+    assert_near(&results[1]["targets"][0]["mean"], 1.0 - 0.093, 0.015);
+    assert_near(&results[2]["targets"][0]["mean"], 1.0 - 0.117, 0.025);
+    assert_eq!(results[2]["targets"][0]["window_s"], json!([3_600.0, 7_200.0]));
+}
+
+#[test]
+fn counts_come_from_the_worst_case() {
+    let options = [
+        "--set",
+        "sip-east.channels=6",
+        "--set",
+        "sip-west.channels=20",
+        "--choose",
+        "sip-east.channels=1..24",
+    ];
+    let outage = &plan_situations(&fixture_dir("two-sites"), &["provider down"], &options)[1];
+    assert_eq!(outage["failed_part"], "sip-west");
+    // The worst case is the loss of the larger trunk, which leaves 6 channels for 10 erlangs. The
+    // expected count is the 1,125 calls during the outage times B(6, 10), plus the calls that are
+    // cut off.
+    assert_near(&outage["counts"]["callers_gave_up"], 550.0, 30.0);
+}
+
+#[test]
+fn unread_faxes_and_headroom_are_reported_per_situation() {
+    let results =
+        plan_situations(&fixture_dir("four-servers"), &["fax1 down"], &["--replications", "200"]);
+    let counts = &results[1]["counts"];
+    // Three of the four servers remain, with 18 lines for 10 erlangs. The expected count is the
+    // 1,125 calls during the outage times B(18, 10), plus five calls that are cut off.
+    assert_near(&counts["callers_gave_up"], 13.0, 3.0);
+    assert_near(&counts["callers_cut_off"], 5.0, 1.5);
+    // Unread faxes were received, but are stuck on the server that went down.
+    assert_near(&counts["unread"], 13.0, 3.0);
+    // Headroom is the factor by which the traffic can grow before a target is missed.
+    assert!(results[0]["headroom"][0]["met_at_factor"].as_f64() >= Some(1.3));
+    assert!(results[1]["headroom"][0]["missed_at_factor"].as_f64().is_some_and(|it| it <= 1.2));
+}
+
+#[test]
+fn borderline_capacity_is_reported_as_a_range() {
+    // With 200 % more traffic, 12 erlangs are offered. B(20, 12) is 0.98 %, just below the 1 %
+    // limit.
+    assert_contains_all(
+        &run_plan(&fixture_dir("one-server"), &["200 % more"], &[]).expect_success(),
+        &["too few: 20 or 21 are needed"],
+    );
+}
+
+#[test]
+fn erlang_formula_sizes_each_fax_number_separately() {
+    let json = run_plan(&fixture_dir("no-failover"), &[], &["--json"]).json();
+    // Each of the two servers has its own number and is offered 2 erlangs. B(6, 2) is 1.2 %, above
+    // the 1 % limit, so each needs 7 lines.
+    assert_eq!(json["formula"]["needed"], 7);
+    assert_needs(&json["situations"][0]["needed"], 7);
+}
+
+#[test]
+fn remedy_is_lines_when_more_channels_do_not_help() {
+    let remedy =
+        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &[])[1]["remedy"];
+    assert_eq!((&remedy["limit"], &remedy["capacity"]), (&json!("lines"), &json!(6)));
+    assert_needs(&remedy["needed"], 10);
+}
+
+#[test]
+fn remedy_is_disk_when_more_lines_do_not_help() {
+    let options = ["--set", "fax.storage=60 KiB", "--set", "fax.low-water=10 KiB"];
+    let baseline = &plan_situations(&fixture_dir("one-server"), &[], &options)[0];
+    assert_eq!(
+        (&baseline["verdict"], &baseline["remedy"]),
+        (&json!("missed"), &json!({ "limit": "disk", "part": "fax" }))
+    );
+}
+
+#[test]
+fn both_bottlenecks_are_reported_when_fixing_one_is_insufficient() {
+    let text = "length = \"4 h\"\nrules = \"conventional\"\n[servers.fax]\ncount = 2\nlines = 3\n[trunks.sip]\nchannels = 30\n\
+                [hunt-groups.main]\nservers = [\"fax\"]\n[terminals.a]\nserver = \"fax1\"\nnumber = \"main\"\n\
+                [terminals.b]\nserver = \"fax2\"\nnumber = \"main\"\n[[traffic]]\nfrom = \"remote\"\nto = [\"a\", \"b\"]\n\
+                rate = \"120 /h\"\n[[traffic]]\nfrom = [\"a\", \"b\"]\nrate = \"40 /h\"\n";
+    let remedy = &plan_situations(&TestDir::new(text), &["server down for 2 h"], &[])[1]["remedy"];
+    let mut limits = [&remedy["limit"], &remedy["next"]["limit"]].map(|it| it.as_str().unwrap());
+    limits.sort_unstable();
+    assert_eq!(limits, ["failover", "lines"]);
+}
+
+#[test]
+fn carrier_outage_report_matches_text_and_fits_one_sheet() {
+    let dir = clinic_dir();
+    let situations =
+        ["40 % more", "server down at 10:00 for 4 h", "provider down at 15:00 for 30 min"];
+    let text = run_plan(&dir, &situations, &["--report", "out"]).stdout;
+    let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
+    let headline = text.lines().next().unwrap();
+    assert_contains_all(
+        headline,
+        &["a trunk down", "more channels do not help", "single point of failure"],
+    );
+    assert_contains_all(&text, &["Outgoing faxes wait mainly because the trunk is down"]);
+    let (_, after_average) = text.split_once(" in use on average, ").unwrap();
+    let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
+    let (verdict, reason) = headline.split_once(": ").unwrap();
+    assert_contains_all(&page, &[&format!(">{verdict}.</h1>"), reason, &peak_label]);
+    crate::browser::assert_printed_sheets(&dir.path("out"), 1);
+}
+
+#[test]
+fn retries_on_a_dead_trunk_are_attributed_to_it() {
+    let dir = fixture_dir("backlog");
+    let text = dir.faxsim("run office.toml --report out").expect_success();
+    let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
+    for report in [&text, &page] {
+        assert_contains_all(
+            report,
+            &[
+                "10 outgoing faxes were undelivered: the retries ran out",
+                "because trunk sip was down",
+            ],
+        );
+        assert!(
+            !report.contains("Nobody answered") && !report.contains("Lines were the limit"),
+            "{report}"
+        );
+    }
+    assert_contains_all(&page, &["Faxes waited because trunk sip was down"]);
+    crate::browser::assert_page_is_readable(&dir.path("out/index.html"));
+}
+
+#[test]
+fn a_short_outage_is_not_blamed_for_hours_of_blocked_callers() {
+    let dir = fixture_dir("standby");
+    let overload =
+        ["in.rate=600 /h", "in.redials=3", "failover=false", "faults.1.repair-after=2 min"];
+    let options = overload.into_iter().flat_map(|it| ["--set", it]);
+    let json = dir.run(["run", "office.toml", "--json"].into_iter().chain(options)).json();
+    // Each entry of `harms` counts the faxes that failed for one reason, and names the failed part,
+    // if any, that is to blame.
+    let outage_harms =
+        json["harms"].as_array().unwrap().iter().filter(|it| !it["failed_part"].is_null());
+    let blamed_on_outage: u64 = outage_harms.map(|it| it["count"].as_u64().unwrap()).sum();
+    // Twenty callers arrive during the two-minute outage. Their redials cause a few more callers to
+    // be blocked.
+    assert!(
+        json["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed_on_outage),
+        "{blamed_on_outage}"
+    );
+}
+
+#[test]
+fn faxes_on_a_dead_server_are_not_dropped_calls() {
+    let json = fixture_dir("standby").faxsim("run office.toml --json").json();
+    let harms = json["harms"].as_array().unwrap().iter();
+    let harms: Vec<_> =
+        harms.map(|it| json!([it["count"], it["reason"], it["failed_part"]])).collect();
+    assert_eq!(
+        harms,
+        [json!([3, "server_down", "primary"]), json!([1, "caller_dropped", "primary"])]
+    );
+    assert!(json["metrics"]["incoming.spent.lan"].as_f64().unwrap() < 1.0);
+}
+
+#[test]
+fn waiting_for_a_dead_server_is_not_lan_time() {
+    let dir = clinic_dir();
+    let json = dir.faxsim("run office.toml --set outage.active=true --json --report out").json();
+    assert_eq!(json["outages"][0]["part"], "fax1");
+    assert!(json["outages"][0]["delayed"]["incoming"].as_u64() >= Some(7));
+    let [down, lan] = ["down", "lan"]
+        .map(|cause| json["metrics"][format!("incoming.spent.{cause}")].as_f64().unwrap());
+    assert!(down > 60.0 && lan < 2.0, "{down} and {lan}");
+    assert!(
+        !fs::read_to_string(dir.path("out/index.html")).unwrap().contains("waited for the LAN")
+    );
+}
+
+#[test]
+fn story_shows_time_of_day_and_call_start() {
+    // The story is the event log in sentences.
+    let story =
+        fixture_dir("standby").faxsim("trace office.toml --job 97 --format story").expect_success();
+    assert_contains_all(
+        story.lines().next().unwrap(),
+        &["Mon 09:54:39", "6879.9", "starts sending"],
+    );
+}
+
+#[test]
+fn expected_story_passes_in_both_trace_and_blessed_formats() {
+    let dir = fixture_dir("standby");
+    let printed = dir.faxsim("trace office.toml --format story").expect_success();
+    fs::write(dir.path("office.story"), &printed).unwrap();
+    dir.faxsim("test office.toml").expect_success();
+    // `--bless` rewrites the expected story, without the times of day.
+    dir.faxsim("test office.toml --bless").expect_success();
+    assert!(!fs::read_to_string(dir.path("office.story")).unwrap().contains("Mon "));
+    dir.faxsim("test office.toml").expect_success();
+    fs::write(dir.path("office.story"), printed.replace("primary goes", "spare goes")).unwrap();
+    assert_eq!(dir.faxsim("test office.toml").code, 1);
+}
+
+#[test]
+fn duplicates_are_reported_first() {
+    let dir = fixture_dir("owner-cut-off");
+    let duplicates = &dir.faxsim("run office.toml --json").json()["faxes"]["duplicates"];
+    assert!(duplicates.as_u64() > Some(1), "{duplicates}");
+    let text = dir.faxsim("run office.toml").expect_success();
+    assert!(text.starts_with(&format!("{duplicates} duplicates were delivered.")), "{text}");
+}
+
+#[test]
+fn missing_second_copy_is_reported_as_the_cause() {
+    let text = fixture_dir("pair-one-down").faxsim("run office.toml").expect_success();
+    assert_contains_all(
+        text.split("\n\n").next().unwrap(),
+        &["No server could store a second copy"],
+    );
+    assert!(!text.contains("the LAN"), "{text}");
+}
+
+#[test]
+fn live_and_simulated_runs_count_the_same_lost_faxes() {
+    let dir = fixture_dir("both-copies-die");
+    let simulated = dir.faxsim("run office.toml --set length=13h --json").json();
+    let live = dir.faxsim("live office.toml --set length=13h").expect_success();
+    assert_eq!(simulated["faxes"]["lost"], 10);
+    assert!(live.contains("; 10 lost.") && !live.contains("in progress"), "{live}");
+}
+
+#[test]
+fn a_study_names_its_worst_variation() {
+    let dir = fixture_dir("worst-failure");
+    let study = "compare office.toml --rules conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
+    let text = dir.faxsim(&format!("{study} --report out")).expect_success();
+    assert_contains_all(text.lines().next().unwrap(), &["with outage.part=sip (the worst mean)"]);
+    let json = dir.faxsim(&format!("{study} --json")).json();
+    assert_eq!(json["findings"]["worst_variation"], "outage.part=sip");
+    assert_eq!(json["found"], dir.faxsim(&format!("{study} --format json")).json()["found"]);
+    let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
+    for part in ["big", "small", "sip", "lan"] {
+        assert_contains_all(
+            &page,
+            &[&format!("outage.part={part}</th>"), &format!("outage.part={part}</text>")],
+        );
+    }
+}
+
+#[test]
+fn plots_have_units_and_legends() {
+    let dir = fixture_dir("hot-spot");
+    let rules = "conventional,static-proxy,hardened/round-robin,hardened/least-loaded,shared-queue,ideal-pool";
+    let study = format!(
+        "compare office.toml --rules {rules} --vary load=0.5..1.5:0.5 --replications 5 --report out --figure-size 85x60"
+    );
+    let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
+    let text = dir.run(study.split(' ').chain(metrics)).expect_success();
+    assert_contains_all(text.lines().next().unwrap(), &["With load=1.5, "]);
+    assert!(!text.contains("nearly as well"), "{text}");
+    let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
+    let delivery_time_plot = read("01-outgoing.delivery_time.p95-means.svg");
+    assert_contains_all(
+        &delivery_time_plot,
+        &["time (min)", "(log scale)", "hardened/round-robin", "hardened/least-loaded"],
+    );
+    assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["(%)"]);
+    assert_contains_all(&read("index.html"), &["Mean (min) (log scale)", "Mean (%)", "Load (1 ="]);
+    crate::browser::assert_readable(&dir.path("out"));
+}
+
+#[test]
+fn significant_difference_is_reported_as_significant() {
+    let rules = "hardened/round-robin,hardened/least-loaded,hardened/random";
+    let study = format!(
+        "compare office.toml --rules {rules} --metric outgoing.delivery_time.p95,s1.carried_share --replications 10"
+    );
+    let text = fixture_dir("hot-spot").faxsim(&study).expect_success();
+    assert_contains_all(
+        text.lines().nth(1).unwrap(),
+        &["Significantly different", "s1.carried_share"],
+    );
+}
+
+/// Returns the HTML that `what-if.html` shows after all its runs have finished, with the entry at
+/// `outage_index` of its outage list selected.
+fn render_what_if(dir: &TestDir, outage_index: usize) -> String {
+    let mut session = faxsim::what_if::WhatIfSession::default();
+    let mut send_request = |request: Value| {
+        serde_json::from_str::<Value>(&session.handle_request(&request.to_string())).unwrap()
+    };
+    let text = fs::read_to_string(dir.path("office.toml")).unwrap();
+    let opened = send_request(json!({ "do": "open", "name": "office.toml", "text": text }));
+    let controls = opened["html"]["controls"].as_str().unwrap().split("data-now=\"").skip(1);
+    let mut choices: Vec<usize> =
+        controls.map(|it| it.split('"').next().unwrap().parse().unwrap()).collect();
+    // `choices` holds the selected index of each control, which the HTML gives in `data-now`. The
+    // third control is the outage list: 0 is no outage, then come the servers, then the trunks.
+    choices[2] = outage_index;
+    send_request(json!({ "do": "set", "choices": choices }));
+    while send_request(json!({ "do": "run" }))["more"] == true {}
+    send_request(json!({ "do": "show" }))["html"].to_string()
+}
+
+#[test]
+fn what_if_page_evaluates_the_selected_outage() {
+    let html = render_what_if(&fixture_dir("one-server"), 1);
+    assert_contains_all(
+        &html,
+        &[
+            "With server fax down from 08:15",
+            "single point of failure",
+            "6 % of incoming calls are answered",
+        ],
+    );
+    assert!(!html.contains("to spare"), "{html}");
+    let html = render_what_if(&clinic_dir(), 3);
+    assert_contains_all(
+        &html,
+        &["more channels do not help", "Outgoing faxes wait mainly because the trunk is down"],
+    );
+    assert!(!html.contains("Below ") && !html.contains("ordinary day"), "{html}");
+}

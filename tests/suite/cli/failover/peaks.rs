@@ -1,0 +1,197 @@
+//! Checks that an outage without a time is tried whenever traffic peaks, in `faxsim failover` and
+//! `faxsim plan`.
+
+use std::fmt::Write as _;
+
+use faxsim::engine::RandomStreams;
+use serde_json::Value as Json;
+
+use crate::cli::TestDir;
+
+/// Two servers with their own clients. The faxes follow.
+const SITE: &str = r#"
+rules = "conventional"
+length = "1 d"
+servers.a = { lines = 6, storage = "1 GiB" }
+servers.b = { lines = 6, storage = "1 GiB" }
+trunks.sip.channels = 12
+terminals.first.server = "a"
+terminals.second.server = "b"
+facsimiles.remote.lines = 100
+[documents.letter]
+pages = ["itu1"]
+holding-time = "1 min"
+"#;
+
+/// Returns a source of `rate` faxes an hour, for two hours from `hour`.
+fn source(route: &str, hour: u32, rate: u32) -> String {
+    format!(
+        "[[traffic]]\n{route}\nstages = [{{ at = '00:00', rate = '0 /h' }}, \
+         {{ at = '{hour:02}:00', rate = '{rate} /h' }}, {{ at = '{:02}:00', rate = '0 /h' }}]\n",
+        hour + 2
+    )
+}
+
+fn inbound(client: &str) -> String {
+    format!("from = 'remote'\nto = '{client}'\nredials = 0")
+}
+
+fn findings(scenario: &str, options: &str) -> Json {
+    let command = format!("failover office.toml --json --replications 2 {options}");
+    TestDir::new(scenario).faxsim(command.trim_end()).json()
+}
+
+fn missed(findings: &Json, part: &str) -> f64 {
+    let mut failures = findings["failures"].as_array().unwrap().iter();
+    failures.find(|it| it["part"] == part).unwrap()["missed"].as_f64().unwrap()
+}
+
+#[test]
+fn each_server_fails_in_the_peak_of_its_own_callers() {
+    for seed in 0..4 {
+        let random = &mut RandomStreams::new(seed, 0).stream("peaks");
+        let hours = [1 + random.below(8), 12 + random.below(8)];
+        let rates = [0; 2].map(|_| 40 + random.below(80));
+        let scenario = SITE.to_owned()
+            + &source(&inbound("first"), hours[0], rates[0])
+            + &source(&inbound("second"), hours[1], rates[1]);
+        let findings = findings(&scenario, "--part a,b");
+        for (part, rate) in ["a", "b"].into_iter().zip(rates.map(f64::from)) {
+            // Every caller of the hour is missed. The mean of two runs has a variance of rate / 2.
+            let missed = missed(&findings, part);
+            assert!((missed - rate).abs() < 4.0 * (rate / 2.0).sqrt(), "{missed}\n{scenario}");
+        }
+    }
+}
+
+#[test]
+fn target_of_the_quieter_direction_is_tested_too() {
+    let scenario =
+        SITE.to_owned() + &source(&inbound("first"), 8, 60) + &source("from = 'second'", 20, 90);
+    let findings = findings(&scenario, "--part a");
+    assert_eq!(findings["verdict"], "missed");
+    assert_eq!(findings["outage_s"][0], 20.0 * 3_600.0);
+    assert_eq!(findings["failures"][0]["outage_s"][0], 8.0 * 3_600.0);
+    assert!(findings["failures"][0]["replay"].as_str().unwrap().contains("08:00"));
+}
+
+#[test]
+fn batches_and_deferred_faxes_fail_when_they_are_sent() {
+    let batch = "[[traffic]]\nfrom = 'first'\nat = '02:10'\nbatch = 60\n".to_owned();
+    let deferred = source("from = 'first'\nsend-at = '22:00'", 9, 30);
+    let spread = "[[traffic]]\nfrom = 'first'\nat = ['02:00', '02:02', '02:04']\nbatch = 20\n";
+    let beside_a_busier_hour = source("from = 'first'", 9, 100) + &batch.replace("02:10", "20:00");
+    for (traffic, time) in [
+        (batch, "02:10"),
+        (deferred, "22:00"),
+        (spread.to_owned(), "02:00"),
+        (beside_a_busier_hour, "20:00"),
+    ] {
+        let scenario = SITE.to_owned() + &traffic;
+        let expected = missed(&findings(&scenario, &format!("--part sip --at {time}")), "sip");
+        assert!(expected > 10.0, "{expected}");
+        assert!((missed(&findings(&scenario, "--part sip"), "sip") - expected).abs() < 1e-9);
+    }
+}
+
+#[test]
+fn peak_of_a_server_is_found_in_a_log_and_among_many_small_sources() {
+    let mut log = "[[traffic]]\nredials = 0\nlog = \'\'\'\nat,from,to,document\n".to_owned();
+    for (client, hour, step) in [("first", 9, 1), ("second", 18, 2)] {
+        for minute in (0..60).step_by(step) {
+            let _ = writeln!(log, "{} min,remote,{client},letter", hour * 60 + minute);
+        }
+    }
+    let small = source(&inbound("first"), 9, 100) + &source(&inbound("second"), 18, 3).repeat(10);
+    for traffic in [log + "\'\'\'\n", small] {
+        let findings = findings(&format!("start = 'Mon 00:00'{SITE}{traffic}"), "--part b");
+        assert!(missed(&findings, "b") > 20.0, "{traffic}");
+    }
+}
+
+#[test]
+fn run_is_extended_for_an_outage_at_a_late_peak() {
+    let batch = "[[traffic]]\nfrom = 'first'\nat = '23:20'\nbatch = 60\n";
+    let morning = source(&inbound("second"), 9, 100);
+    for traffic in [batch.to_owned(), morning + batch] {
+        let findings = findings(&(SITE.to_owned() + &traffic), "--part a --for 1h");
+        let failure = &findings["failures"][0];
+        assert_eq!(failure["outage_s"][1], (24.0 * 60.0 + 20.0) * 60.0);
+        assert!(failure["recovery_s"].is_number() && failure["unfinished"] == 0.0, "{failure}");
+    }
+}
+
+#[test]
+fn designs_may_differ_in_their_number_of_peaks() {
+    let traffic = source("from = 'first'", 9, 100)
+        + "[[traffic]]\nname = 'batch'\nfrom = 'first'\nat = '09:15'\nbatch = 40\n";
+    let dir = TestDir::new(&format!("failover = true{SITE}{traffic}"));
+    let options = ["--also", "a down for 1 h", "--target", "outgoing.within(12 min) >= 90 %"];
+    let choices = ["--choose", "b.lines=2..8", "--choose", "traffic.batch.at='09:15','20:00'"];
+    let arguments = ["plan", "office.toml", "--replications", "30"];
+    dir.run(arguments.into_iter().chain(options).chain(choices)).expect_success();
+}
+
+#[test]
+fn common_peak_or_a_given_time_makes_one_outage() {
+    let count = |hour, options| {
+        let traffic = source(&inbound("first"), 8, 20) + &source("from = 'second'", hour, 30);
+        findings(&(SITE.to_owned() + &traffic), options)["outages_s"].as_array().unwrap().len()
+    };
+    assert_eq!([count(8, "--part a"), count(9, "--part a")], [1, 1]);
+    assert_eq!([count(15, "--part a"), count(15, "--part a --at 15:00")], [2, 1]);
+}
+
+#[test]
+fn shards_agree_with_one_analysis_of_several_peaks() {
+    let traffic = source(&inbound("first"), 8, 20) + &source("from = 'second'", 15, 30);
+    let scenario = SITE.to_owned() + &traffic;
+    let dir = TestDir::new(&scenario);
+    for shard in 0..2 {
+        let options = format!("--replications 2 --part a,b --out study --shard {shard}/2");
+        dir.faxsim(&format!("failover office.toml {options}")).expect_success();
+    }
+    let resumed = "failover office.toml --replications 2 --part a,b --out study --json";
+    assert_eq!(dir.faxsim(resumed).json(), findings(&scenario, "--part a,b"));
+}
+
+/// Two servers behind one number. Four erlangs come in during the morning, and slightly more go out
+/// in the evening.
+fn mixed_site() -> TestDir {
+    let site = "failover = true\nhunt-groups.main.servers = ['a', 'b']".to_owned()
+        + &SITE.replace(
+            "terminals.first.server = \"a\"",
+            "terminals.first = { server = 'a', number = 'main' }",
+        );
+    TestDir::new(&(site + &source(&inbound("first"), 9, 240) + &source("from = 'first'", 20, 260)))
+}
+
+#[test]
+fn plan_adds_a_situation_for_the_other_peak() {
+    let options = ["--also", "a down for 2 h", "--also", "10 % more", "--replications", "20"];
+    let arguments = ["plan", "office.toml", "--json", "--choose", "b.lines=4..12"];
+    let plan = mixed_site().run(arguments.into_iter().chain(options)).json();
+    let situations = plan["situations"].as_array().unwrap();
+    let kinds: Vec<_> = situations.iter().map(|it| it["kind"].as_str().unwrap()).collect();
+    assert_eq!(kinds, ["baseline", "outage", "load", "outage"]);
+    // Erlang B: six lines block 12 % of four erlangs.
+    assert_eq!(situations[1]["verdict"], "met");
+    assert_eq!(situations[3]["verdict"], "missed");
+    assert!(situations[3]["needed"]["enough"].as_u64().unwrap() >= 10, "{plan}");
+}
+
+#[test]
+fn plan_skips_a_peak_that_no_target_covers() {
+    let options = ["--also", "a down for 2 h", "--target", "outgoing.within(10 min) >= 95 %"];
+    let arguments =
+        ["plan", "office.toml", "--json", "--choose", "b.lines=6..7", "--replications", "4"];
+    let plan = mixed_site().run(arguments.into_iter().chain(options)).json();
+    assert_eq!(plan["situations"].as_array().unwrap().len(), 2);
+}
+
+#[test]
+fn search_along_one_key_names_the_other_peaks() {
+    let command = "plan office.toml --choose b.lines=11..12 --survive-server --replications 4";
+    let text = mixed_site().faxsim(command).stdout;
+    assert!(text.contains("each server also fails at Mon 09:15"), "{text}");
+}

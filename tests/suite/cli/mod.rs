@@ -1,0 +1,200 @@
+//! End-to-end tests of the command line. This module holds the shared harness: a temporary folder
+//! to run `faxsim` in, assertions on its output, and a small office scenario.
+//!
+//! The exit codes are: 0 success, 1 a failed check or violated invariant, 2 invalid input, 4
+//! vacuous (nothing to evaluate), 5 inconclusive, 6 output could not be written, and 130
+//! interrupted.
+
+mod checking;
+mod failover;
+mod output;
+mod plan;
+mod records;
+mod scenarios;
+mod studies;
+
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Output};
+
+use tempfile::TempDir;
+
+/// Returns the part of a standalone SVG file that HTML pages inline: everything between the first
+/// pattern definition and the closing tag.
+fn svg_body(svg: &str) -> &str {
+    let body = svg.split_once("</pattern>").expect("the SVG defines a pattern").1;
+    body.trim_end().strip_suffix("</svg>").expect("the SVG has a closing tag")
+}
+
+/// Two servers with one line each, and three faxes. The client `pc52` submits jobs 1 and 2 to
+/// `server14`, one second apart. The line of `server14` is then busy, so `server15` sends job 2.
+/// Job 3 comes in from the remote fax machine `fax57` after ten minutes.
+const OFFICE: &str = r#"
+title = "An office"
+length = "20 min"
+
+[lans.lan1]
+[servers.server14]
+lan = "lan1"
+[servers.server15]
+lan = "lan1"
+[terminals.pc52]
+lan = "lan1"
+server = "server14"
+read-after = "1 min"
+[facsimiles.fax57]
+lines = 2
+[documents.letter]
+pages = ["itu1"]
+
+[[traffic]]
+name = "out"
+from = "pc52"
+to = "fax57"
+documents = "letter"
+at = ["0 s", "1 s"]
+
+[[traffic]]
+name = "in"
+from = "fax57"
+to = "pc52"
+documents = "letter"
+at = ["10 min"]
+"#;
+
+/// Returns [`OFFICE`] with 100 years of traffic, which no test runs to completion.
+fn endless_office() -> String {
+    OFFICE
+        .replace("\"20 min\"", "\"36500 d\"")
+        .replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"")
+}
+
+/// A temporary working directory that contains `office.toml` and is deleted on drop.
+struct TestDir(TempDir);
+
+impl TestDir {
+    /// Creates the directory and writes `scenario` to `office.toml`.
+    fn new(scenario: &str) -> Self {
+        let dir = Self(TempDir::new().unwrap());
+        fs::write(dir.path("office.toml"), scenario).unwrap();
+        dir
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    /// Builds a `faxsim` command that runs in this directory. The command does not inherit the
+    /// environment variables that control colour, output width and CI behaviour.
+    fn command<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Command {
+        self.command_for(env!("CARGO_BIN_EXE_faxsim"), arguments)
+    }
+
+    /// Like [`TestDir::command`], but for another program.
+    fn command_for<I: AsRef<OsStr>>(
+        &self,
+        program: impl AsRef<OsStr>,
+        arguments: impl IntoIterator<Item = I>,
+    ) -> Command {
+        let mut command = Command::new(program);
+        command.args(arguments).current_dir(self.0.path());
+        let terminal_variables = ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"];
+        for variable in terminal_variables.into_iter().chain([
+            "CI",
+            "GITHUB_ACTIONS",
+            "GITHUB_STEP_SUMMARY",
+            "GITHUB_WORKSPACE",
+        ]) {
+            command.env_remove(variable);
+        }
+        command
+    }
+
+    /// Runs `faxsim` to completion, splitting `command_line` into arguments at whitespace.
+    fn faxsim(&self, command_line: &str) -> CommandOutput {
+        self.run(command_line.split_whitespace())
+    }
+
+    /// Runs `faxsim` to completion with `arguments`, which may contain spaces.
+    fn run<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> CommandOutput {
+        CommandOutput::from(self.command(arguments).output().unwrap())
+    }
+
+    /// Returns the sorted names of the entries in this directory.
+    fn file_names(&self) -> Vec<String> {
+        file_names(self.0.path())
+    }
+}
+
+/// Removes the paragraph that states the number of runs from the output of `compare`. That
+/// paragraph ends in " each". The rest is what `merge` prints for the same study.
+pub(crate) fn strip_run_count(compare_output: &str) -> String {
+    let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
+    paragraphs.collect::<Vec<_>>().join("\n\n")
+}
+
+/// Returns the sorted names of the entries in `folder`.
+fn file_names(folder: &Path) -> Vec<String> {
+    let entries = fs::read_dir(folder).unwrap();
+    let mut names: Vec<_> =
+        entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
+    names.sort();
+    names
+}
+
+/// Sends SIGINT to `child`, as Ctrl-C does, and waits for it to exit.
+fn interrupt(child: Child) -> CommandOutput {
+    let kill = Command::new("kill").args(["-INT", &child.id().to_string()]).status();
+    assert!(kill.unwrap().success());
+    CommandOutput::from(child.wait_with_output().unwrap())
+}
+
+/// The exit code and output of a finished command.
+#[derive(Debug)]
+struct CommandOutput {
+    code: i32,
+    stdout: String,
+    /// Without the notes that `policy_notes` counts.
+    stderr: String,
+    /// The number of notes that `rules` is not set. [`OFFICE`] omits it, so that tests can add it.
+    policy_notes: usize,
+}
+
+impl From<Output> for CommandOutput {
+    fn from(output: Output) -> Self {
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
+            .split_inclusive('\n')
+            .partition(|line| line.starts_with("note: ") && line.contains("`rules` is not set"));
+        Self {
+            code: output.status.code().expect("the process was not killed by a signal"),
+            stdout: String::from_utf8(output.stdout).unwrap(),
+            stderr: others.concat(),
+            policy_notes: policy_notes.len(),
+        }
+    }
+}
+
+impl CommandOutput {
+    /// Asserts exit code 0 and an empty stderr, and returns stdout.
+    #[track_caller]
+    fn expect_success(self) -> String {
+        assert_eq!((self.code, self.stderr.as_str()), (0, ""));
+        self.stdout
+    }
+
+    /// Parses stdout as JSON.
+    #[track_caller]
+    fn json(&self) -> serde_json::Value {
+        serde_json::from_str(&self.stdout).unwrap_or_else(|error| panic!("{error}: {self:?}"))
+    }
+
+    /// Asserts exit code `code`, an empty stdout and a non-empty stderr, and returns stderr.
+    #[track_caller]
+    fn expect_error(self, code: i32) -> String {
+        assert_eq!((self.code, self.stdout.as_str()), (code, ""), "{}", self.stderr);
+        assert_ne!(self.stderr, "");
+        self.stderr
+    }
+}

@@ -1,0 +1,80 @@
+//! Tests that labels and messages describe what really happened.
+
+use std::fs;
+
+use crate::cli::TestDir;
+
+const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n[servers.fax]\ncount = 2\n\
+                    [trunks.sip]\nchannels = 4\n[[traffic]]\nat = [\"1 min\", \"12 min\"]\n";
+
+/// Returns a directory with a site in which `part` is out from the 10th to the 15th minute.
+fn site_with_fault(part: &str, more: &str) -> TestDir {
+    let fault = format!("[[faults]]\npart = \"{part}\"\nat = \"10 min\"\nrepair-after = \"5 min\"");
+    TestDir::new(&format!("{SITE}{fault}\n{more}"))
+}
+
+#[test]
+fn failed_lan_is_not_called_congested() {
+    let dir = site_with_fault("lan", "");
+    let animation = dir.faxsim("trace office.toml --format animation").expect_success();
+    assert!(animation.contains("▨ failed") && !animation.contains("congested"));
+    let tables = dir.faxsim("run office.toml --report out").expect_success();
+    assert!(tables.contains("congested or down"), "{tables}");
+    assert!(!fs::read_to_string(dir.path("out/film.html")).unwrap().contains("lan is congested"));
+    // Congestion that outlasts the repair is real.
+    let load = "[lans.lan]\nother-traffic = [{ at = \"11 min\", load = 0.99 }]";
+    let output = site_with_fault("lan", load).faxsim("trace office.toml --format animation");
+    assert!(output.expect_success().contains("▲ congested"));
+}
+
+#[test]
+fn chrome_trace_names_each_kind_of_outage() {
+    for (part, more, name, process) in [
+        ("fax2", "hangs = true", "server paused", "fax2"),
+        ("fax2", "", "server failed", "fax2"),
+        ("fax2.line", "", "line 1 failed", "fax2"),
+        ("lan", "", "lan failed", "LANs and bridges"),
+        ("sip", "", "sip failed", "LANs, bridges and PSTN"),
+    ] {
+        let trace = site_with_fault(part, more).faxsim("trace office.toml --format chrome").json();
+        let events = trace.as_array().unwrap();
+        let spans: Vec<_> = events.iter().filter(|event| event["cat"] == "failure").collect();
+        assert_eq!(spans.iter().map(|span| &span["name"]).collect::<Vec<_>>(), [name, name]);
+        let owner =
+            events.iter().find(|it| it["name"] == "process_name" && it["pid"] == spans[0]["pid"]);
+        assert_eq!(owner.unwrap()["args"]["name"], process);
+    }
+}
+
+#[test]
+fn study_page_says_which_runs_its_means_cover() {
+    let dir = TestDir::new(&SITE.replace("at = [\"1 min\", \"12 min\"]", "rate = \"20 /h\""));
+    for (options, label) in [
+        ("conventional,hardened --vary load=1..14", "Means of this variation"),
+        ("conventional --vary load=1,2", "Means of each variation"),
+        ("conventional,hardened", "Means of all runs"),
+    ] {
+        let command = "compare office.toml --replications 2 --metric offered --force --report page";
+        dir.faxsim(&format!("{command} --policy {options}")).expect_success();
+        let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+        assert!(page.contains(label), "{options}");
+    }
+}
+
+#[test]
+fn oversized_file_is_refused_with_the_limit_of_its_kind() {
+    let dir = TestDir::new("[servers.fax]\n[pages.scan]\nfile = \"big\"\n");
+    for (start, limit) in [
+        ("title = \"\"\n", "64 MB for a scenario"),
+        ("P4\n8 1\n", "256 MB for an image"),
+        ("II*\0", "256 MB for an image"),
+        ("%PDF-1.4\n", "256 MB for an image"),
+    ] {
+        fs::write(dir.path("big"), start).unwrap();
+        let file = fs::File::options().write(true).open(dir.path("big")).unwrap();
+        file.set_len(257_000_000).unwrap();
+        let stderr = dir.faxsim("explain big").expect_error(2);
+        assert!(stderr.contains(limit), "{stderr}");
+    }
+    assert!(dir.faxsim("run office.toml").expect_error(2).contains("256 MB for an image"));
+}

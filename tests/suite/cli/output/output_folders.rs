@@ -1,0 +1,137 @@
+//! Tests output folders that are missing, empty, mount points, the working directory, or read-only.
+//! Also tests the cleanup after a signal, and that `faxsim test` skips output folders.
+//!
+//! A study is the output of `faxsim compare`, and `seed` is the name of the patent's policy. Exit
+//! code 2 means invalid input, 4 that there was nothing to evaluate, and 6 that output could not be
+//! written.
+
+use std::fs;
+use std::process::{Command, Stdio};
+
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, strip_run_count};
+
+#[test]
+fn missing_folders_are_created() {
+    let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
+    dir.faxsim("run office.toml --out a/b/run").expect_success();
+    dir.faxsim("trace office.toml --report c/d/trace").expect_success();
+    dir.faxsim("compare office.toml --rules seed --replications 2 --report e/f/study")
+        .expect_success();
+    dir.faxsim("test office.toml --junit g/h/results.xml --report g/i/checks").expect_success();
+    for file in ["a/b/run/jobs.csv", "c/d/trace/index.html", "e/f/study/index.html"] {
+        assert!(dir.path(file).exists(), "{file}");
+    }
+    assert!(fs::read_to_string(dir.path("g/h/results.xml")).unwrap().starts_with("<?xml"));
+    assert_eq!(file_names(&dir.path("g/i")), ["checks"]);
+    // A run that fails because no fax is offered after the warm-up creates no folder.
+    dir.faxsim("run office.toml --set warm-up=15min --out j/k").expect_error(4);
+    assert_eq!(dir.file_names(), ["a", "c", "e", "g", "office.toml"]);
+}
+
+/// The folder may be a container volume or a shell's working directory, so only its contents may be
+/// replaced, never the folder itself.
+#[test]
+#[cfg(unix)]
+fn existing_folder_keeps_its_inode() {
+    use std::os::unix::fs::MetadataExt as _;
+    let dir = TestDir::new(OFFICE);
+    let inode = || fs::metadata(dir.path("out")).unwrap().ino();
+    // A mount point has a `lost+found` folder, which must be left alone.
+    fs::create_dir_all(dir.path("out/lost+found")).unwrap();
+    let before = inode();
+    let run = |options: &[&str]| {
+        let mut command = dir.command([&["run", "../office.toml", "--out", "."], options].concat());
+        CommandOutput::from(command.current_dir(dir.path("out")).output().unwrap())
+    };
+    run(&[]).expect_success();
+    let files = file_names(&dir.path("out"));
+    assert_eq!((files.len(), files[1].as_str()), (7, "lost+found"), "{files:?}");
+    fs::remove_file(dir.path("out/jobs.csv")).unwrap();
+    run(&[]).expect_success();
+    dir.faxsim("trace office.toml --report out").expect_error(2);
+    dir.faxsim("trace office.toml --report out --force").expect_success();
+    let files = file_names(&dir.path("out"));
+    assert!(!files.contains(&"jobs.csv".to_owned()), "{files:?}");
+    assert!(files.contains(&"chart.svg".to_owned()), "{files:?}");
+    assert_eq!(inode(), before);
+}
+
+#[test]
+#[cfg(unix)]
+fn a_killed_run_cleans_up() {
+    let dir = TestDir::new(&endless_office());
+    fs::create_dir(dir.path("there")).unwrap();
+    // The output folder `new` does not exist yet, and the output folder `there` does.
+    for (out, signal) in [("new", "-TERM"), ("there", "-TERM"), ("there", "-HUP")] {
+        let mut command = dir.command(["run", "office.toml", "--out", out]);
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        // Wait until the run has started to write its output: a new entry appears either next to
+        // `office.toml` and `there`, or inside `there`.
+        while dir.file_names().len() == 2 && file_names(&dir.path("there")).is_empty() {
+            std::thread::yield_now();
+        }
+        let kill = Command::new("kill").args([signal, &child.id().to_string()]).status();
+        assert!(kill.unwrap().success());
+        assert_eq!(
+            CommandOutput::from(child.wait_with_output().unwrap()).expect_error(130),
+            "interrupted\n"
+        );
+        assert_eq!(dir.file_names(), ["office.toml", "there"]);
+        assert_eq!(file_names(&dir.path("there")), [""; 0]);
+    }
+}
+
+/// An archived study is read-only. If the tests run as root, the command runs as `nobody` so that
+/// the permissions apply.
+#[test]
+#[cfg(unix)]
+fn finished_study_is_shown_from_a_read_only_folder() {
+    use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
+    use std::os::unix::process::CommandExt as _;
+    let dir = TestDir::new(OFFICE);
+    let study = "compare office.toml --rules seed,conventional --replications 2 --report study";
+    let text = dir.faxsim(study).expect_success();
+    let program = dir.path("faxsim");
+    fs::copy(env!("CARGO_BIN_EXE_faxsim"), &program).unwrap();
+    let chmod = |path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
+    chmod(dir.path(""), 0o755);
+    chmod(dir.path("study"), 0o555);
+    let run = |command_line: &str| {
+        let mut command = dir.command_for(&program, command_line.split_whitespace());
+        if fs::metadata(dir.path("study")).unwrap().uid() == 0 {
+            command.uid(65_534);
+        }
+        CommandOutput::from(command.output().unwrap())
+    };
+    let note = "note: study is read-only; its files are unchanged\n";
+    let rerun = run(study);
+    assert_eq!((rerun.code, rerun.stdout, &*rerun.stderr), (0, text.clone(), note));
+    let merged = run("merge study");
+    let (tables, _) = text.split_once("\nPlots and report: ").unwrap();
+    assert_eq!((merged.code, merged.stdout), (0, strip_run_count(tables)));
+    let other_metric = run(&format!("{study} --metric offered"));
+    assert!(other_metric.code == 0 && other_metric.stdout.contains("offered"), "{other_metric:?}");
+    let stderr = run(&study.replace("replications 2", "replications 3")).expect_error(6);
+    assert!(stderr.contains("cannot write study/journal-0-of-1.csv"), "{stderr}");
+    chmod(dir.path("study"), 0o755);
+}
+
+#[test]
+fn scenarios_in_output_folders_are_not_tested() {
+    let dir = TestDir::new("");
+    fs::remove_file(dir.path("office.toml")).unwrap();
+    fs::create_dir(dir.path("site")).unwrap();
+    let office = format!(
+        "{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n[[traffic]]\nlog = \"../calls.csv\"\n"
+    );
+    fs::write(dir.path("site/office.toml"), office).unwrap();
+    fs::write(dir.path("calls.csv"), "at,from,to,document\n5 min,pc52,fax57,letter\n").unwrap();
+    let compare = "compare site/office.toml --rules seed --replications 2 --out";
+    dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
+    assert!(dir.path("studies/one/study/office.toml").exists());
+    assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
+    // An output folder is still tested if it is named explicitly. The result is "invalid", because
+    // the folder's copy of the scenario refers to `../calls.csv`, which does not resolve from
+    // there.
+    dir.faxsim("test studies/one/study").expect_verdict(2);
+}

@@ -1,0 +1,101 @@
+//! Features that several commands share: the site's diagram, `--policy`, and short output on a terminal.
+
+use std::fs;
+
+use crate::cli::{OFFICE, TestDir};
+
+const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
+
+#[test]
+fn diagram_replaces_only_a_diagram() {
+    let dir = TestDir::new(OFFICE);
+    for _ in 0..2 {
+        dir.faxsim("explain office.toml --diagram site.svg").expect_success();
+    }
+    assert!(fs::read_to_string(dir.path("site.svg")).unwrap().contains(">server15<"));
+    fs::write(dir.path("logo.svg"), "<svg xmlns=\"mine\"/>").unwrap();
+    for name in ["logo.svg", "office.toml", "site.png"] {
+        assert!(
+            dir.faxsim(&format!("explain office.toml --diagram {name}"))
+                .expect_error(2)
+                .contains(name)
+        );
+    }
+    dir.faxsim("explain office.toml --diagram missing/site.svg").expect_error(6);
+    assert_eq!(dir.file_names(), ["logo.svg", "office.toml", "site.svg"]);
+    assert_eq!(fs::read_to_string(dir.path("logo.svg")).unwrap(), "<svg xmlns=\"mine\"/>");
+}
+
+#[test]
+fn every_report_of_a_scenario_shows_its_site() {
+    let dir = TestDir::new(&format!("{OFFICE}[trunks.carrier-a]\nchannels = 2\n"));
+    let commands = [
+        "run",
+        "trace",
+        "fuzz --runs 1",
+        "plan --replications 2",
+        "compare --replications 2",
+        "failover --replications 2 --part server14 --at 0s --for 5min",
+    ];
+    for (number, command) in commands.into_iter().enumerate() {
+        let output = dir.faxsim(&format!("{command} office.toml --report r{number}"));
+        let page = fs::read_to_string(dir.path(&format!("r{number}/index.html")));
+        let page = page.unwrap_or_else(|_| panic!("{command}: {output:?}"));
+        assert!(
+            page.contains("class=\"diagram\"") && page.contains(">carrier-a</text>"),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn policy_option_stands_for_the_key() {
+    let dir = TestDir::new(&format!("{OFFICE}[[expect]]\nthat = \"takeovers > 0\"\n"));
+    for command in ["run", "trace", "explain", "test", "fuzz --runs 3", "plan --replications 4"] {
+        let run = |options: &str| {
+            let output = dir.faxsim(&format!("{command} office.toml {options}"));
+            // `test` ends with the time that it took.
+            (
+                output.code,
+                output.stdout.lines().filter(|it| !it.contains(" passed")).collect::<String>(),
+            )
+        };
+        assert_eq!(run("--policy conventional"), run("--set rules=conventional"), "{command}");
+    }
+    assert_eq!(dir.faxsim("test office.toml --policy conventional").code, 1);
+    for command in ["run", "live"] {
+        let error = dir.faxsim(&format!("{command} office.toml --policy hardend")).expect_error(2);
+        assert!(error.starts_with("--policy hardend: ") && error.contains("`hardened`"), "{error}");
+    }
+    dir.faxsim("run office.toml --policy patent --set rules=hardened").expect_error(2);
+}
+
+/// Returns what `faxsim` prints on a pseudo-terminal, without styles.
+#[cfg(target_os = "linux")]
+fn on_terminal(dir: &TestDir, arguments: &str) -> String {
+    let command = format!("'{}' {arguments} 2> /dev/null", env!("CARGO_BIN_EXE_faxsim"));
+    let mut script = dir.command_for("script", ["--quiet", "--command", &command, "/dev/null"]);
+    let output = script.env("NO_COLOR", "1").output().expect("util-linux has `script`");
+    String::from_utf8(output.stdout).unwrap().replace('\r', "")
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn terminal_gets_one_screen_and_all_gets_the_rest() {
+    let dir = TestDir::new(BUSY_OFFICE);
+    for (command, detail) in [
+        ("run office.toml", "\nTimes "),
+        ("failover office.toml --replications 2", "Remedies for"),
+        (
+            "failover office.toml --replications 2 --policy conventional,patent",
+            "Under conventional",
+        ),
+        ("check --policy patent --losses 0", "\n  timer for"),
+    ] {
+        let (brief, piped) = (on_terminal(&dir, command), dir.faxsim(command).stdout);
+        assert!(brief.lines().count() <= 30 && brief.contains("`--all`"), "{brief}");
+        assert_eq!(brief.lines().next(), piped.lines().next());
+        assert!(!brief.contains(detail) && piped.contains(detail), "{command}");
+        assert!(on_terminal(&dir, &format!("{command} --all")).contains(detail), "{command}");
+    }
+}

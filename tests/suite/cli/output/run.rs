@@ -1,0 +1,383 @@
+//! End-to-end tests of `faxsim run`: tables, output folders, exit codes and interrupts.
+//!
+//! Exit code 2 means invalid input, 4 a vacuous run (no fax was offered), 6 that output could not
+//! be written, and 130 an interrupt.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::pipe;
+use std::process::Stdio;
+
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, interrupt, svg_body};
+
+/// Returns the contents of each file in `folder`, by file name.
+fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
+    let path = dir.path(folder);
+    file_names(&path)
+        .into_iter()
+        .map(|name| (name.clone(), fs::read(path.join(name)).unwrap()))
+        .collect()
+}
+
+#[test]
+fn tables_show_the_run() {
+    let dir = TestDir::new(OFFICE);
+    insta::assert_snapshot!(dir.faxsim("run office.toml").expect_success());
+}
+
+#[test]
+fn seed_and_set_change_the_run() {
+    let dir = TestDir::new(OFFICE);
+    let text = dir.faxsim("run office.toml --seed 7 --set server15.lines=6").expect_success();
+    assert!(text.contains("seed 7,"), "{text}");
+    assert!(text.contains("\nserver15      6 "), "{text}");
+}
+
+#[test]
+fn outage_without_failover_suggests_the_failover_key() {
+    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
+    let text = dir.faxsim("run office.toml").expect_success();
+    let expected = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
+    assert!(text.contains(expected), "{text}");
+    let text = dir.faxsim("run office.toml --set failover=true").expect_success();
+    assert!(
+        !text.contains("failover") && text.contains("\nincoming        1          1 "),
+        "{text}"
+    );
+}
+
+#[test]
+fn invalid_scenario_is_reported_with_its_location() {
+    let dir = TestDir::new("length = \"1 h\"\nlenght = 3\n");
+    let stderr = dir.faxsim("run office.toml").expect_error(2);
+    assert!(stderr.starts_with("office.toml:2:1: "), "{stderr}");
+    let stderr = dir.faxsim("run nowhere.toml").expect_error(2);
+    assert!(stderr.starts_with("nowhere.toml: "), "{stderr}");
+}
+
+#[test]
+fn invalid_command_line_is_a_usage_error() {
+    let dir = TestDir::new(OFFICE);
+    for command_line in ["", "walk", "run", "run office.toml --seed x", "run office.toml --force"] {
+        dir.faxsim(command_line).expect_error(2);
+    }
+}
+
+#[test]
+fn run_without_offered_faxes_is_vacuous() {
+    let dir = TestDir::new(OFFICE);
+    let stderr = dir.faxsim("run office.toml --set warm-up=15min --out out").expect_error(4);
+    assert_eq!(
+        stderr,
+        "error: no faxes were offered in this run of 20 min after the warm-up of 15 min\n"
+    );
+    assert_eq!(dir.file_names(), ["office.toml"]);
+}
+
+#[test]
+fn full_disk_is_attributed_to_the_bottleneck() {
+    let dir = TestDir::new(
+        "rules = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
+         [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
+         [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
+    );
+    let blames_rendering = |options: &[&str]| {
+        let text = dir.run(["run", "office.toml"].iter().chain(options)).expect_success();
+        text.contains("The disks were full of faxes waiting for rendering.")
+    };
+    assert!(blames_rendering(&[]));
+    assert!(!blames_rendering(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
+    assert!(!blames_rendering(&["--set", "fax.storage=10 GiB"]), "the disk is not full");
+}
+
+#[test]
+fn internal_documents_count_as_offered() {
+    let dir = TestDir::new(include_str!("../../../../scenarios/services/mail.toml"));
+    let tables = dir.faxsim("run office.toml").expect_success();
+    assert!(tables.contains("internal"), "{tables}");
+}
+
+#[test]
+fn output_folder_contains_the_result_files() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    assert_eq!(dir.file_names(), ["office.toml", "out"]);
+    let files = read_files(&dir, "out");
+    let expected_files =
+        ["jobs.csv", "metrics.csv", "origin.json", "servers.csv", "takeovers.csv", "xferfaxlog"];
+    assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
+    let read_lines = |name: &str| {
+        let text = String::from_utf8(files[name].clone()).unwrap();
+        text.lines().map(str::to_owned).collect::<Vec<_>>()
+    };
+    let metrics = read_lines("metrics.csv");
+    // `server15.helped` counts the handovers to `server15`. The unit `1` marks a plain number.
+    for line in ["name,value,unit", "offered,3,1", "server15.helped,1,1"] {
+        assert!(metrics.iter().any(|metric| metric == line), "{line}");
+    }
+    let jobs = read_lines("jobs.csv");
+    assert_eq!(
+        jobs[0],
+        "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by"
+    );
+    assert_eq!(jobs.len(), 1 + 3);
+    assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
+    assert_eq!(read_lines("servers.csv").len(), 1 + 2);
+    // `server14` (the asker) had no free line, so it handed one fax over the LAN to `server15` (the
+    // helper).
+    assert_eq!(
+        read_lines("takeovers.csv"),
+        ["asker,helper,cause,way,count", "server14,server15,line,lan,1"]
+    );
+    let calls = read_lines("xferfaxlog");
+    let sent_row_start =
+        "01/01/01 00:00\tSEND\t000000001\tserver14.line1\t1\t\"\"\tpc52\t\"fax57\"\t\"fax57\"\t";
+    assert_eq!(calls.len(), 3);
+    assert!(calls[0].starts_with(sent_row_start), "{}", calls[0]);
+    let received_row_start = "01/01/01 00:10\tRECV\t000000003\tserver14.line1\tfax000000003.tif\t";
+    assert!(calls[2].starts_with(received_row_start), "{}", calls[2]);
+    let provenance: serde_json::Value = serde_json::from_slice(&files["origin.json"]).unwrap();
+    assert_eq!(provenance["command"]["words"][1], "office.toml");
+    let hash = blake3::hash(OFFICE.as_bytes()).to_hex();
+    assert_eq!(provenance["command"]["blake3"], hash.as_str());
+}
+
+#[test]
+fn report_is_self_contained_and_comes_with_its_data() {
+    let dir = TestDir::new(OFFICE);
+    let stdout = dir.faxsim("run office.toml --report page").expect_success();
+    let location = "\nPlots and report: page/index.html\n";
+    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + location);
+    let files = read_files(&dir, "page");
+    let inlined_charts = ["load", "load-balance", "network", "storage"];
+    let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
+    let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
+    let data_files = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
+    expected_files
+        .extend(data_files.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
+    dir.faxsim("run office.toml --out out").expect_success();
+    expected_files.extend(read_files(&dir, "out").into_keys());
+    expected_files.sort();
+    assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
+    let read_text = |name: &str| String::from_utf8(files[name].clone()).unwrap();
+    let page = read_text("index.html");
+    for external_reference in ["<script ", "src=", "@import", "url("] {
+        // `url(#out)` refers to a fill pattern within the page.
+        assert!(
+            !page.replace("url(#out)", "").contains(external_reference),
+            "{external_reference}"
+        );
+    }
+    let headline = stdout.lines().next().unwrap();
+    assert!(
+        page.contains("<h1>All 3\u{a0}faxes were delivered.</h1>")
+            && headline == "All 3 faxes were delivered."
+    );
+    for name in inlined_charts {
+        assert!(page.contains(svg_body(&read_text(&format!("{name}.svg")))), "{name}");
+    }
+    assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is listed");
+    assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
+    // The mean of each time series equals the corresponding metric.
+    let series_mean = |series: &str| {
+        let csv_text = read_text("over-time.csv");
+        let series_rows = csv_text.lines().filter(|row| row.starts_with(&format!("{series},")));
+        let samples =
+            series_rows.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
+        let samples: Vec<_> = samples.collect();
+        // Each series divides the run into 360 intervals.
+        assert_eq!(samples.len(), 360);
+        samples.iter().sum::<f64>() / 360.0
+    };
+    let metric_value = |metric: &str| {
+        let csv_text = read_text("metrics.csv");
+        let row =
+            csv_text.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
+        row.split(',').nth(1).unwrap().parse::<f64>().unwrap()
+    };
+    for (series, metric) in [
+        ("in_system", "in_system.mean"),
+        ("server14.lines_busy", "server14.lines_busy.mean"),
+        ("server15.storage", "server15.storage.mean"),
+    ] {
+        assert!(
+            (series_mean(series) - metric_value(metric)).abs() < 1e-9 * metric_value(metric),
+            "{series}"
+        );
+    }
+    dir.faxsim("run office.toml --report page").expect_success();
+    assert_eq!(read_files(&dir, "page"), files);
+    dir.faxsim("run office.toml --report page --out out").expect_error(2);
+}
+
+#[test]
+fn skipped_log_records_are_noted() {
+    let traffic = "[[traffic]]\nxferfaxlog = \"log\"\nterminals = \"pc52\"\nfacsimiles = \"fax57\"\n\
+                   documents = \"letter\"\n";
+    let dir = TestDir::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
+    let log = include_str!("../../../fixtures/xferfaxlog");
+    fs::write(dir.path("log"), log.replacen("SEND", "CALL", 1)).unwrap();
+    let output = dir.faxsim("run office.toml");
+    let expected = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
+                note: traffic1: skipped in its log: 1 CALL record (incoming calls without a fax)\n";
+    assert_eq!((output.code, &*output.stderr), (0, expected));
+}
+
+#[test]
+fn faults_and_drains_after_the_end_are_noted() {
+    // The run lasts from 08:00 to 08:20. The first fault (07:00 the next day) and the first drain
+    // start after its end.
+    let faults_and_drains = "[[faults]]\npart = \"server15\"\nat = \"07:00\"\n\
+                [[faults]]\npart = \"server15\"\nat = \"08:01\"\nrepair-after = \"1 min\"\n\
+                [[drains]]\nserver = \"server14\"\nat = \"21 min\"\nfor = \"1 h\"\n\
+                [[drains]]\nserver = \"server14\"\nat = \"20 min\"\nfor = \"1 h\"\n";
+    let dir = TestDir::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{faults_and_drains}"));
+    let output = dir.faxsim("run office.toml");
+    assert_eq!(
+        (output.code, &*output.stderr),
+        (0, "note: the run ends before the start of fault1, drain1\n")
+    );
+}
+
+#[test]
+fn output_folder_is_reproducible() {
+    let first = TestDir::new(OFFICE);
+    let second = TestDir::new(OFFICE);
+    first.faxsim("run office.toml --out a").expect_success();
+    second.faxsim("run office.toml --out b/").expect_success();
+    assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
+    fs::remove_file(first.path("a/jobs.csv")).unwrap();
+    first.faxsim("run office.toml --out a").expect_success();
+    assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
+    assert_eq!(first.file_names(), ["a", "office.toml"]);
+}
+
+#[test]
+fn another_command_needs_force_to_replace_a_folder() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    let before = read_files(&dir, "out");
+    for options in ["--seed 2", "--set server14.lines=2"] {
+        let stderr = dir.faxsim(&format!("run office.toml {options} --out out")).expect_error(2);
+        assert!(stderr.contains("a different command"), "{stderr}");
+        assert_eq!(read_files(&dir, "out"), before);
+    }
+    fs::write(dir.path("office.toml"), OFFICE.replace("20 min", "30 min")).unwrap();
+    dir.faxsim("run office.toml --out out").expect_error(2);
+    dir.faxsim("run office.toml --out out --force").expect_success();
+    assert_ne!(read_files(&dir, "out"), before);
+    assert_eq!(dir.file_names(), ["office.toml", "out"]);
+}
+
+#[test]
+fn foreign_files_are_never_replaced() {
+    let dir = TestDir::new(OFFICE);
+    dir.faxsim("run office.toml --out out").expect_success();
+    fs::write(dir.path("out/notes.txt"), "mine").unwrap();
+    for force in ["", "--force"] {
+        let stderr = dir.faxsim(&format!("run office.toml --out out {force}")).expect_error(2);
+        assert!(stderr.contains("notes.txt, which faxsim did not write"), "{stderr}");
+        assert_eq!(fs::read(dir.path("out/notes.txt")).unwrap(), b"mine");
+    }
+    let stderr = dir.faxsim("run office.toml --out office.toml --force").expect_error(2);
+    assert!(stderr.contains("not a folder"), "{stderr}");
+    assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
+}
+
+#[test]
+fn large_full_mesh_suggests_the_neighbours_key() {
+    let dir = TestDir::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
+    let note = "note: each of the 501 servers monitors all the others; with `neighbours = 8` ";
+    let run =
+        |options: &str| dir.faxsim(&format!("run office.toml --set rules=hardened {options}"));
+    assert!(run("").stderr.starts_with(note));
+    run("--set neighbours=8").expect_success();
+}
+
+#[test]
+fn overloaded_lan_is_noted_before_the_run() {
+    let dir = TestDir::new(
+        "length = \"1 min\"\nlans.lan.rate = \"1 Mbit/s\"\n[servers.s]\n[[traffic]]\nrate = \"1 /s\"\n",
+    );
+    let output = dir.faxsim("run office.toml");
+    assert!(output.stderr.starts_with("note: faxes need "), "{}", output.stderr);
+    assert!(output.stderr.contains(" times the capacity of lan, so "), "{}", output.stderr);
+    dir.faxsim("run office.toml --set lans.lan.rate=1Gbit/s").expect_success();
+}
+
+#[test]
+#[cfg(unix)]
+fn dangling_symlink_is_not_replaced() {
+    let dir = TestDir::new(OFFICE);
+    std::os::unix::fs::symlink("nowhere", dir.path("out")).unwrap();
+    dir.faxsim("run office.toml --out out --force").expect_error(6);
+    assert_eq!(fs::read_link(dir.path("out")).unwrap().to_str(), Some("nowhere"));
+}
+
+#[test]
+fn unwritable_folder_has_its_own_exit_code() {
+    let dir = TestDir::new(OFFICE);
+    let stderr = dir.faxsim("run office.toml --out office.toml/out").expect_error(6);
+    assert!(stderr.contains("cannot write ") && stderr.contains("office.toml: "), "{stderr}");
+    assert_eq!(dir.file_names(), ["office.toml"]);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_file_that_cannot_be_written_leaves_no_folder() {
+    // Limit files to 4 KiB, and ignore SIGXFSZ (signal 25). Writing past the limit then fails with
+    // an error instead of killing the process.
+    let script = r#"trap "" 25; ulimit -f 8; exec "$0" run office.toml --out out"#;
+    let dir = TestDir::new(&endless_office());
+    // This command is never run. It only supplies the program's path and the working directory.
+    let faxsim = dir.command([""]);
+    let mut shell = std::process::Command::new("sh");
+    shell.args(["-c", script]).arg(faxsim.get_program());
+    shell.current_dir(faxsim.get_current_dir().unwrap());
+    let stderr = CommandOutput::from(shell.output().unwrap()).expect_error(6);
+    assert!(stderr.contains("cannot write ") && stderr.contains("jobs.csv: "), "{stderr}");
+    assert_eq!(dir.file_names(), ["office.toml"]);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn stdout_write_error_is_reported() {
+    let dir = TestDir::new(OFFICE);
+    for command_line in ["run office.toml", "trace office.toml", "metrics", "--help"] {
+        let full_device = fs::File::create("/dev/full").unwrap();
+        let output = dir.command(command_line.split(' ')).stdout(full_device).output().unwrap();
+        let stderr = CommandOutput::from(output).expect_error(6);
+        assert!(stderr.starts_with("error: cannot write to standard output"), "{stderr}");
+    }
+}
+
+#[test]
+fn broken_pipe_is_not_an_error() {
+    let dir = TestDir::new(OFFICE);
+    for command_line in
+        ["run office.toml", "explain office.toml", "metrics", "schema", "new", "--help"]
+    {
+        let (reader, writer) = pipe().unwrap();
+        drop(reader);
+        let output = dir.command(command_line.split(' ')).stdout(writer).output().unwrap();
+        assert_eq!(CommandOutput::from(output).expect_success(), "", "{command_line}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn an_interrupt_leaves_nothing_half_written() {
+    let dir = TestDir::new(&endless_office());
+    let mut command = dir.command(["run", "office.toml", "--out", "out"]);
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    // Wait until the run has started to write its output.
+    while dir.file_names() == ["office.toml"] {
+        std::thread::yield_now();
+    }
+    let output = interrupt(child);
+    assert_eq!(
+        (output.code, output.stdout.as_str(), output.stderr.as_str()),
+        (130, "", "interrupted\n")
+    );
+    assert_eq!(dir.file_names(), ["office.toml"]);
+}

@@ -1,0 +1,252 @@
+//! Tests that commands neither delete nor overwrite files that faxsim did not write.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use crate::cli::{TestDir, file_names};
+
+const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n\
+                    [servers.fax]\ncount = 2\nlines = 2\n[[traffic]]\nrate = \"60 /h\"\n";
+
+const COMPARE: &str =
+    "compare office.toml --rules conventional,hardened --replications 2 --metric wait.mean";
+const FAILOVER: &str = "failover office.toml --part fax1 --replications 2 --for 5min --at 5min";
+const PLAN: &str = "plan office.toml --target lost<=0 --choose fax.lines=2..3 --replications 2";
+
+/// Names that resemble those of a study's files.
+const TEMPTING_NAMES: [&str; 12] = [
+    "2026-budget.pdf",
+    "01-notes.svg",
+    "01-wait.mean-means-annotated.svg",
+    "01-wait.mean-means.pdf",
+    "01-wait.mean-means.png",
+    "02-wait.mean-means.svg",
+    "99-backlog.svg",
+    "00-network.png",
+    "journal-notes.csv",
+    "journal-0-of-1-old.csv",
+    "journal-00-of-01.csv",
+    "origin.json",
+];
+
+/// Returns the contents of the files in `folder`, by name.
+fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
+    let read = |name: String| (name.clone(), fs::read(folder.join(name)).unwrap());
+    file_names(folder).into_iter().map(read).collect()
+}
+
+#[track_caller]
+fn finish(dir: &TestDir, command: &str) {
+    let output = dir.faxsim(command);
+    // `plan` and `failover` may miss their targets or be inconclusive.
+    assert!([0, 1, 5].contains(&output.code), "{command}: {output:?}");
+}
+
+/// Whatever study replaces another, the folder then holds the user's files and what a new folder
+/// would hold.
+#[test]
+fn force_replaces_the_study_and_nothing_else() {
+    let dir = TestDir::new(SITE);
+    let commands =
+        [format!("{COMPARE} --report"), format!("{FAILOVER} --report"), format!("{PLAN} --out")];
+    for (index, command) in commands.iter().enumerate() {
+        finish(&dir, &format!("{command} fresh{index} --set load=2 --jobs 1"));
+    }
+    // The files of the user's are copies of a real chart, so their contents do not give them away.
+    let chart = fs::read(dir.path("fresh0/01-wait.mean-means.svg")).unwrap();
+    for (old, new) in [(0, 0), (0, 1), (1, 2), (2, 0)] {
+        let folder = format!("study{old}{new}");
+        finish(&dir, &format!("{} {folder}", commands[old]));
+        let mut expected = contents(&dir.path(&format!("fresh{new}")));
+        for name in TEMPTING_NAMES {
+            fs::write(dir.path(&folder).join(name), &chart).unwrap();
+            expected.insert(name.to_owned(), chart.clone());
+        }
+        finish(&dir, &format!("{} {folder} --set load=2 --jobs 1 --force", commands[new]));
+        let actual = contents(&dir.path(&folder));
+        assert_eq!(
+            actual.keys().collect::<Vec<_>>(),
+            expected.keys().collect::<Vec<_>>(),
+            "{folder}"
+        );
+        assert!(actual == expected, "{folder}");
+    }
+}
+
+#[test]
+fn a_users_file_with_the_name_of_a_result_is_kept() {
+    let dir = TestDir::new(SITE);
+    for (folder, command) in [("compared", COMPARE), ("failed", FAILOVER)] {
+        let command = format!("{command} --report {folder}");
+        finish(&dir, &command);
+        for (name, original) in contents(&dir.path(folder)) {
+            let path = dir.path(folder).join(&name);
+            fs::write(&path, "mine").unwrap();
+            let mut attempts = vec![format!("{command} --set load=2 --force")];
+            // Only a different study rewrites the scenario, and `merge` only reads the journals.
+            if !has_extension(&name, "toml") && !name.starts_with("journal") {
+                attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
+            }
+            // Studies of earlier releases left these names to the user.
+            let is_optional = name == "site.svg" || name.starts_with("load-balance.");
+            for attempt in attempts {
+                if is_optional && folder == "compared" {
+                    finish(&dir, &attempt);
+                    let page = fs::read_to_string(dir.path("compared/index.html")).unwrap();
+                    assert!(page.contains(&format!("has a {name} that faxsim did not write")));
+                } else {
+                    let output = dir.faxsim(&attempt);
+                    let is_refused = output.code == 2 && output.stderr.contains(&name);
+                    assert!(is_refused, "{attempt}: {output:?}");
+                }
+                assert_eq!(fs::read(&path).unwrap(), b"mine", "{attempt}: {name}");
+            }
+            fs::remove_file(&path).unwrap();
+            if ["study.json", "office.toml"].contains(&&*name) {
+                fs::write(&path, original).unwrap();
+            }
+            finish(&dir, &format!("{command} --force"));
+        }
+    }
+}
+
+#[test]
+fn scenarios_in_a_study_folder_are_kept() {
+    let dir = TestDir::new(SITE);
+    let compare = |file: &str| {
+        dir.faxsim(&format!("{} --out study --force", COMPARE.replace("office.toml", file)))
+    };
+    compare("office.toml").expect_success();
+    // The study's own copy is replaced.
+    let doubled = format!("load = 2\n{SITE}");
+    fs::write(dir.path("office.toml"), &doubled).unwrap();
+    compare("office.toml").expect_success();
+    assert_eq!(fs::read_to_string(dir.path("study/office.toml")).unwrap(), doubled);
+    // Another scenario of the same name is not, and the old study then stays whole.
+    let mine = format!("load = 3\n{SITE}");
+    fs::write(dir.path("study/other.toml"), &mine).unwrap();
+    fs::write(dir.path("other.toml"), SITE).unwrap();
+    let before = contents(&dir.path("study"));
+    assert!(compare("other.toml").expect_error(2).contains("other.toml is not as faxsim wrote it"));
+    assert!(contents(&dir.path("study")) == before);
+    // A scenario that is run from the folder outlasts its study.
+    compare("study/other.toml").expect_success();
+    compare("study/office.toml").expect_success();
+    assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), mine);
+}
+
+/// The figures in other formats are stand-ins, so that the test needs no feature.
+#[test]
+fn converted_figures_are_told_from_the_users_conversions() {
+    let dir = TestDir::new(SITE);
+    let png = |width: u32| {
+        [b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR", &width.to_be_bytes()[..], &[0; 17], b"IDAT"].concat()
+    };
+    finish(&dir, &format!("{COMPARE} --report study --figure-size 85x60"));
+    // At 300 dpi, 85 mm are 1,003 pixels.
+    for (name, bytes) in [
+        ("means.png", png(1_003)),
+        ("means.pdf", b"%PDF-1.7 /Producer (svg2pdf)".to_vec()),
+        ("differences.png", png(642)),
+        ("differences.pdf", b"%PDF-1.7 /Producer (cairo)".to_vec()),
+    ] {
+        fs::write(dir.path(&format!("study/01-wait.mean-{name}")), bytes).unwrap();
+    }
+    finish(&dir, &format!("{COMPARE} --out study --set load=2 --force"));
+    let mut figures = file_names(&dir.path("study"));
+    figures.retain(|name| name.starts_with("01-"));
+    assert_eq!(figures, ["01-wait.mean-differences.pdf", "01-wait.mean-differences.png"]);
+}
+
+#[test]
+fn studies_of_earlier_releases_are_replaced() {
+    let releases = file_names(Path::new("tests/stored")).into_iter();
+    let mut folders: Vec<_> = releases.map(|name| format!("tests/stored/{name}/study")).collect();
+    folders.extend(["tests/stored/study", "reports/office-1993-study"].map(str::to_owned));
+    folders.retain(|folder| Path::new(folder).is_dir());
+    assert!(folders.len() >= 5, "{folders:?}");
+    for source in folders {
+        let dir = TestDir::new(SITE);
+        fs::create_dir(dir.path("study")).unwrap();
+        let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
+        for (name, bytes) in contents(Path::new(&source)) {
+            fs::write(dir.path("study").join(&name), bytes).unwrap();
+            expected.extend(has_extension(&name, "toml").then_some(name));
+        }
+        for name in TEMPTING_NAMES {
+            fs::write(dir.path("study").join(name), "mine\n").unwrap();
+        }
+        finish(&dir, &format!("{PLAN} --out study --force"));
+        expected.extend(["journal-0-of-1.csv", "office.toml", "study.json"].map(str::to_owned));
+        expected.sort();
+        assert_eq!(file_names(&dir.path("study")), expected, "{source}");
+    }
+}
+
+#[test]
+fn other_output_folders_are_refused_if_they_hold_a_users_file() {
+    let dir = TestDir::new(&format!("{SITE}[[expect]]\nthat = \"lost == 0\"\n"));
+    dir.faxsim("run office.toml --report out").expect_success();
+    fs::write(dir.path("out/2026-budget.pdf"), "mine").unwrap();
+    let before = contents(&dir.path("out"));
+    for command in [
+        "run office.toml --force --out",
+        "run office.toml --force --report",
+        "trace office.toml --force --report",
+        "test office.toml --force --report",
+        "check --rules hardened --force --report",
+        "fuzz office.toml --set rules=hardened --runs 1 --force --report",
+        "mutants --force --report",
+        "plan office.toml --force --report",
+        "compare office.toml --force --report",
+        "failover office.toml --force --report",
+        "live office.toml --set rules=hardened --keep",
+        "new --protocol mine",
+    ] {
+        let stderr = dir.faxsim(&format!("{command} out")).expect_error(2);
+        assert!(stderr.contains("; choose a"), "{command}: {stderr}");
+        assert!(contents(&dir.path("out")) == before, "{command}");
+    }
+}
+
+#[test]
+fn bless_overwrites_only_records() {
+    for name in ["office.golden", "office.story", "office.letters"] {
+        let dir = TestDir::new(SITE);
+        let notes = "We bought 2 servers in 2019.\n";
+        fs::write(dir.path(name), notes).unwrap();
+        let output = dir.faxsim("test --bless");
+        assert!(output.code == 2 && output.stdout.contains("not a record of a run"), "{output:?}");
+        assert_eq!(fs::read_to_string(dir.path(name)).unwrap(), notes);
+        // An empty file asks for a record, and a merge conflict does not disguise one.
+        fs::write(dir.path(name), "").unwrap();
+        dir.faxsim("test --bless").expect_success();
+        let record = fs::read_to_string(dir.path(name)).unwrap();
+        fs::write(dir.path(name), format!("<<<<<<< HEAD\n{record}=======\n")).unwrap();
+        dir.faxsim("test --bless").expect_success();
+        assert_eq!(fs::read_to_string(dir.path(name)).unwrap(), record);
+    }
+}
+
+fn has_extension(name: &str, extension: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, actual)| actual == extension)
+}
+
+#[test]
+fn changed_file_in_a_report_is_kept() {
+    let dir = TestDir::new("length = '1 h'\nservers.fax.lines = 4\ntraffic = [{ rate = '30 /h' }]");
+    for command in
+        ["plan office.toml --replications 2 --report plan", "run office.toml --report run"]
+    {
+        let page = dir.path(&format!("{}/index.html", command.rsplit(' ').next().unwrap()));
+        dir.faxsim(command);
+        let written = fs::read_to_string(&page).unwrap();
+        fs::write(&page, written.replace('\n', "\r\n")).unwrap();
+        assert!(!dir.faxsim(command).stderr.contains("has been changed"));
+        fs::write(&page, written + "my notes").unwrap();
+        let stderr = dir.faxsim(&format!("{command} --force")).expect_error(2);
+        assert!(stderr.contains("index.html, which has been changed"), "{stderr}");
+        assert!(fs::read_to_string(&page).unwrap().ends_with("my notes"));
+    }
+}

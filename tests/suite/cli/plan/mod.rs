@@ -1,0 +1,8 @@
+//! Tests of `faxsim plan`.
+
+mod agreement;
+mod designs;
+mod questions;
+mod redials;
+mod several_trunks;
+mod sizing;

@@ -1,0 +1,11 @@
+//! Tests of creating scenarios, and of how the commands treat their keys and limits.
+
+mod examples;
+mod limits;
+mod new;
+mod packet_loss;
+mod page_images;
+mod policies;
+mod scenario_notes;
+mod send_windows;
+mod v34;

@@ -1,0 +1,121 @@
+//! End-to-end tests of selection strategies that a scenario defines under `[policies]`. A selection
+//! strategy is an expression that ranks the peers that could take over a fax, and its variables are
+//! called facts. `hardened/NAME` is the `hardened` policy with the strategy `NAME`, and `seed/NAME`
+//! is the patent's policy with that strategy.
+
+use std::fs;
+
+use crate::cli::{OFFICE, TestDir, endless_office, file_names};
+
+const STRATEGY_TABLE: &str =
+    "\n[policies.by-idle-share]\nhighest = \"idle_lines * 1000 / lines\"\n";
+
+#[test]
+fn policy_can_be_defined_and_compared_in_one_command() {
+    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
+    let strategy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
+    let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
+                   hardened/by-idle-share,hardened/most-free --set";
+    let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
+    assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
+    let plot = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
+    assert!(plot.contains("hardened/by-idle-share"), "{plot}");
+    let stderr = dir.faxsim("compare office.toml --rules hardened/by-idle-share").expect_error(2);
+    assert!(
+        stderr.contains("there is no such policy; define a selection strategy with --set"),
+        "{stderr}"
+    );
+}
+
+#[test]
+fn expression_errors_are_reported_with_their_location() {
+    let error_for = |strategy_keys: &str| {
+        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{strategy_keys}\n"));
+        dir.faxsim("run office.toml").expect_error(2)
+    };
+    let line = OFFICE.lines().count() + 3;
+    let located =
+        |column: usize, message: &str| format!("office.toml:{line}:{column}: {message}\n");
+    for (strategy_keys, column, message) in [
+        (
+            "highest = \"10 * idle_line\"",
+            17,
+            "unknown fact `idle_line`; did you mean `idle_lines`?",
+        ),
+        ("lowest = '-same-lan'", 12, "unknown fact `same-lan`; did you mean `same_lan`?"),
+        ("lowest = \"free &&load\"", 16, "`&&` is not supported; use `and`"),
+        ("lowest = \"\\u0066ree +\"", 10, "a name or a number is missing at the end"),
+        (
+            "highest = 5",
+            11,
+            "expected an expression such as \"idle_lines * 1000 / lines\", found a whole number",
+        ),
+        ("highest = '1'\nlowest = '1'", 0, "`highest` and `lowest` are both set; keep only one"),
+        ("ties = \"first\"", 0, "`highest` or `lowest` is missing; "),
+    ] {
+        let stderr = error_for(strategy_keys);
+        // Column 0 in the table above means that the location is not checked.
+        let expected = if column > 0 { located(column, message) } else { message.to_owned() };
+        assert!(stderr.contains(&expected), "{stderr}");
+    }
+    let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
+    let error_with_set =
+        |option: &str| dir.run(["run", "office.toml", "--set", option]).expect_error(2);
+    assert!(
+        error_with_set("rules=hardened/by-idle").contains("unknown policy `hardened/by-idle`; ")
+    );
+    let stderr = error_with_set("rules=seed/by-idle-shares");
+    assert!(stderr.contains("did you mean `seed/by-idle-share`?"), "{stderr}");
+    let stderr = error_with_set("policies.by-idle-shre.highest=1");
+    assert!(stderr.contains("did you mean `by-idle-share`?"), "{stderr}");
+    let stderr = error_with_set("policies.random.highest=1");
+    assert!(stderr.contains("`random` is a built-in selection strategy"), "{stderr}");
+}
+
+#[test]
+fn check_and_fuzz_logs_include_the_policy_definition() {
+    let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
+    let check_command = "check --rules seed/by-idle-share --faults 0 --out found";
+    let stderr = dir.faxsim(check_command).expect_error(2);
+    assert!(
+        stderr.contains("name the scenario file that defines its selection strategy"),
+        "{stderr}"
+    );
+    assert_eq!(dir.faxsim(&format!("{check_command} --policies office.toml")).code, 1);
+    let log_path = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
+    let text = fs::read_to_string(dir.path(log_path)).unwrap();
+    let header = "rules = \"seed/by-idle-share\"\n\
+                 policies.by-idle-share.highest = \"idle_lines * 1000 / lines\"\n";
+    assert!(text.starts_with(header), "{text}");
+    fs::remove_file(dir.path("office.toml")).unwrap();
+    let replayed = dir.faxsim(&format!("replay {log_path}"));
+    assert!(replayed.stderr.contains("every job completes"), "{replayed:?}");
+    fs::write(dir.path("office.toml"), OFFICE).unwrap();
+    let strategy_options = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
+    let fuzz = ["fuzz", "office.toml", "--runs", "10", "--out", "by-chance"];
+    assert_eq!(dir.run(fuzz.into_iter().chain(strategy_options)).code, 1);
+    let written = file_names(&dir.path("by-chance"));
+    let log_name = written
+        .iter()
+        .find(|name| name.contains(".log"))
+        .expect("the fuzzer wrote a counterexample log");
+    assert_eq!(dir.faxsim(&format!("replay by-chance/{log_name}")).code, 1);
+}
+
+/// By default, only servers with an idle line are candidates to take over a fax. Their queues are
+/// all empty, so ranking them by the shortest or by the longest queue (`waiting`) gives the same
+/// choices.
+#[test]
+fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
+    let dir = TestDir::new(
+        "length = \"2 h\"\n[servers.s]\ncount = 3\nlines = 1\n[[traffic]]\nrate = \"150 /h\"\n\
+         [policies.shortest]\nlowest = \"waiting\"\n[policies.longest]\nhighest = \"waiting\"\n",
+    );
+    let command = "compare office.toml --rules hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
+    let text = dir.faxsim(command).expect_success();
+    assert!(text.contains("identical in every run"), "{text}");
+    let setting = "settings.hardened.waits-at=\"shortest-queue\"";
+    assert!(text.contains(setting), "{text}");
+    let text = dir.run(command.split_whitespace().chain(["--set", setting])).expect_success();
+    assert!(!text.contains("identical in every run") && !text.contains("waits-at"), "{text}");
+}

@@ -1,0 +1,382 @@
+//! Backward compatibility: programs written against each released commit still compile and run, and
+//! the files that each release wrote can still be read. `tests/stored/README.md` describes the
+//! files.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use tempfile::TempDir;
+
+use crate::support::examples;
+
+/// The commit hash of each release, which also names its folder under `tests/stored`.
+const RELEASES: [&str; 4] = ["bd33768", "ce3e518", "46c1795", "69334d15"];
+
+/// A temporary copy of one release's files, so that no command can change the originals.
+struct ReleaseFiles {
+    release: &'static str,
+    folder: TempDir,
+}
+
+fn copy_recursively(from: &Path, to: &Path) {
+    fs::create_dir_all(to).expect("the folder can be created");
+    for entry in fs::read_dir(from).expect("the folder is readable") {
+        let entry = entry.expect("the directory entry is readable");
+        let target = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_recursively(&entry.path(), &target);
+        } else {
+            fs::copy(entry.path(), target).expect("the file can be copied");
+        }
+    }
+}
+
+impl ReleaseFiles {
+    fn new(release: &'static str) -> Self {
+        let folder = TempDir::new().expect("a temporary folder can be created");
+        copy_recursively(&Path::new("tests/stored").join(release), folder.path());
+        Self { release, folder }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.path(name)).expect(name)
+    }
+
+    /// Runs `program` in the folder, asserts that it exits with `exit_code`, and returns its
+    /// standard output followed by its standard error.
+    #[track_caller]
+    fn run(&self, program: &Path, command_line: &str, exit_code: i32) -> String {
+        let mut command = Command::new(program);
+        // A no-break space stands for a space within an argument.
+        let arguments = command_line.split(' ').map(|it| it.replace('\u{a0}', " "));
+        command.args(arguments).current_dir(self.folder.path());
+        command.env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
+        let output = command.output().expect("the program starts");
+        let printed = String::from_utf8([output.stdout, output.stderr].concat())
+            .expect("the output is UTF-8");
+        assert_eq!(
+            output.status.code(),
+            Some(exit_code),
+            "{}: {command_line}\n{printed}",
+            self.release
+        );
+        printed
+    }
+
+    #[track_caller]
+    fn faxsim(&self, command_line: &str, exit_code: i32) -> String {
+        self.run(Path::new(env!("CARGO_BIN_EXE_faxsim")), command_line, exit_code)
+    }
+
+    /// Returns the value of a metric from a `folder` written by `faxsim run --out`.
+    fn metric(&self, folder: &str, name: &str) -> String {
+        let table = self.read(&format!("{folder}/metrics.csv"));
+        let row = table.lines().find_map(|row| row.strip_prefix(name)?.strip_prefix(','));
+        row.and_then(|row| row.split(',').next()).expect(name).to_owned()
+    }
+}
+
+fn releases() -> impl Iterator<Item = ReleaseFiles> {
+    RELEASES.into_iter().map(ReleaseFiles::new)
+}
+
+#[test]
+fn released_scenarios_still_run() {
+    for files in releases() {
+        files.faxsim("run new.toml", 0);
+        // `explained.toml` is `site.toml` as printed by the release's `faxsim explain`, with every
+        // default written out. Equal results therefore show that no default has changed.
+        files.faxsim("run site.toml --out short", 0);
+        files.faxsim("run explained.toml --out explained", 0);
+        assert_eq!(files.read("explained/jobs.csv"), files.read("short/jobs.csv"));
+    }
+}
+
+#[test]
+fn released_golden_files_pass_and_still_detect_changes() {
+    for files in releases() {
+        let passed = files.faxsim("test site.toml", 0);
+        assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
+        // The three checks compare the run with the stored golden record, story and message
+        // sequence. A second telephone line changes the run, so all three must fail.
+        let with_second_line = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
+        fs::write(files.path("site.toml"), with_second_line).expect("the file can be written");
+        let failed = files.faxsim("test site.toml", 1);
+        assert_eq!(failed.lines().filter(|line| line.starts_with("FAIL  ")).count(), 3, "{failed}");
+    }
+}
+
+#[test]
+fn result_tables_keep_their_columns_and_metrics() {
+    for files in releases() {
+        files.faxsim("run site.toml --out now", 0);
+        // The release wrote the folder `run`, and the current program has written `now`.
+        for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
+            let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
+            let [old_columns, new_columns] = [&old, &new]
+                .map(|it| it.lines().next().expect("the table has a header").split(','));
+            // The old columns keep their order, though new ones may appear between them.
+            let mut new_columns = new_columns;
+            for column in old_columns {
+                assert!(new_columns.any(|it| it == column), "{}, {table}: {column}", files.release);
+            }
+        }
+        // `metric` panics if one of the release's metrics no longer exists.
+        for row in files.read("run/metrics.csv").lines().skip(1) {
+            files.metric("now", row.split(',').next().expect("the row starts with a metric name"));
+        }
+    }
+}
+
+#[test]
+fn xferfaxlogs_are_replayed() {
+    for files in releases() {
+        let site = files.read("site.toml");
+        let (network, _) = site.split_once("[[traffic]]").expect("traffic");
+        let replay =
+            format!("{network}[[traffic]]\nname = \"log\"\nxferfaxlog = \"run/xferfaxlog\"\n");
+        fs::write(files.path("replay.toml"), replay).expect("the file can be written");
+        files.faxsim("run replay.toml --out replayed", 0);
+        for metric in ["outgoing.delivered", "incoming.delivered"] {
+            assert_eq!(files.metric("replayed", metric), files.metric("run", metric), "{metric}");
+        }
+    }
+}
+
+#[test]
+fn studies_are_merged_to_the_same_results() {
+    for files in releases() {
+        let original = files.read("study/runs.csv");
+        fs::remove_file(files.path("study/runs.csv")).expect("the file exists");
+        files.faxsim("merge study", 0);
+        assert_eq!(files.read("study/runs.csv"), original, "{}", files.release);
+    }
+}
+
+/// A study's revision is the version number of the simulator's behaviour when its runs were made.
+/// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
+/// more. Every revision that a stored study does record is older than the current one, so `compare`
+/// refuses to extend such a study.
+#[test]
+fn studies_are_extended_unless_their_revision_differs() {
+    let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
+    for files in releases() {
+        let has_old_revision = files.read("study/study.json").contains("\"revision\"");
+        files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
+        files.faxsim("merge study", 0);
+        // There are two policies, with two stored replications each, or three if the study was
+        // extended.
+        let runs = files.read("study/runs.csv").lines().skip(1).count();
+        assert_eq!(runs, if has_old_revision { 4 } else { 6 }, "{}", files.release);
+    }
+}
+
+#[test]
+fn failover_folder_is_merged_to_the_same_results() {
+    let files = ReleaseFiles::new("69334d15");
+    let tables = ["failover/failures.csv", "failover/backlog.csv"];
+    let originals = tables.map(|table| files.read(table));
+    for table in tables {
+        fs::remove_file(files.path(table)).expect("the file exists");
+    }
+    // Exit code 1 says that a failure misses a target.
+    files.faxsim("merge failover", 1);
+    assert_eq!(tables.map(|table| files.read(table)), originals);
+}
+
+/// The stored runs have an older model revision, so a command that made another run would fail.
+#[test]
+fn searches_and_failure_analyses_answer_from_their_folders() {
+    let files = ReleaseFiles::new("69334d15");
+    let journals = ["plan", "failover"].map(|folder| format!("{folder}/journal-0-of-1.csv"));
+    let read_journals = || journals.each_ref().map(|journal| files.read(journal));
+    let originals = read_journals();
+    let plan = "plan busy.toml --choose fax.lines=1..3 --replications 10 \
+                --target outgoing.delivery_time.mean<=2min --out plan";
+    let failover = "failover busy.toml --for 1\u{a0}h --replications 2 --out failover";
+    for printed in [files.faxsim(plan, 0), files.faxsim(failover, 1)] {
+        assert_eq!(printed.matches("runs of model revision 4").count(), 1, "{printed}");
+    }
+    assert_eq!(read_journals(), originals);
+}
+
+const CORRECTION_NOTE: &str = "has runs of an earlier faxsim";
+
+/// These folders have the current model revision, but their outages left out the faxes under way.
+#[test]
+fn runs_from_before_a_correction_get_a_note_and_are_not_extended() {
+    let failover = "failover site.toml --part east-room --at 00:20 --for 20min";
+    let plan = "plan site.toml --choose one.lines=5..6 --survive-server";
+    for (command, folder, count) in [(failover, "under-way", 2), (plan, "plan", 10)] {
+        let files = ReleaseFiles::new("3efcce83");
+        let read_journal = |folder| files.read(&format!("{folder}/journal-0-of-1.csv"));
+        let original = read_journal(folder);
+        let run = |count: u32, options: &str, exit_code| {
+            files.faxsim(&format!("{command} --replications {count} --out {options}"), exit_code)
+        };
+        assert_eq!(run(count, folder, 5).matches(CORRECTION_NOTE).count(), 1);
+        assert!(run(count + 1, folder, 2).contains("further runs cannot be added"));
+        assert_eq!(read_journal(folder), original);
+        let merged = files.faxsim(&format!("merge {folder}"), 5);
+        assert!(merged.contains(CORRECTION_NOTE), "{merged}");
+
+        let replaced = run(count, &format!("{folder} --force"), 5);
+        assert_eq!(replaced, run(count, "new", 5));
+        assert_ne!(read_journal(folder), original);
+        assert_eq!(run(count, folder, 5), replaced);
+    }
+}
+
+/// These folders hold 0 for the faxes that are accepted during the outage, each with one copy.
+#[test]
+fn stored_counts_that_were_not_measured_are_not_trusted() {
+    let files = ReleaseFiles::new("36b024fd");
+    let options = "--replications 2 --target accepted_with_one_copy<1 --out";
+    let failover = format!("failover site.toml --part fax1 --at 00:10 --for 20min {options}");
+    let [stored, new] = ["failover", "new"].map(|it| files.faxsim(&format!("{failover} {it}"), 5));
+    assert!(stored.contains(CORRECTION_NOTE) && !new.contains(CORRECTION_NOTE), "{stored}");
+
+    let outage = "fax1 down at 00:10 for 20 min".replace(' ', "\u{a0}");
+    let plan = format!("plan site.toml --also {outage} {options}");
+    let [stored, new] = ["plan", "again"].map(|it| files.faxsim(&format!("{plan} {it}"), 5));
+    assert_eq!(stored, new);
+}
+
+#[test]
+fn shard_from_before_a_correction_is_noticed_beside_a_current_one() {
+    let files = ReleaseFiles::new("3efcce83");
+    let command = "failover site.toml --part east-room --at 00:20 --for 20min --replications 2";
+    files.faxsim(&format!("{command} --out mixed --shard 0/2"), 0);
+    let current = files.read("mixed/journal-0-of-2.csv");
+    let unit_of = |line: &str| line.split(',').take(2).collect::<Vec<_>>().join(",");
+    let current_units: Vec<_> = current.lines().skip(1).map(unit_of).collect();
+    let earlier = files.read("under-way/journal-0-of-1.csv");
+    let others = earlier.split_inclusive('\n').filter(|it| !current_units.contains(&unit_of(it)));
+    fs::write(files.path("mixed/journal-1-of-2.csv"), others.collect::<String>()).unwrap();
+    assert!(files.faxsim("merge mixed", 5).contains(CORRECTION_NOTE));
+}
+
+/// No fax is under way at the start of a run. One remedy puts a server on another LAN.
+#[test]
+fn runs_that_a_correction_does_not_change_are_extended() {
+    let files = ReleaseFiles::new("3efcce83");
+    assert!(files.read("at-start/study.json").contains("spare.lan=west"));
+    assert!(!files.faxsim("merge at-start", 5).contains(CORRECTION_NOTE));
+    let command = "failover site.toml --part east-room --for 20min --replications 3 --out";
+    let [extended, new] = ["at-start", "new"].map(|it| files.faxsim(&format!("{command} {it}"), 5));
+    assert_eq!(extended, new);
+}
+
+/// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
+/// that replaying it violates an invariant.
+#[test]
+fn action_logs_replay_completely_and_end_in_a_violation() {
+    for files in releases() {
+        for log in ["check.log", "fuzz.log"] {
+            let replayed = files.faxsim(&format!("replay {log}"), 1);
+            assert!(replayed.contains("none skipped"), "{}: {replayed}", files.release);
+        }
+    }
+}
+
+/// A journal is the log of steps that a server writes under `faxsim live`.
+#[test]
+fn live_journals_are_replayed() {
+    let commits: [(_, &[&str]); 3] = [
+        ("46c1795", &["front", "back"]),
+        ("69334d15", &["front", "back"]),
+        ("a4aa317", &["server14", "server15", "server16"]),
+    ];
+    for (commit, servers) in commits {
+        let files = ReleaseFiles::new(commit);
+        let journal = |server| files.read(&format!("live/servers/{server}/journal"));
+        let step_count: usize = servers.iter().map(|server| journal(server).lines().count()).sum();
+        let replayed = files.faxsim("replay live", 0);
+        assert!(replayed.contains(&format!(" {step_count} steps")), "{replayed}");
+    }
+}
+
+/// The servers of this run keep two copies by a protocol that has since been replaced.
+#[test]
+fn journals_that_cannot_be_reproduced_are_listed_in_full() {
+    let files = ReleaseFiles::new("a4aa317");
+    let replayed = files.faxsim("replay live", 0);
+    assert!(replayed.contains("An earlier model revision wrote it"), "{replayed}");
+    for server in ["server14", "server15", "server16"] {
+        let journal = files.read(&format!("live/servers/{server}/journal"));
+        let listed = replayed.lines().filter(|line| line.contains(&format!("  {server}  {{")));
+        assert_eq!(listed.count(), journal.lines().count(), "{server}");
+    }
+}
+
+#[test]
+fn only_another_revision_excuses_a_journal_that_cannot_be_reproduced() {
+    let files = ReleaseFiles::new("a4aa317");
+    let replayed = files.faxsim("replay live --format json", 0);
+    assert!(replayed.contains("An earlier model revision wrote it"), "{replayed}");
+    fs::write(files.path("live/revision"), format!("{}\n", faxsim::record::revision::REVISION))
+        .unwrap();
+    files.faxsim("replay live", 1);
+}
+
+#[test]
+fn truncated_journal_of_an_earlier_revision_is_a_failure() {
+    let files = ReleaseFiles::new("69334d15");
+    let name = "live/servers/front/journal";
+    let journal = files.read(name);
+    let first_lines: String = journal.split_inclusive('\n').take(2).collect();
+    fs::write(files.path(name), first_lines).unwrap();
+    files.faxsim("replay live", 1);
+}
+
+#[test]
+fn program_written_for_bd33768_prints_the_same_output() {
+    let printed =
+        ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
+    // The expected output comes from the same program built against that commit's library.
+    assert_eq!(
+        printed,
+        fs::read_to_string("tests/compat/bd33768.txt").expect("the expected output is readable")
+    );
+}
+
+#[test]
+fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
+    let files = ReleaseFiles::new("ce3e518");
+    fs::copy("scenarios/office-1993.toml", files.path("office.toml"))
+        .expect("the file can be copied");
+    // The example registers its wrapper around `hardened` as the policy `mine`.
+    for policy in ["mine", "hardened"] {
+        let command_line = format!("run office.toml --set rules={policy} --out {policy}");
+        files.run(&examples::path("compat-ce3e518"), &command_line, 0);
+    }
+    for table in ["jobs.csv", "metrics.csv"] {
+        let [wrapper, built_in] =
+            ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
+        assert!(wrapper == built_in, "{table} differs");
+    }
+    files.run(&examples::path("compat-ce3e518"), "check --rules mine --losses 0", 0);
+}
+
+#[test]
+fn protocol_written_for_46c1795_can_be_run_and_checked() {
+    let (files, program) = (ReleaseFiles::new("46c1795"), examples::path("compat-46c1795"));
+    files.run(&program, "run site.toml --set rules=ring --out ring", 0);
+    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
+    // The example's protocol, `ring`, has a deliberate bug, which the model checker must find.
+    files.run(&program, "check --rules ring", 1);
+}
+
+#[test]
+fn protocol_written_for_69334d15_can_be_run_and_checked() {
+    let (files, program) = (ReleaseFiles::new("69334d15"), examples::path("compat-69334d15"));
+    let command_line = "run site.toml --set rules=ring --set front.faxes-per-call=2 --out ring";
+    files.run(&program, command_line, 0);
+    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
+    files.run(&program, "check --rules ring", 1);
+}

@@ -1,0 +1,83 @@
+//! Tests of three commands that print lists: `faxsim keys` (scenario keys), `faxsim metrics`, and
+//! `faxsim facts` (the values by which a custom policy can rank peers). Covers filtering by
+//! keyword, and the tables that `reports/regenerate` writes into `docs/reference.md`.
+
+use std::fmt::Write as _;
+use std::process::Command;
+
+use faxsim::scenario::limits::{self, Limit};
+
+use crate::support::doc_figures;
+
+/// Runs a listing command and returns its tab-separated rows, without the header.
+fn list_rows(arguments: &[&str]) -> Vec<Vec<String>> {
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_faxsim")).args(arguments).output().expect("faxsim runs");
+    assert!(output.status.success(), "{output:?}");
+    let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
+    text.lines().skip(1).map(|line| line.split('\t').map(str::to_owned).collect()).collect()
+}
+
+#[test]
+fn keywords_filter_the_list() {
+    let rows = list_rows(&["keys", "hardened", "LEASE"]);
+    assert_eq!(rows.len(), 1, "{rows:?}");
+    assert_eq!(rows[0][..3], ["[settings.hardened]", "lease", "\"2 min\""]);
+    let rows = list_rows(&["metrics", "detection", "maximum"]);
+    assert_eq!(rows.iter().map(|row| &row[0]).collect::<Vec<_>>(), ["detection_time.max"]);
+    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let output = command.args(["keys", "lnies"]).output().expect("faxsim runs");
+    assert_eq!(output.status.code(), Some(2));
+    let message = String::from_utf8(output.stderr).expect("the output is UTF-8");
+    assert_eq!(message, "error: nothing matches `lnies`; did you mean `lines`?\n");
+}
+
+#[test]
+fn published_reference_lists_every_key_and_metric() {
+    let as_code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };
+    let escape = |text: &str| {
+        // A backslash in a code span would be shown.
+        let parts = text.split('`').enumerate();
+        let parts = parts.map(|(index, part)| part.replace('<', ["\\<", "<"][index % 2]));
+        parts.collect::<Vec<_>>().join("`").replace('|', "\\|")
+    };
+    let mut text = String::new();
+    // The columns are: TOML table, key, default, type of value, and meaning.
+    let keys = list_rows(&["keys"]);
+    for table_keys in keys.chunk_by(|left, right| left[0] == right[0]) {
+        let table =
+            if table_keys[0][0].is_empty() { "Top level" } else { &as_code(&table_keys[0][0]) };
+        write!(text, "\n### {table}\n\n| key | default | value | meaning |\n|---|---|---|---|\n")
+            .unwrap();
+        for key in table_keys {
+            let default = if key[2] == "required" { "required" } else { &as_code(&key[2]) };
+            let (value, meaning) = (escape(&key[3]), escape(&key[4]));
+            writeln!(text, "| `{}` | {default} | {value} | {meaning} |", key[1]).unwrap();
+        }
+    }
+    doc_figures::check_section("docs/reference.md", "keys", text.trim());
+    // The columns are: metric, unit, and meaning.
+    let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
+    for metric in list_rows(&["metrics"]) {
+        writeln!(text, "| `{}` | {} | {} |", metric[0], metric[1], escape(&metric[2])).unwrap();
+    }
+    doc_figures::check_section("docs/reference.md", "metrics", text.trim());
+}
+
+#[test]
+fn published_reference_lists_every_fact_for_policies() {
+    let mut text = "| fact | unit | meaning |\n|---|---|---|\n".to_owned();
+    for fact in list_rows(&["facts"]) {
+        writeln!(text, "| `{}` | {} | {} |", fact[0], fact[1], fact[2]).unwrap();
+    }
+    doc_figures::check_section("docs/reference.md", "facts", text.trim());
+}
+
+#[test]
+fn published_reference_lists_every_limit() {
+    let mut text = "| at most | of | to stay within it |\n|---:|---|---|\n".to_owned();
+    for Limit { maximum, subject, remedy, .. } in limits::all() {
+        writeln!(text, "| {maximum} | {subject} | {remedy} |").unwrap();
+    }
+    doc_figures::check_section("docs/reference.md", "limits", text.trim());
+}

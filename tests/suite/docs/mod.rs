@@ -1,0 +1,9 @@
+//! Tests that the README, the guides and the published reports describe the program as it is.
+
+mod findings;
+mod keys;
+mod layers;
+#[cfg(unix)]
+mod readme;
+mod reports;
+mod studies;

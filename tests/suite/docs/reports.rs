@@ -1,0 +1,131 @@
+//! Runs the commands that generate the sample reports committed in `reports/`, and checks the
+//! resulting pages in a browser. In paths and options, `seed` stands for the patent's protocol.
+
+use std::fs;
+use std::path::PathBuf;
+
+use assert_cmd::Command;
+use tempfile::TempDir;
+
+use crate::browser;
+use crate::support::{doc_figures, showcase};
+
+fn faxsim() -> Command {
+    Command::cargo_bin("faxsim").expect("the faxsim binary is built")
+}
+
+/// Generates a report with `command`, which must exit with `exit_code`, and checks the report in a
+/// browser. With `FAXSIM_BLESS=1`, also copies it to the folder `committed`. Returns the folder of
+/// the generated report.
+#[track_caller]
+fn generate_and_publish(command: &[&str], exit_code: i32, committed: &str) -> TempDir {
+    let folder = TempDir::new().expect("a temporary folder can be created");
+    faxsim().args(command).arg("--report").arg(folder.path()).assert().code(exit_code);
+    showcase::publish(folder.path(), committed);
+    folder
+}
+
+/// Returns the sorted file stems of the entries in `folder` that `is_wanted` selects.
+fn file_stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
+    let paths = fs::read_dir(folder)
+        .expect(folder)
+        .map(|entry| entry.expect("the directory entry is readable").path());
+    let stem = |path: PathBuf| {
+        path.file_stem().expect("the path has a file name").to_string_lossy().into_owned()
+    };
+    let mut stems: Vec<_> = paths.filter(is_wanted).map(stem).collect();
+    stems.sort_unstable();
+    stems
+}
+
+#[test]
+#[ignore = "compares a published report"]
+fn published_sequences_of_the_patent() {
+    let names =
+        file_stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
+    assert!(names.len() >= 8, "the patent's figures and claims have scenarios");
+    for name in &names {
+        let scenario = format!("scenarios/seed/{name}.toml");
+        generate_and_publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
+    }
+    assert_eq!(
+        file_stems("reports/seed", |_| true),
+        names,
+        "there is exactly one report per scenario"
+    );
+}
+
+/// The README embeds this animation.
+#[test]
+#[ignore = "compares a published report"]
+fn published_animation_of_a_takeover() {
+    let args = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
+    let result = faxsim().args(args).assert().success();
+    doc_figures::check_image("reports/takeover/embodiment-4.svg", &result.get_output().stdout);
+}
+
+#[test]
+#[ignore = "compares a published report"]
+fn published_day_at_the_office() {
+    let report =
+        generate_and_publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
+    browser::assert_printed_sheets(report.path(), 2);
+}
+
+/// Capacity planning for an office in two commands: `new`, then `plan`. The report is published in
+/// the folder `answer`.
+#[test]
+#[ignore = "compares a published report"]
+fn published_capacity_plan_for_an_office() {
+    let folder = TempDir::new().expect("a temporary folder can be created");
+    let run = |command: &str, extra_args: &[&str]| {
+        faxsim()
+            .current_dir(folder.path())
+            .args(command.split(' '))
+            .args(extra_args)
+            .assert()
+            .success();
+    };
+    let new_command =
+        "new office.toml --servers 2 --channels 12 --faxes 500/day --received 1000/day --pages 2";
+    run(new_command, &[]);
+    let what_if_args = ["--also", "40 % more", "--also", "server down at 10:00 for 4 h"];
+    run("plan office.toml --replications 60 --report answer", &what_if_args);
+    let report = folder.path().join("answer");
+    showcase::publish(&report, "reports/answer");
+    browser::assert_printed_sheets(&report, 1);
+}
+
+#[test]
+#[ignore = "compares a published report"]
+fn published_study_of_neighbours() {
+    generate_and_publish(&["compare", "scenarios/study/neighbours.toml"], 0, "reports/neighbours");
+}
+
+#[test]
+#[ignore = "compares a published report"]
+fn published_fuzzing_of_the_patent() {
+    let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
+    generate_and_publish(&command, 1, "reports/seed-random-runs");
+}
+
+#[test]
+#[ignore = "compares a published report"]
+fn published_model_checking_of_the_patent() {
+    generate_and_publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
+}
+
+/// Runs `faxsim mutants` in full: both the model checker and the fuzzer must find every mutant (a
+/// deliberately injected bug).
+#[test]
+#[ignore = "needs up to 20,000 random runs for each mutant"]
+fn published_mutant_campaign() {
+    let report = generate_and_publish(&["mutants"], 0, "reports/mutants");
+    let table = fs::read_to_string(report.path().join("mutants.csv"))
+        .expect("the report contains the table");
+    for row in table.lines().skip(1) {
+        // The last column is the number of runs that the fuzzer needed to find the mutant.
+        let (_, runs) = row.rsplit_once(',').expect("the row ends with a run count");
+        assert!(runs.parse::<u64>().is_ok(), "no random run finds {row}");
+    }
+}

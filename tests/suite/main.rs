@@ -1,0 +1,13 @@
+//! The integration tests, built as one binary so that they are linked once and run in parallel.
+//! Tests that are slow, or that check numbers and images in the docs, are ignored by default; the
+//! script `.ci/full` runs them.
+
+mod browser;
+mod cli;
+mod compatibility;
+mod docs;
+mod protocols;
+mod simulation;
+mod support;
+mod validation;
+mod verification;

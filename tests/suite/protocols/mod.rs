@@ -1,0 +1,9 @@
+//! Tests of the built-in policies and their protocols.
+
+mod failure_cases;
+mod hardened_invariants;
+pub(super) mod patent_sequences;
+mod selection_strategies;
+mod systems;
+mod takeover;
+mod takeover_cost;

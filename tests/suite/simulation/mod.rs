@@ -1,0 +1,19 @@
+//! Tests of the simulated world: calls, faults, servers, services and the metrics of a run.
+
+mod allocations;
+mod availability;
+mod call_blocking;
+mod calls;
+mod determinism;
+mod faults_and_routing;
+mod heartbeats;
+mod ideal_pool_backlog;
+mod invariants;
+mod ledger;
+pub(super) mod redundancy;
+pub(super) mod server_behaviour;
+mod services_reading;
+mod services_sending;
+mod sites;
+mod stories;
+mod xferfaxlog;

@@ -1,0 +1,52 @@
+//! Keeps the numbers, tables and images in the README, the docs and `reports/` up to date. Tests
+//! named `published_...` generate them afresh and compare them with the committed versions.
+//! `reports/regenerate` runs the same tests with `FAXSIM_BLESS=1`, which rewrites the committed
+//! versions instead.
+
+use std::sync::{Mutex, PoisonError};
+use std::{env, fs};
+
+/// Serializes access to the Markdown pages: tests run in parallel, and several write to the same
+/// page.
+static PAGE_LOCK: Mutex<()> = Mutex::new(());
+
+/// Returns whether the tests are "blessing": rewriting the expected outputs instead of comparing
+/// with them. Always false under CI.
+pub(crate) fn is_blessing() -> bool {
+    env::var_os("FAXSIM_BLESS").is_some() && env::var_os("CI").is_none()
+}
+
+/// Compares `text` with the section `name` of the Markdown file `page`, or rewrites the section
+/// when blessing. A pair of HTML comments marks the section's start and end.
+pub(crate) fn check_section(page: &str, name: &str, text: &str) {
+    let _lock = PAGE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let content = fs::read_to_string(page).unwrap_or_else(|error| panic!("{page}: {error}"));
+    let start_marker = format!("<!-- {name}: ");
+    let end_marker = format!("<!-- end of {name} -->");
+    let marker_offset =
+        content.find(&start_marker).unwrap_or_else(|| panic!("{page} has no section {name}"));
+    let section_start = marker_offset
+        + content[marker_offset..].find('\n').expect("the marker is followed by a newline")
+        + 1;
+    let section_end =
+        content.find(&end_marker).unwrap_or_else(|| panic!("{page}: {name} has no end marker"));
+    let text = format!("\n{text}\n");
+    if is_blessing() {
+        let updated = format!("{}{text}{}", &content[..section_start], &content[section_end..]);
+        return fs::write(page, updated).unwrap_or_else(|error| panic!("{page}: {error}"));
+    }
+    let committed = &content[section_start..section_end];
+    assert!(
+        committed == text,
+        "{page}, {name}, is stale; run reports/regenerate. It says\n{committed}\nMeasured now:\n{text}"
+    );
+}
+
+/// Compares the committed image at `path` with `rendered`, or rewrites it when blessing.
+pub(crate) fn check_image(path: &str, rendered: &[u8]) {
+    if is_blessing() {
+        return fs::write(path, rendered).unwrap_or_else(|error| panic!("{path}: {error}"));
+    }
+    let is_current = fs::read(path).is_ok_and(|committed| committed == rendered);
+    assert!(is_current, "{path} is stale; run reports/regenerate");
+}

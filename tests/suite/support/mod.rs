@@ -1,0 +1,5 @@
+//! Code that the tests of several folders share.
+
+pub(super) mod doc_figures;
+pub(super) mod examples;
+pub(super) mod showcase;

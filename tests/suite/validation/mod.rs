@@ -1,0 +1,8 @@
+//! Compares faxsim with theory and with real systems.
+
+mod hylafax;
+mod kamailio;
+mod reference;
+mod significance;
+mod statistics;
+mod voip;
