@@ -11,3 +11,7 @@ mod simulation;
 mod support;
 mod validation;
 mod verification;
+
+/// The allocator of the `faxsim` executable, with which the model checker is much faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -5,7 +5,6 @@ use std::collections::hash_map::RandomState;
 use std::fs;
 use std::hash::{BuildHasher, Hasher};
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{Observer, Simulation};
@@ -14,6 +13,7 @@ use serde_json::Value as Json;
 use tempfile::TempDir;
 
 use super::{find_browser, render_page};
+use crate::support::{programs, repository};
 
 /// A script that operates the page and then writes its observations into the DOM as JSON:
 ///
@@ -34,7 +34,7 @@ const TIMER_FRAMES_SCRIPT: &str = "<script>requestAnimationFrame = draw => setTi
 /// Runs `subcommand` with `--report` and returns the path of the animation page.
 fn build_animation(folder: &TempDir, subcommand: &str, scenario_path: &str) -> PathBuf {
     let report = folder.path().join("report");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output =
         command.args([subcommand, scenario_path, "--report"]).arg(&report).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -98,7 +98,8 @@ fn check_animation(subcommand: &str, path: &str) {
     let folder = TempDir::new().unwrap();
     let animation = build_animation(&folder, subcommand, path);
     assert!(fs::metadata(&animation).unwrap().len() < 2 << 20, "more than 2 MiB");
-    let scenario = scenario::load(Path::new(path), &Overrides::default()).unwrap().scenario;
+    let scenario =
+        scenario::load(&repository().join(path), &Overrides::default()).unwrap().scenario;
     let times_ms = random_times_ms(scenario.length.as_nanos() / 1_000_000);
     let observed = drive_animation(browser, &animation, &times_ms);
     let expected = serde_json::to_value(simulated_levels(&scenario, &times_ms)).unwrap();

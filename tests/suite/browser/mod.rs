@@ -20,6 +20,8 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
+use crate::support::{programs, repository};
+
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
 /// Returns the command name of an installed Chromium, or `None` if the test should be skipped.
@@ -245,7 +247,7 @@ fn reports_of_extreme_runs_are_readable() {
     let pages = EXTREME_COMMANDS.into_iter().enumerate().map(
         |(index, (subcommand, first_argument, options))| {
             let report = folder.path().join(format!("report-{index}"));
-            let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+            let mut command = programs::faxsim();
             command.args([subcommand, first_argument]).args(options).arg("--report").arg(&report);
             let output = command.output().unwrap();
             // Exit code 1 is a violated invariant, and 5 an inconclusive result.
@@ -263,15 +265,15 @@ fn reports_of_extreme_runs_are_readable() {
 fn report_of_golden_mismatch_is_readable() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let patent_scenarios = Path::new("scenarios/seed");
+    let patent_scenarios = repository().join("scenarios/seed");
     let scenario = folder.path().join("office.toml");
     fs::copy(patent_scenarios.join("embodiment-5.toml"), &scenario).unwrap();
     // Use the golden record (the stored expected results) of a different scenario, which cannot
     // match.
     let other_golden = "tests/golden/scenarios/seed/embodiment-3.golden";
-    fs::copy(other_golden, scenario.with_extension("golden")).unwrap();
+    fs::copy(repository().join(other_golden), scenario.with_extension("golden")).unwrap();
     let report = folder.path().join("report");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output = command.arg("test").arg(&scenario).arg("--report").arg(&report).output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     check_pages(browser, &[report.join("index.html")]);

@@ -14,6 +14,7 @@ use serde_json::{Value as Json, json};
 use tempfile::TempDir;
 
 use super::{find_browser, headless_command};
+use crate::support::{programs, repository};
 
 /// A script that operates the page and logs its observations to the console as JSON.
 const DRIVER: &str = include_str!("what-if.js");
@@ -21,7 +22,7 @@ const DRIVER: &str = include_str!("what-if.js");
 /// Runs `faxsim` with `options` and `--report`, and returns the path of the what-if page.
 fn build_page(folder: &TempDir, options: &[&str]) -> PathBuf {
     let report = folder.path().join("report");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output = command.args(options).arg("--report").arg(&report).output().unwrap();
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert!(matches!(output.status.code(), Some(0 | 1 | 5)), "{stderr}");
@@ -68,7 +69,7 @@ fn slider_updates_the_answer_and_scenario_text() {
     let field = |key: &str| observed[key].as_str().unwrap_or_else(|| panic!("{key}: {observed}"));
     assert!(field("first").contains("2 lines per server"), "{observed}");
     assert!(field("slid").contains("8 lines per server"), "{observed}");
-    let text = fs::read_to_string(scenario).unwrap();
+    let text = fs::read_to_string(repository().join(scenario)).unwrap();
     assert_eq!(field("text"), text.replace("\nlines = 2\n", "\nlines = 8\n"));
     assert_eq!(field("address"), "#lines=8");
     assert!(field("down").starts_with("With server server14 down from "), "{observed}");
@@ -115,14 +116,13 @@ fn browser_results_match_the_command_line() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
     let mut paths = Vec::new();
-    find_scenarios(Path::new("scenarios"), &mut paths);
+    find_scenarios(&repository().join("scenarios"), &mut paths);
     assert!(paths.len() > 20);
     let mut printed = BTreeMap::new();
     let mut requests = Vec::new();
     for path in &paths {
-        let name = path.to_str().unwrap();
-        let output =
-            Command::new(env!("CARGO_BIN_EXE_faxsim")).args(["run", name]).output().unwrap();
+        let name = path.strip_prefix(repository()).unwrap().to_str().unwrap();
+        let output = programs::faxsim().args(["run", name]).output().unwrap();
         printed.insert(name.to_owned(), String::from_utf8(output.stdout).unwrap());
         let text = fs::read_to_string(path).unwrap();
         requests.push(json!({ "do": "open", "name": name, "text": text }));

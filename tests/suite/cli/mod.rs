@@ -20,6 +20,8 @@ use std::process::{Child, Command, Output};
 
 use tempfile::TempDir;
 
+use crate::support::programs;
+
 /// Returns the part of a standalone SVG file that HTML pages inline: everything between the first
 /// pattern definition and the closing tag.
 fn svg_body(svg: &str) -> &str {
@@ -88,7 +90,7 @@ impl TestDir {
     /// Builds a `faxsim` command that runs in this directory. The command does not inherit the
     /// environment variables that control colour, output width and CI behaviour.
     fn command<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Command {
-        self.command_for(env!("CARGO_BIN_EXE_faxsim"), arguments)
+        self.command_for(programs::faxsim_path(), arguments)
     }
 
     /// Like [`TestDir::command`], but for another program.

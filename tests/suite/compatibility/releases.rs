@@ -8,7 +8,7 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::support::examples;
+use crate::support::{programs, repository};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
 const RELEASES: [&str; 4] = ["bd33768", "ce3e518", "46c1795", "69334d15"];
@@ -35,7 +35,7 @@ fn copy_recursively(from: &Path, to: &Path) {
 impl ReleaseFiles {
     fn new(release: &'static str) -> Self {
         let folder = TempDir::new().expect("a temporary folder can be created");
-        copy_recursively(&Path::new("tests/stored").join(release), folder.path());
+        copy_recursively(&repository().join("tests/stored").join(release), folder.path());
         Self { release, folder }
     }
 
@@ -70,7 +70,7 @@ impl ReleaseFiles {
 
     #[track_caller]
     fn faxsim(&self, command_line: &str, exit_code: i32) -> String {
-        self.run(Path::new(env!("CARGO_BIN_EXE_faxsim")), command_line, exit_code)
+        self.run(Path::new(programs::faxsim_path()), command_line, exit_code)
     }
 
     /// Returns the value of a metric from a `folder` written by `faxsim run --out`.
@@ -337,35 +337,36 @@ fn truncated_journal_of_an_earlier_revision_is_a_failure() {
 #[test]
 fn program_written_for_bd33768_prints_the_same_output() {
     let printed =
-        ReleaseFiles::new("bd33768").run(&examples::path("compat-bd33768"), "site.toml", 0);
+        ReleaseFiles::new("bd33768").run(&programs::example("compat-bd33768"), "site.toml", 0);
     // The expected output comes from the same program built against that commit's library.
     assert_eq!(
         printed,
-        fs::read_to_string("tests/compat/bd33768.txt").expect("the expected output is readable")
+        fs::read_to_string(repository().join("tests/compat/bd33768.txt"))
+            .expect("the expected output is readable")
     );
 }
 
 #[test]
 fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
     let files = ReleaseFiles::new("ce3e518");
-    fs::copy("scenarios/office-1993.toml", files.path("office.toml"))
+    fs::copy(repository().join("scenarios/office-1993.toml"), files.path("office.toml"))
         .expect("the file can be copied");
     // The example registers its wrapper around `hardened` as the policy `mine`.
     for policy in ["mine", "hardened"] {
         let command_line = format!("run office.toml --set rules={policy} --out {policy}");
-        files.run(&examples::path("compat-ce3e518"), &command_line, 0);
+        files.run(&programs::example("compat-ce3e518"), &command_line, 0);
     }
     for table in ["jobs.csv", "metrics.csv"] {
         let [wrapper, built_in] =
             ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
         assert!(wrapper == built_in, "{table} differs");
     }
-    files.run(&examples::path("compat-ce3e518"), "check --rules mine --losses 0", 0);
+    files.run(&programs::example("compat-ce3e518"), "check --rules mine --losses 0", 0);
 }
 
 #[test]
 fn protocol_written_for_46c1795_can_be_run_and_checked() {
-    let (files, program) = (ReleaseFiles::new("46c1795"), examples::path("compat-46c1795"));
+    let (files, program) = (ReleaseFiles::new("46c1795"), programs::example("compat-46c1795"));
     files.run(&program, "run site.toml --set rules=ring --out ring", 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     // The example's protocol, `ring`, has a deliberate bug, which the model checker must find.
@@ -374,7 +375,7 @@ fn protocol_written_for_46c1795_can_be_run_and_checked() {
 
 #[test]
 fn protocol_written_for_69334d15_can_be_run_and_checked() {
-    let (files, program) = (ReleaseFiles::new("69334d15"), examples::path("compat-69334d15"));
+    let (files, program) = (ReleaseFiles::new("69334d15"), programs::example("compat-69334d15"));
     let command_line = "run site.toml --set rules=ring --set front.faxes-per-call=2 --out ring";
     files.run(&program, command_line, 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);

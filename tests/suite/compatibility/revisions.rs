@@ -15,6 +15,8 @@ use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use toml::Table;
 
+use crate::support::repository;
+
 const RELEASED_RESULTS: &str = "tests/stored/results.gz";
 
 /// Pairs of a scenario folder and the folder of its golden records.
@@ -44,9 +46,11 @@ impl GoldenResult {
             metrics.lines().map(|line| line.split_once(" = ").expect("the line is `name = value`"));
         let metrics = metrics.map(|(name, value)| (name.to_owned(), value.to_owned()));
         Self {
-            scenario_hash: blake3::hash(&fs::read(scenario).expect("the scenario is readable"))
-                .to_hex()
-                .to_string(),
+            scenario_hash: blake3::hash(
+                &fs::read(repository().join(scenario)).expect("the scenario is readable"),
+            )
+            .to_hex()
+            .to_string(),
             values: digests.into_iter().chain(metrics).collect(),
         }
     }
@@ -78,9 +82,9 @@ fn golden_records(folder: &Path) -> Vec<PathBuf> {
 
 fn current_results() -> ResultsByScenario {
     let results = FOLDERS.into_iter().flat_map(|[scenario_dir, golden_dir]| {
-        golden_records(Path::new(golden_dir)).into_iter().map(move |path| {
+        golden_records(&repository().join(golden_dir)).into_iter().map(move |path| {
             let relative = path
-                .strip_prefix(golden_dir)
+                .strip_prefix(repository().join(golden_dir))
                 .expect("the path is inside the folder")
                 .with_extension("toml");
             let scenario = Path::new(scenario_dir).join(relative);
@@ -100,7 +104,7 @@ fn write_released_results(results: &ResultsByScenario) {
         text.extend(values.iter().map(|(name, value)| format!("{name} = {value}\n")));
     }
     let mut encoder = GzEncoder::new(
-        File::create(RELEASED_RESULTS).expect("the file can be created"),
+        File::create(repository().join(RELEASED_RESULTS)).expect("the file can be created"),
         Compression::best(),
     );
     encoder
@@ -111,7 +115,8 @@ fn write_released_results(results: &ResultsByScenario) {
 
 fn read_released_results() -> (u32, ResultsByScenario) {
     let mut text = String::new();
-    let file = File::open(RELEASED_RESULTS).expect("the results of the last release are stored");
+    let file = File::open(repository().join(RELEASED_RESULTS))
+        .expect("the results of the last release are stored");
     GzDecoder::new(file).read_to_string(&mut text).expect("the archive is intact");
     let (revision, text) = text.split_once('\n').expect("the revision is followed by results");
     let (mut results, mut lines) = (ResultsByScenario::new(), text.lines().peekable());
@@ -130,7 +135,7 @@ fn read_released_results() -> (u32, ResultsByScenario) {
 #[test]
 fn revision_is_raised_when_results_change() {
     let current = current_results();
-    let is_missing = !Path::new(RELEASED_RESULTS).exists();
+    let is_missing = !repository().join(RELEASED_RESULTS).exists();
     if is_missing && crate::support::doc_figures::is_blessing() {
         write_released_results(&current);
     }
@@ -150,7 +155,8 @@ fn revision_is_raised_when_results_change() {
 #[test]
 fn changed_value_is_detected_unless_the_scenario_changed_too() {
     let scenario = Path::new("scenarios/office-1993.toml");
-    let golden = fs::read_to_string("tests/golden/scenarios/office-1993.golden").unwrap();
+    let golden =
+        fs::read_to_string(repository().join("tests/golden/scenarios/office-1993.golden")).unwrap();
     let original = GoldenResult::new(scenario, &golden);
     // A metric that only one of the records has is not a difference.
     let with_new_metric = GoldenResult::new(

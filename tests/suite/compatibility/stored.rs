@@ -11,8 +11,10 @@ use assert_cmd::Command;
 use faxsim::record::revision::REVISION;
 use tempfile::TempDir;
 
+use crate::support::{programs, repository};
+
 fn faxsim(arguments: &[&str], folder: &TempDir) -> assert_cmd::assert::Assert {
-    let mut command = Command::cargo_bin("faxsim").expect("the faxsim binary is built");
+    let mut command = Command::from_std(programs::faxsim());
     command.args(arguments).current_dir(folder.path()).assert()
 }
 
@@ -21,9 +23,12 @@ fn copy_stored_files() -> TempDir {
     let folder = TempDir::new().expect("a temporary folder can be created");
     fs::create_dir(folder.path().join("study")).expect("the folder can be created");
     for path in ["clinic.toml", "clinic.golden", "no-end.log"] {
-        fs::copy(format!("tests/stored/{path}"), folder.path().join(path)).expect(path);
+        fs::copy(repository().join(format!("tests/stored/{path}")), folder.path().join(path))
+            .expect(path);
     }
-    for entry in fs::read_dir("tests/stored/study").expect("the stored study is readable") {
+    for entry in
+        fs::read_dir(repository().join("tests/stored/study")).expect("the stored study is readable")
+    {
         let entry = entry.expect("the directory entry is readable");
         let copy = folder.path().join("study").join(entry.file_name());
         fs::copy(entry.path(), copy).expect("the file can be copied");
@@ -48,7 +53,9 @@ fn study_resumes_from_its_folder() {
     let assert_unchanged = || {
         for name in ["runs.csv", "summary.csv"] {
             let actual = fs::read_to_string(folder.path().join("study").join(name)).expect(name);
-            let original = fs::read_to_string(format!("tests/stored/study/{name}")).expect(name);
+            let original =
+                fs::read_to_string(repository().join(format!("tests/stored/study/{name}")))
+                    .expect(name);
             assert_eq!(actual, original, "{name}");
         }
     };

@@ -1,10 +1,8 @@
 //! Checks that the results quoted in the README match a fresh policy comparison for the example
 //! scenario `office-1993.toml`.
 
-use std::process::Command;
-
 use crate::browser;
-use crate::support::{doc_figures, showcase};
+use crate::support::{doc_figures, programs, showcase};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -30,7 +28,7 @@ fn format_estimate(estimate: &Value) -> String {
 #[test]
 #[ignore = "runs a study of hundreds of runs"]
 fn published_findings_for_the_office() {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let folder = TempDir::new().expect("a temporary folder can be created");
     command.args(["compare", "scenarios/office-1993.toml", "--format", "json", "--report"]);
     let output = command.arg(folder.path()).output();

@@ -3,16 +3,14 @@
 //! keyword, and the tables that `reports/regenerate` writes into `docs/reference.md`.
 
 use std::fmt::Write as _;
-use std::process::Command;
 
 use faxsim::scenario::limits::{self, Limit};
 
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs};
 
 /// Runs a listing command and returns its tab-separated rows, without the header.
 fn list_rows(arguments: &[&str]) -> Vec<Vec<String>> {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_faxsim")).args(arguments).output().expect("faxsim runs");
+    let output = programs::faxsim().args(arguments).output().expect("faxsim runs");
     assert!(output.status.success(), "{output:?}");
     let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
     text.lines().skip(1).map(|line| line.split('\t').map(str::to_owned).collect()).collect()
@@ -25,7 +23,7 @@ fn keywords_filter_the_list() {
     assert_eq!(rows[0][..3], ["[settings.hardened]", "lease", "\"2 min\""]);
     let rows = list_rows(&["metrics", "detection", "maximum"]);
     assert_eq!(rows.iter().map(|row| &row[0]).collect::<Vec<_>>(), ["detection_time.max"]);
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output = command.args(["keys", "lnies"]).output().expect("faxsim runs");
     assert_eq!(output.status.code(), Some(2));
     let message = String::from_utf8(output.stderr).expect("the output is UTF-8");

@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::support::repository;
+
 /// The module that every other one may use.
 const UTILITIES: &str = "ordering";
 
@@ -166,7 +168,7 @@ fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
 }
 
 fn read_sources() -> Vec<SourceFile> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = repository();
     let mut files = Vec::new();
     collect_rust_files(&root.join("src"), &mut files);
     files.sort();

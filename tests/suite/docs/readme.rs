@@ -8,6 +8,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use crate::support::{programs, repository};
+
 /// Returns the line number, arguments and expected output of each command in the transcripts of
 /// `text`.
 fn parse_transcripts(text: &str) -> Vec<(usize, String, String)> {
@@ -47,7 +49,8 @@ fn output_of(arguments: &str) -> String {
     let script = format!("\"$0\" {arguments}");
     let mut shell = Command::new("sh");
     let output = shell
-        .args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")])
+        .current_dir(repository())
+        .args(["-c", &script, programs::faxsim_path()])
         .output()
         .expect("the shell starts");
     assert!(matches!(output.status.code(), Some(0 | 1)), "faxsim {arguments}: {output:?}");
@@ -56,8 +59,9 @@ fn output_of(arguments: &str) -> String {
 
 #[test]
 fn readme_examples_run() {
-    let examples =
-        parse_transcripts(&fs::read_to_string("README.md").expect("the README is readable"));
+    let examples = parse_transcripts(
+        &fs::read_to_string(repository().join("README.md")).expect("the README is readable"),
+    );
     assert!(!examples.is_empty(), "the README has a transcript");
     for (line, command, _) in examples {
         assert!(!output_of(&command).is_empty(), "README.md:{line} prints nothing");
@@ -67,7 +71,8 @@ fn readme_examples_run() {
 /// Runs the README's first command, writing the report to `folder`, and returns its standard
 /// output.
 fn run_first_command(folder: &Path) -> String {
-    let readme = fs::read_to_string("README.md").expect("the README is readable");
+    let readme =
+        fs::read_to_string(repository().join("README.md")).expect("the README is readable");
     let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
     let (command, _) =
         first.and_then(|it| it.split_once("--report ")).expect("the first command writes a report");
@@ -100,12 +105,12 @@ fn published_chart_of_the_first_command() {
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_transcripts_match_actual_output() {
-    let docs = fs::read_dir("docs")
+    let docs = fs::read_dir(repository().join("docs"))
         .expect("docs")
         .map(|entry| entry.expect("the directory entry is readable").path());
     let mut pages: Vec<_> =
         docs.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
-    pages.push("README.md".into());
+    pages.push(repository().join("README.md"));
     for page in pages {
         let text = fs::read_to_string(&page).expect("the page is readable");
         for (line, command, expected_output) in parse_transcripts(&text) {
@@ -170,9 +175,8 @@ fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
 /// to.
 fn run_page_commands(page: &Path) {
     let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
-    let repository = std::env::current_dir().expect("the current directory exists");
     for name in ["scenarios", "tests", "benches"] {
-        std::os::unix::fs::symlink(repository.join(name), folder.path().join(name))
+        std::os::unix::fs::symlink(repository().join(name), folder.path().join(name))
             .expect("the link can be created");
     }
     // The same file that `faxsim new office.toml` writes.
@@ -190,7 +194,7 @@ fn run_page_commands(page: &Path) {
         // A shell function makes every `faxsim` in the command run the binary under test.
         let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
         let mut shell = Command::new("sh");
-        shell.args(["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).current_dir(folder.path());
+        shell.args(["-c", &script, programs::faxsim_path()]).current_dir(folder.path());
         // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
         shell.env_remove("CI");
         let output = shell.output().expect("the shell starts");
@@ -205,7 +209,7 @@ fn run_page_commands(page: &Path) {
 #[test]
 #[ignore = "takes minutes"]
 fn every_documented_command_works() {
-    let pages = fs::read_dir("docs")
+    let pages = fs::read_dir(repository().join("docs"))
         .expect("docs")
         .map(|entry| entry.expect("the directory entry is readable").path());
     let pages: Vec<_> =

@@ -8,10 +8,10 @@ use assert_cmd::Command;
 use tempfile::TempDir;
 
 use crate::browser;
-use crate::support::{doc_figures, showcase};
+use crate::support::{doc_figures, programs, repository, showcase};
 
 fn faxsim() -> Command {
-    Command::cargo_bin("faxsim").expect("the faxsim binary is built")
+    Command::from_std(programs::faxsim())
 }
 
 /// Generates a report with `command`, which must exit with `exit_code`, and checks the report in a
@@ -27,7 +27,7 @@ fn generate_and_publish(command: &[&str], exit_code: i32, committed: &str) -> Te
 
 /// Returns the sorted file stems of the entries in `folder` that `is_wanted` selects.
 fn file_stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
-    let paths = fs::read_dir(folder)
+    let paths = fs::read_dir(repository().join(folder))
         .expect(folder)
         .map(|entry| entry.expect("the directory entry is readable").path());
     let stem = |path: PathBuf| {

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::{fs, thread};
 
-use crate::support::doc_figures;
+use crate::support::{doc_figures, repository};
 use faxsim::experiment::{Effort, Row, Source, Variation, study};
 use faxsim::report::format;
 use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
@@ -84,7 +84,8 @@ impl StudyTable {
 
     fn to_markdown(&self) -> String {
         let path = format!("scenarios/{}.toml", self.scenario);
-        let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let text = fs::read_to_string(repository().join(&path))
+            .unwrap_or_else(|error| panic!("{path}: {error}"));
         let mut markdown = String::new();
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
         let _ = writeln!(markdown, "| variation | policy | {headings} |");

@@ -26,7 +26,7 @@ enum Impact {
     Harmless,
 }
 
-use crate::support::doc_figures;
+use crate::support::{doc_figures, repository};
 use Impact::{DestroysOnlyCopy, Harmless, HarmsPatent};
 
 /// The failure cases. The scenario's faults, traffic and drains belong to a case if their names
@@ -127,7 +127,7 @@ fn belongs_to_case(case: &str, entry: &str) -> bool {
 /// Runs every failure case under each policy, after a baseline case named `nothing`, which has no
 /// faults.
 fn run_all_cases() -> Vec<CaseResults> {
-    let text = fs::read_to_string(SCENARIO_PATH)
+    let text = fs::read_to_string(repository().join(SCENARIO_PATH))
         .unwrap_or_else(|error| panic!("{SCENARIO_PATH}: {error}"));
     let loaded = scenario::parse(SCENARIO_PATH, &text, &Overrides::default())
         .unwrap_or_else(|error| panic!("{error}"));

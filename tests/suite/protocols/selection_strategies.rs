@@ -11,6 +11,8 @@ use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::Time;
 
+use crate::support::repository;
+
 /// Records which server sent each job, in order.
 #[derive(Default)]
 struct SendLog(Vec<(JobId, ServerId)>);
@@ -39,7 +41,7 @@ fn record_senders(scenario: &Scenario) -> Vec<(JobId, ServerId)> {
 fn all_policies_differ_pairwise_in_one_scenario() {
     let text = std::fs::read_to_string(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/tests/scenarios/choices/all-differ.toml"
+        "/scenarios/choices/all-differ.toml"
     ))
     .expect("the scenario file exists");
     let senders_under = |policy: &str| {
@@ -79,7 +81,7 @@ fn digest(text: &str, policy: &str) -> String {
 #[test]
 fn custom_policies_reproduce_built_in_strategies() {
     let read = |path: &str| {
-        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
+        let path = repository().join(path);
         std::fs::read_to_string(path).expect("the scenario file exists")
     };
     let example = read("scenarios/choices/own-policy.toml").replace("\"1 h\"", "\"10 min\"");

@@ -4,19 +4,16 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
+use crate::support::{programs, repository};
 
 /// Runs `faxsim run --out` and returns the contents of the output files, by name.
 fn output_files(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
     let parent = tempfile::tempdir().expect("a temporary folder");
     let out = parent.path().join("out");
-    let output = Command::new(env!("CARGO_BIN_EXE_faxsim"))
+    let output = programs::faxsim()
         .arg("run")
-        .arg(root().join("scenarios").join(scenario))
+        .arg(repository().join("scenarios").join(scenario))
         .arg("--out")
         .arg(&out)
         .args(options)
@@ -118,7 +115,7 @@ fn check_scenarios(folder: &Path, extra_args: &[&str]) {
     let stories = scenarios.iter().filter(has_story).map(|path| path.with_extension("story"));
     assert_eq!(find_files(folder, "story"), stories.collect::<Vec<_>>());
     let run_tests = |paths: Vec<PathBuf>, extra_args: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut command = programs::faxsim();
         let command = command.arg("test").args(paths).args(extra_args).current_dir(folder);
         if !extra_args.contains(&"--bless") {
             // Set `CI`, so that `faxsim test` writes no record of failures into the folder, which
@@ -145,7 +142,7 @@ fn check_scenarios(folder: &Path, extra_args: &[&str]) {
 
 #[test]
 fn scenarios_under_tests_match_expectations_and_golden_records() {
-    check_scenarios(&root().join("tests/scenarios"), &[]);
+    check_scenarios(&repository().join("tests/scenarios"), &[]);
 }
 
 /// The golden records of the examples under `scenarios/` are kept in a separate folder, so that
@@ -154,8 +151,12 @@ fn scenarios_under_tests_match_expectations_and_golden_records() {
 #[test]
 fn example_scenarios_match_golden_records() {
     let combined = tempfile::tempdir().expect("a temporary folder");
-    let golden_dir = root().join("tests/golden/scenarios");
-    copy_files(&root().join("scenarios"), combined.path(), &["toml", "letters", "xferfaxlog"]);
+    let golden_dir = repository().join("tests/golden/scenarios");
+    copy_files(
+        &repository().join("scenarios"),
+        combined.path(),
+        &["toml", "letters", "xferfaxlog"],
+    );
     copy_files(&golden_dir, combined.path(), &["golden", "story"]);
     if crate::support::doc_figures::is_blessing() {
         check_scenarios(combined.path(), &["--bless"]);

@@ -4,7 +4,6 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Command;
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides, Scenario};
@@ -12,6 +11,8 @@ use faxsim::simulation::{self, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::generator;
 use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+
+use crate::support::{programs, repository};
 
 /// The scenario of the failure-case study. The fuzzer's plans (random settings, traffic and faults)
 /// are applied to its network.
@@ -58,7 +59,7 @@ fn batching_preserves_the_order_of_simultaneous_failure_detections() {
         let folder = tempfile::tempdir().expect("a temporary folder can be created");
         let file = folder.path().join("two.toml");
         fs::write(&file, format!("{TWO_CRASHES}{extra_toml}")).expect("the file can be written");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut command = programs::faxsim();
         let output = command.arg("trace").arg(&file).args(["--format", "story"]).output();
         String::from_utf8(output.expect("faxsim runs").stdout).expect("a story is UTF-8")
     });
@@ -125,7 +126,7 @@ impl Observer for HeartbeatCounter {
 #[test]
 fn skipping_idle_periods_does_not_change_the_record() {
     let file = "scenarios/office-1993.toml";
-    let text = fs::read_to_string(file).expect("the scenario file is readable");
+    let text = fs::read_to_string(repository().join(file)).expect("the scenario file is readable");
     let fault = "\n[[faults]]\npart = \"server15\"\nbetween = [\"3 h\", \"5 h\"]\nrepair-after = \"31 min\"\n";
     for seed in 1..=3 {
         let set = ["rules=hardened", "length=3 d", "warm-up=7 h"].map(str::to_owned).to_vec();

@@ -1,6 +1,5 @@
 //! Tests of the simulated world: calls, faults, servers, services and the metrics of a run.
 
-mod allocations;
 mod availability;
 mod call_blocking;
 mod calls;

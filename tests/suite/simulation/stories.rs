@@ -5,8 +5,9 @@
 //! the golden files, except under CI.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::{env, fs};
+
+use crate::support::{programs, repository};
 
 /// Options that make the disks of servers 14, 15 and 16 count as full, by raising their low-water
 /// marks.
@@ -86,10 +87,6 @@ const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
     ("retries", "ideal-pool", &["rules=ideal-pool"]),
 ];
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
-
 /// Returns the sorted stems of the files in `folder`, and asserts that every file has the given
 /// `extension`.
 fn file_stems(folder: &Path, extension: &str) -> Vec<String> {
@@ -111,7 +108,7 @@ fn file_stems(folder: &Path, extension: &str) -> Vec<String> {
 }
 
 fn trace_story(scenario: &Path, options: &[&str]) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     command.arg("trace").arg(scenario).args(["--format", "story"]).args(options);
     let output = command.output().expect("faxsim runs");
     let stderr = String::from_utf8_lossy(&output.stderr);
@@ -138,7 +135,7 @@ fn format_diff(golden: &str, actual: &str) -> String {
 /// Compares each story, given as a name and a text, with its golden file in
 /// `tests/golden/<folder>`.
 fn assert_golden(folder: &str, stories: &[(String, String)]) {
-    let golden_dir = root().join("tests/golden").join(folder);
+    let golden_dir = repository().join("tests/golden").join(folder);
     let bless = env::var_os("FAXSIM_BLESS").is_some();
     assert!(!bless || env::var_os("CI").is_none(), "golden files must not be rewritten under CI");
     let mut mismatches = Vec::new();
@@ -166,7 +163,7 @@ fn assert_golden(folder: &str, stories: &[(String, String)]) {
 
 #[test]
 fn each_selection_strategy_matches_its_golden_story() {
-    let scenario = root().join("scenarios/choices/who-helps.toml");
+    let scenario = repository().join("scenarios/choices/who-helps.toml");
     let strategies = faxsim::scenario::rule_names();
     let strategies = strategies.iter().filter_map(|policy| policy.strip_prefix("hardened/"));
     let named_story = |strategy: &str| {
@@ -179,7 +176,7 @@ fn each_selection_strategy_matches_its_golden_story() {
 #[test]
 fn service_variants_match_their_golden_stories() {
     let named_story = |&(scenario, variant, options): &(&str, &str, &[&str])| {
-        let file = root().join(format!("scenarios/services/{scenario}.toml"));
+        let file = repository().join(format!("scenarios/services/{scenario}.toml"));
         let set: Vec<_> = options.iter().flat_map(|option| ["--set", option]).collect();
         (format!("{scenario}-{variant}"), trace_story(&file, &set))
     };

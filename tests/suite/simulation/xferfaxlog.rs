@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use faxsim::scenario::{self, Arrivals, Direction, LogRow, Overrides};
+
+use crate::support::programs;
 
 /// Two servers with few lines, and remote numbers that are sometimes busy or do not answer.
 /// [`TRAFFIC`] adds faxes in both directions and a server crash.
@@ -68,7 +69,7 @@ const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/xferfaxlog\"\ndocuments = 
 type Fax = (bool, String, String, u32);
 
 fn run(dir: &Path, scenario: &str, out: &str) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output = command.args(["run", scenario, "--out", out]).current_dir(dir).output();
     let output = output.expect("faxsim runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

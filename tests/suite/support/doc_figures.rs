@@ -6,6 +6,8 @@
 use std::sync::{Mutex, PoisonError};
 use std::{env, fs};
 
+use super::repository;
+
 /// Serializes access to the Markdown pages: tests run in parallel, and several write to the same
 /// page.
 static PAGE_LOCK: Mutex<()> = Mutex::new(());
@@ -20,7 +22,8 @@ pub(crate) fn is_blessing() -> bool {
 /// when blessing. A pair of HTML comments marks the section's start and end.
 pub(crate) fn check_section(page: &str, name: &str, text: &str) {
     let _lock = PAGE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    let content = fs::read_to_string(page).unwrap_or_else(|error| panic!("{page}: {error}"));
+    let content = fs::read_to_string(repository().join(page))
+        .unwrap_or_else(|error| panic!("{page}: {error}"));
     let start_marker = format!("<!-- {name}: ");
     let end_marker = format!("<!-- end of {name} -->");
     let marker_offset =
@@ -33,7 +36,8 @@ pub(crate) fn check_section(page: &str, name: &str, text: &str) {
     let text = format!("\n{text}\n");
     if is_blessing() {
         let updated = format!("{}{text}{}", &content[..section_start], &content[section_end..]);
-        return fs::write(page, updated).unwrap_or_else(|error| panic!("{page}: {error}"));
+        return fs::write(repository().join(page), updated)
+            .unwrap_or_else(|error| panic!("{page}: {error}"));
     }
     let committed = &content[section_start..section_end];
     assert!(
@@ -45,8 +49,9 @@ pub(crate) fn check_section(page: &str, name: &str, text: &str) {
 /// Compares the committed image at `path` with `rendered`, or rewrites it when blessing.
 pub(crate) fn check_image(path: &str, rendered: &[u8]) {
     if is_blessing() {
-        return fs::write(path, rendered).unwrap_or_else(|error| panic!("{path}: {error}"));
+        return fs::write(repository().join(path), rendered)
+            .unwrap_or_else(|error| panic!("{path}: {error}"));
     }
-    let is_current = fs::read(path).is_ok_and(|committed| committed == rendered);
+    let is_current = fs::read(repository().join(path)).is_ok_and(|committed| committed == rendered);
     assert!(is_current, "{path} is stale; run reports/regenerate");
 }

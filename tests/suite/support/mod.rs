@@ -1,5 +1,13 @@
 //! Code that the tests of several folders share.
 
 pub(super) mod doc_figures;
-pub(super) mod examples;
+pub(super) mod programs;
 pub(super) mod showcase;
+pub(super) mod tiff;
+
+use std::path::Path;
+
+/// Returns the root of the repository. Cargo starts these tests in its folder `tests`.
+pub(crate) fn repository() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tests are in the repository")
+}

@@ -6,6 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use super::doc_figures;
+use super::repository;
 use crate::browser;
 
 /// Checks the report in the folder `generated`, and that the folder `committed` holds a report.
@@ -13,7 +14,7 @@ use crate::browser;
 /// journals, in which a study records the raw results of each run.
 pub(crate) fn publish(generated: &Path, committed: &str) {
     browser::assert_readable(generated);
-    let committed = Path::new(committed);
+    let committed = &repository().join(committed);
     if doc_figures::is_blessing() {
         let _ = fs::remove_dir_all(committed);
         fs::create_dir_all(committed).expect("the folder can be created");

@@ -26,16 +26,14 @@
 //! documents. The probability of that state is measured as the fraction of arriving documents for
 //! which the server asks. The two are equal because Poisson arrivals see time averages.
 
-use std::process::Command;
-
-use crate::support::showcase;
+use crate::support::{programs, showcase};
 
 #[test]
 #[ignore = "takes minutes; the golden records of these scenarios are always compared"]
 fn published_agreement_with_queueing_theory() {
     let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
     let report = folder.path().join("report");
-    let output = Command::new(env!("CARGO_BIN_EXE_faxsim"))
+    let output = programs::faxsim()
         .args(["test", "tests/scenarios/reference", "--report"])
         .arg(&report)
         .env("CI", "true")

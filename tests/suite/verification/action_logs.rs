@@ -10,9 +10,8 @@
 
 use std::fs;
 use std::num::NonZeroUsize;
-use std::process::Command;
 
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs, repository};
 use faxsim::ids::{JobId, ServerId, TerminalId};
 use faxsim::protocol::{
     self, HardenedSettings, JobOptions, Mutant, PatentSettings, SelectionStrategy,
@@ -345,7 +344,8 @@ fn impossible_actions_are_skipped() {
 #[test]
 #[ignore = "compares figures in the docs"]
 fn published_log_and_chart_of_a_replay() {
-    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page is readable");
+    let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
+        .expect("the page is readable");
     let (_, section) =
         page.split_once("\n## Replay a failure\n").expect("the page has the section");
     let section = section.split("\n## ").next().unwrap_or(section);
@@ -355,7 +355,7 @@ fn published_log_and_chart_of_a_replay() {
         if command.contains('>') {
             continue;
         }
-        let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut faxsim = programs::faxsim();
         let faxsim = faxsim.args(command.split_whitespace()).current_dir(dir.path());
         let output = faxsim.output().expect("faxsim runs");
         assert_eq!(output.status.code(), Some(1), "{command}");

@@ -13,9 +13,8 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::num::NonZeroUsize;
-use std::process::Command;
 
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs, repository};
 use faxsim::scenario::{self, FaultSchedule, Overrides};
 use faxsim::simulation::{self, Outcome};
 use faxsim::units::{Span, Time};
@@ -393,7 +392,7 @@ fn interdependent_settings_are_replayed_together() {
         let header = "scenario = \"office.toml\"\nset = []\nseed = 1\nlength = \"1 h\"\n---\n";
         fs::write(dir.path().join("a.log"), format!("{header}{set_storage}{lines}"))
             .expect("the log can be written");
-        let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut faxsim = programs::faxsim();
         let output = faxsim.args(["replay", "a.log"]).current_dir(dir.path()).output();
         String::from_utf8(output.expect("faxsim runs").stdout).expect("the output is UTF-8")
     };
@@ -494,10 +493,11 @@ fn published_example_of_a_random_run() {
     fs::create_dir(dir.path().join("scenarios")).expect("the folder can be created");
     fs::write(dir.path().join("scenarios/office-1993.toml"), OFFICE)
         .expect("the scenario can be written");
-    let page = fs::read_to_string("docs/protocol-testing.md").expect("the page is readable");
+    let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
+        .expect("the page is readable");
     let is_command = |line: &&str| line.starts_with("    faxsim ") && line.contains("--seed");
     let command = page.lines().find(is_command).expect("the page shows the command").trim_start();
-    let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut faxsim = programs::faxsim();
     let arguments = command.split_whitespace().skip(1);
     let output = faxsim.args(arguments).current_dir(dir.path()).output().expect("faxsim runs");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
@@ -519,7 +519,7 @@ fn published_example_of_a_random_run() {
 
 #[test]
 fn pool_dials_a_free_number_from_any_server_with_a_line() {
-    let mut replay = std::process::Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut replay = programs::faxsim();
     let output =
         replay.args(["replay", "tests/fixtures/pool-shares-destination-queue.log"]).output();
     assert!(output.as_ref().is_ok_and(|it| it.status.success()), "{output:?}");

@@ -10,12 +10,11 @@ use std::fmt::Write;
 use std::fs;
 use std::num::NonZeroUsize;
 use std::path::Path;
-use std::process::Command;
 use std::sync::LazyLock;
 use std::thread::available_parallelism;
 
 use super::searches::invariants;
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs, repository};
 use faxsim::experiment::in_order;
 use faxsim::protocol::Mutant;
 use faxsim::verify::check::{Limits, Report, check};
@@ -65,7 +64,7 @@ const RECORD_MUTANTS: [&str; 4] =
 
 /// Runs `faxsim replay` and returns its exit code and standard error.
 fn replay(log: &Path) -> (Option<i32>, String) {
-    let mut faxsim = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut faxsim = programs::faxsim();
     let output = faxsim.arg("replay").arg(log).output().expect("faxsim runs");
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
@@ -84,7 +83,7 @@ fn stored_log_exposes_every_mutant_and_passes_without_it() {
         let (code, stderr) = replay(Path::new(&path));
         assert!(code == Some(1) && stderr.contains("an invariant is violated"), "{path}: {stderr}");
 
-        let log = fs::read_to_string(&path).expect("the log is readable");
+        let log = fs::read_to_string(repository().join(&path)).expect("the log is readable");
         let unmutated = mutant_setting_pattern.replace(&log, "");
         assert_ne!(unmutated, log, "{path} sets its mutant");
         fs::write(&unmutated_path, &*unmutated).expect("the log can be written");
@@ -112,8 +111,8 @@ fn published_mutants_detected_by_golden_records() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let mut scenarios = Vec::new();
     for subfolder in ["hardened", "services"] {
-        for entry in
-            fs::read_dir(format!("tests/scenarios/{subfolder}")).expect("the folder is readable")
+        for entry in fs::read_dir(repository().join(format!("tests/scenarios/{subfolder}")))
+            .expect("the folder is readable")
         {
             let path = entry.expect("the directory entry is readable").path();
             let copy_path = folder.path().join(path.file_name().expect("the path has a file name"));
@@ -134,7 +133,7 @@ fn published_mutants_detected_by_golden_records() {
         for (path, scenario) in &scenarios {
             fs::write(path, with_mutant(scenario, mutant)).expect("the scenario can be written");
         }
-        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut command = programs::faxsim();
         let command = command.args(["test", "--filter", "golden"]).current_dir(folder.path());
         let command = command
             .env("CI", "true")

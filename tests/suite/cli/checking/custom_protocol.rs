@@ -6,14 +6,14 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir};
-use crate::support::examples;
+use crate::support::{programs, repository};
 
 impl TestDir {
     /// Runs the `own-protocol` example to completion, splitting `command_line` into arguments at
     /// whitespace.
     pub(super) fn run_example(&self, command_line: &str) -> CommandOutput {
         CommandOutput::from(
-            self.command_for(examples::path("own-protocol"), command_line.split_whitespace())
+            self.command_for(programs::example("own-protocol"), command_line.split_whitespace())
                 .output()
                 .unwrap(),
         )
@@ -187,8 +187,7 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
         cargo.env("CARGO_PROFILE_DEV_DEBUG", "none").env("CARGO_INCREMENTAL", "0");
         CommandOutput::from(cargo.output().unwrap())
     };
-    fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.lock"), dir.path("mine/Cargo.lock"))
-        .unwrap();
+    fs::copy(repository().join("Cargo.lock"), dir.path("mine/Cargo.lock")).unwrap();
     let compared = cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2");
     assert!(compared.stdout.contains("my-ring"), "{compared:?}");
     assert_eq!(cargo_run("check --rules my-ring").code, 1);
@@ -203,7 +202,7 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
 
 /// Applies the diff in the file `guide` in `docs` to the source code `source`.
 pub(super) fn apply_documented_fix(source: &str, guide: &str) -> String {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(guide);
+    let docs = repository().join("docs").join(guide);
     let docs = fs::read_to_string(docs).unwrap();
     let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
     // Returns the text before the change for `-`, and the text after it for `+`.

@@ -10,6 +10,7 @@ use std::fs;
 
 use super::test::{busy_office, run_with_env, with_expectations};
 use crate::cli::{OFFICE, TestDir};
+use crate::support::repository;
 
 #[test]
 fn golden_record_is_blessed_and_locates_the_first_difference() {
@@ -106,8 +107,9 @@ fn packed_record_of_a_long_run_still_shows_differences() {
 /// internals. The comparison ignores both.
 #[test]
 fn version_1_record_is_compared_without_engine_counters() {
-    let dir = TestDir::new(&fs::read_to_string("tests/stored/clinic.toml").unwrap());
-    let golden = fs::read_to_string("tests/stored/clinic.golden").unwrap();
+    let dir =
+        TestDir::new(&fs::read_to_string(repository().join("tests/stored/clinic.toml")).unwrap());
+    let golden = fs::read_to_string(repository().join("tests/stored/clinic.golden")).unwrap();
     let edited =
         golden.replace("events = 6815", "events = 3").replace("timing = \"97", "timing = \"98");
     assert_ne!(edited, golden);

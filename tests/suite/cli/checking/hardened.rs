@@ -13,7 +13,7 @@ use std::fs;
 
 use crate::cli::TestDir;
 
-const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/protocol");
+const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/fixtures/protocol");
 
 fn read_fixture(name: &str) -> String {
     fs::read_to_string(format!("{FIXTURES}/{name}.toml")).unwrap()

@@ -22,7 +22,7 @@ fn patent_embodiments_run_as_processes() {
     for number in 1..=5 {
         let dir = TestDir::new("");
         let file =
-            format!("{}/scenarios/seed/embodiment-{number}.toml", env!("CARGO_MANIFEST_DIR"));
+            format!("{}/../scenarios/seed/embodiment-{number}.toml", env!("CARGO_MANIFEST_DIR"));
         let stdout = dir.run(["live", &file]).expect_success();
         assert!(stdout.ends_with(SUCCESS_LINE), "{number}: {stdout}");
     }
@@ -77,7 +77,7 @@ fn sweep_kills_a_server_before_each_of_its_outputs() {
 #[test]
 #[ignore = "needs a hundred runs or more"]
 fn hardened_survives_every_crash_in_the_last_embodiment() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-5.toml");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-5.toml");
     let stdout =
         TestDir::new("").run(["live", file, "--set", "rules=hardened", "--sweep"]).expect_success();
     assert!(

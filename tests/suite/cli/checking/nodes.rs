@@ -1,7 +1,6 @@
 //! Tests protocols that other programs implement (`--node`).
 
 use std::ffi::OsString;
-use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 use std::{env, fs, thread};
@@ -13,6 +12,7 @@ use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::repository;
 
 const RING: &str = include_str!("../../../../examples/node.py");
 const PYTHON_NODE: &str = "ring=python3 node.py";
@@ -59,7 +59,7 @@ for line in sys.stdin:
 }
 
 fn fixture(name: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/nodes").join(name);
+    let path = repository().join("tests/fixtures/nodes").join(name);
     format!("'{}'", path.display())
 }
 

@@ -8,6 +8,7 @@ use std::fs;
 use std::process::Stdio;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, interrupt};
+use crate::support::repository;
 
 /// Returns an office scenario with random arrivals, so that results depend on the seed.
 pub(super) fn busy_office() -> String {
@@ -515,7 +516,7 @@ fn the_sample_workflows_work() {
     for (workflow_path, command_count) in
         [("docs/scenarios.yml", 4), ("docs/scenarios.gitlab-ci.yml", 4)]
     {
-        let workflow = fs::read_to_string(workflow_path).unwrap();
+        let workflow = fs::read_to_string(repository().join(workflow_path)).unwrap();
         // A workflow must not rely on repository variables, because they are empty in builds of a
         // fork's branch.
         assert!(!workflow.contains("vars."), "{workflow_path}");

@@ -5,6 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::programs;
 
 /// Two unequal servers behind one number and one trunk. Callers do not retry.
 const INBOUND: &str = r#"
@@ -149,7 +150,7 @@ fn replay_commands_reproduce_the_counts() {
         let missed = ["--seed 1", "--seed 2"].map(|seed| {
             let script =
                 command.replace("--seed 1", seed).replacen("faxsim", "\"$0\"", 1) + " --json";
-            let mut shell = dir.command_for("sh", ["-c", &script, env!("CARGO_BIN_EXE_faxsim")]);
+            let mut shell = dir.command_for("sh", ["-c", &script, programs::faxsim_path()]);
             let faxes = &CommandOutput::from(shell.output().unwrap()).json()["faxes"];
             number(&faxes["failed"]) + number(&faxes["lost"])
         });

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::browser;
 use crate::cli::TestDir;
-use crate::support::{doc_figures, showcase};
+use crate::support::{doc_figures, programs, showcase};
 
 const EXAMPLE: &str = include_str!("../../../../scenarios/two-data-centres.toml");
 
@@ -39,7 +39,7 @@ fn rerun(dir: &TestDir, page: &str) -> Value {
     let command = between(between(page, "id=\"changes\"", "</section>"), "<pre>faxsim ", "</pre>");
     let command = command.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<");
     let script = format!("\"$0\" {command} --json");
-    let output = dir.command_for("sh", ["-c", &script, env!("CARGO_BIN_EXE_faxsim")]).output();
+    let output = dir.command_for("sh", ["-c", &script, programs::faxsim_path()]).output();
     serde_json::from_slice(&output.unwrap().stdout).unwrap()
 }
 

@@ -12,10 +12,11 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::repository;
 
 /// Creates a test directory with the failover fixture `name` as `office.toml`.
 fn fixture_dir(name: &str) -> TestDir {
-    let path = format!("{}/tests/fixtures/failover/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    let path = repository().join(format!("tests/fixtures/failover/{name}.toml"));
     TestDir::new(&fs::read_to_string(path).unwrap())
 }
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::{OFFICE, TestDir};
+use crate::support::repository;
 
 /// Scenario paths, each optionally followed by command-line options, and the first two headings
 /// expected in the scenario's report. The first heading names the main cause of delay, and the
@@ -50,7 +51,7 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
 #[test]
 fn headings_reflect_the_results() {
     let dir = TestDir::new(OFFICE);
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = repository();
     for (path_and_options, expected) in HEADINGS {
         // `office.toml` is in the test directory; the other paths are relative to the repository.
         let folder = if path_and_options.starts_with("office.toml") { Path::new("") } else { root };

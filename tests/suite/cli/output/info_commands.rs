@@ -2,12 +2,12 @@
 //! `schema` and `man`.
 
 use std::fs;
-use std::path::Path;
 use std::process::Command;
 
 use faxsim::record::revision::REVISION;
 
 use crate::cli::{OFFICE, TestDir};
+use crate::support::repository;
 
 const COMMANDS: [&str; 18] = [
     "run",
@@ -70,9 +70,8 @@ fn version_shows_package_version_and_model_revision() {
 
 #[test]
 fn the_version_names_the_commit_in_a_clone() {
-    let folder = env!("CARGO_MANIFEST_DIR");
-    let git = Command::new("git").args(["-C", folder, "rev-parse", "HEAD"]).output();
-    if !Path::new(folder).join(".git").exists() || !git.is_ok_and(|it| it.status.success()) {
+    let git = Command::new("git").args(["rev-parse", "HEAD"]).current_dir(repository()).output();
+    if !repository().join(".git").exists() || !git.is_ok_and(|it| it.status.success()) {
         return;
     }
     let version = TestDir::new(OFFICE).faxsim("--version").expect_success();

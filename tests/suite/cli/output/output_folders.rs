@@ -9,6 +9,7 @@ use std::fs;
 use std::process::{Command, Stdio};
 
 use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, strip_run_count};
+use crate::support::programs;
 
 #[test]
 fn missing_folders_are_created() {
@@ -92,7 +93,7 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     let study = "compare office.toml --rules seed,conventional --replications 2 --report study";
     let text = dir.faxsim(study).expect_success();
     let program = dir.path("faxsim");
-    fs::copy(env!("CARGO_BIN_EXE_faxsim"), &program).unwrap();
+    fs::copy(programs::faxsim_path(), &program).unwrap();
     let chmod = |path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     chmod(dir.path(""), 0o755);
     chmod(dir.path("study"), 0o555);

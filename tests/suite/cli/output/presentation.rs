@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::cli::{OFFICE, TestDir};
+use crate::support::programs;
 
 const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
 
@@ -73,7 +74,7 @@ fn policy_option_stands_for_the_key() {
 /// Returns what `faxsim` prints on a pseudo-terminal, without styles.
 #[cfg(target_os = "linux")]
 fn on_terminal(dir: &TestDir, arguments: &str) -> String {
-    let command = format!("'{}' {arguments} 2> /dev/null", env!("CARGO_BIN_EXE_faxsim"));
+    let command = format!("'{}' {arguments} 2> /dev/null", programs::faxsim_path());
     let mut script = dir.command_for("script", ["--quiet", "--command", &command, "/dev/null"]);
     let output = script.env("NO_COLOR", "1").output().expect("util-linux has `script`");
     String::from_utf8(output.stdout).unwrap().replace('\r', "")

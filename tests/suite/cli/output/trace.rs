@@ -62,7 +62,7 @@ fn text_is_a_sequence_chart() {
 fn story_format_prints_sentences() {
     let dir = TestDir::new(OFFICE);
     let busy_line_scenario =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/embodiment-2.toml");
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-2.toml");
     let story = dir.faxsim(&format!("trace {busy_line_scenario} --format story")).expect_success();
     insta::assert_snapshot!(story);
 }
@@ -148,7 +148,7 @@ fn drain_is_reported_only_while_it_lasts() {
     // Job 3 starts long after the drain.
     assert!(!story_of(3).contains("drain"), "{}", story_of(3));
     // In this scenario, server 14 has drained, stopped and restarted before job 5 arrives.
-    let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/drain.toml");
+    let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/hardened/drain.toml");
     let later = dir.faxsim(&format!("trace {drained} --job 5 --format story")).expect_success();
     assert!(!later.contains("server14 goes down") && !later.contains("drain"), "{later}");
 }
@@ -297,7 +297,7 @@ fn an_animation_plays_the_run_on_a_map() {
 #[test]
 fn long_run_is_rejected_for_animation() {
     let dir = TestDir::new(OFFICE);
-    let full_day_scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/office-1993.toml");
+    let full_day_scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/office-1993.toml");
     let stderr =
         dir.faxsim(&format!("trace {full_day_scenario} --format animation")).expect_error(2);
     assert!(stderr.contains("too many for an animation") && stderr.contains("--job"), "{stderr}");
@@ -319,7 +319,7 @@ fn scenario_text_is_escaped_in_the_animation_page() {
 }
 
 /// The folder of the patent's own scenarios. `seed` is the older name for the patent.
-const PATENT_SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/seed/");
+const PATENT_SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/");
 
 #[test]
 fn chart_shows_events_besides_messages() {
@@ -362,7 +362,7 @@ fn chart_shows_job_timers_and_story_does_not() {
 #[test]
 fn chart_omits_a_call_hold_that_ends_at_once() {
     let dir = TestDir::new(OFFICE);
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scenarios/hardened/");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/");
     let instant_hold =
         dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
     assert!(!instant_hold.contains("waiting"), "{instant_hold}");

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::{TestDir, file_names};
+use crate::support::repository;
 
 const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n\
                     [servers.fax]\ncount = 2\nlines = 2\n[[traffic]]\nrate = \"60 /h\"\n";
@@ -161,16 +162,16 @@ fn converted_figures_are_told_from_the_users_conversions() {
 
 #[test]
 fn studies_of_earlier_releases_are_replaced() {
-    let releases = file_names(Path::new("tests/stored")).into_iter();
+    let releases = file_names(&repository().join("tests/stored")).into_iter();
     let mut folders: Vec<_> = releases.map(|name| format!("tests/stored/{name}/study")).collect();
     folders.extend(["tests/stored/study", "reports/office-1993-study"].map(str::to_owned));
-    folders.retain(|folder| Path::new(folder).is_dir());
+    folders.retain(|folder| repository().join(folder).is_dir());
     assert!(folders.len() >= 5, "{folders:?}");
     for source in folders {
         let dir = TestDir::new(SITE);
         fs::create_dir(dir.path("study")).unwrap();
         let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
-        for (name, bytes) in contents(Path::new(&source)) {
+        for (name, bytes) in contents(&repository().join(&source)) {
             fs::write(dir.path("study").join(&name), bytes).unwrap();
             expected.extend(has_extension(&name, "toml").then_some(name));
         }

@@ -9,9 +9,13 @@ use faxsim::what_if::WhatIfSession;
 use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::repository;
 
 fn fixture_dir(name: &str) -> TestDir {
-    TestDir::new(&fs::read_to_string(format!("tests/fixtures/failover/{name}.toml")).unwrap())
+    TestDir::new(
+        &fs::read_to_string(repository().join(format!("tests/fixtures/failover/{name}.toml")))
+            .unwrap(),
+    )
 }
 
 /// Runs `command` on the scenario in `dir`. `options` are separated by semicolons.

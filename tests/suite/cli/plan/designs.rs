@@ -9,9 +9,10 @@ use faxsim::what_if::WhatIfSession;
 use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::repository;
 
 fn fixture(name: &str) -> String {
-    let path = format!("{}/tests/fixtures/failover/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    let path = repository().join(format!("tests/fixtures/failover/{name}.toml"));
     fs::read_to_string(path).unwrap()
 }
 

@@ -7,6 +7,7 @@ use regex_lite::Regex;
 use serde::Deserialize;
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::{programs, repository};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -45,7 +46,7 @@ fn check_question(question: &Question) -> Option<String> {
     fs::write(dir.path("log"), log).unwrap();
     // Run through a shell so that quotes work as they do for a user.
     let mut shell = Command::new("sh");
-    let program = env!("CARGO_BIN_EXE_faxsim");
+    let program = programs::faxsim_path();
     shell.args(["-c", &format!("faxsim() {{ '{program}' \"$@\"; }}; {command}")]);
     shell.current_dir(dir.path("")).env("NO_COLOR", "1").env_remove("COLUMNS");
     let CommandOutput { stdout, stderr, .. } = CommandOutput::from(shell.output().unwrap());
@@ -62,8 +63,10 @@ fn check_question(question: &Question) -> Option<String> {
 #[test]
 #[ignore = "takes a minute or two"]
 fn every_question_gets_the_known_answer() {
-    let file: QuestionFile =
-        toml::from_str(&fs::read_to_string("tests/fixtures/questions.toml").unwrap()).unwrap();
+    let file: QuestionFile = toml::from_str(
+        &fs::read_to_string(repository().join("tests/fixtures/questions.toml")).unwrap(),
+    )
+    .unwrap();
     let failures: Vec<_> = file.question.iter().filter_map(check_question).collect();
     assert!(
         failures.is_empty(),

@@ -3,9 +3,13 @@
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::support::repository;
 
 fn fixture_dir(name: &str) -> TestDir {
-    TestDir::new(&fs::read_to_string(format!("tests/fixtures/failover/{name}.toml")).unwrap())
+    TestDir::new(
+        &fs::read_to_string(repository().join(format!("tests/fixtures/failover/{name}.toml")))
+            .unwrap(),
+    )
 }
 
 /// 1,440 one-minute faxes on 24 lines take an hour.

@@ -9,6 +9,7 @@ use std::fmt::Write;
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::support::repository;
 
 /// Formats one HylaFAX log row. `minute` counts from Monday 08:00, `kind` is `SEND` or `RECV`,
 /// `job` is the job ID or file name, and `endpoints` is `[local, remote]`. `reason` says why the
@@ -196,7 +197,7 @@ fn dropped_calls_resume_with_the_next_page() {
 /// Returns the cells of each call in the FreeSWITCH fixture `Master.csv`. It has 88 calls: 78 faxes
 /// and 10 calls to a busy number.
 fn fixture_calls() -> Vec<Vec<String>> {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/Master.csv");
+    let path = repository().join("tests/fixtures/Master.csv");
     let text = fs::read_to_string(path).unwrap();
     let cells = |line: &str| line[1..line.len() - 1].split("\",\"").map(str::to_owned).collect();
     text.lines().map(cells).collect()
@@ -409,8 +410,7 @@ fn anonymous_callers_are_spread_over_all_facsimiles() {
 /// records. Calls keep their logged durations.
 #[test]
 fn pbx_call_records_are_replayed() {
-    let records =
-        std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/Master.csv");
+    let records = repository().join("tests/fixtures/Master.csv");
     let dir = TestDir::new("[servers.fax]\nlines = 4\n[[traffic]]\nlog = \"Master.csv\"\n");
     fs::copy(records, dir.path("Master.csv")).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
@@ -434,7 +434,7 @@ fn pbx_call_records_are_replayed() {
 }
 
 fn record_fixture(name: &str) -> std::path::PathBuf {
-    std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/records").join(name)
+    repository().join("tests/fixtures/records").join(name)
 }
 
 /// Runs `faxsim new --from-log` on a fixture, and returns stdout and stderr. `arguments` start with

@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
+
+use crate::support::{programs, repository};
 
 /// A row of an xferfaxlog (HylaFAX's call log) written by a run, with dates in January 2001.
 struct CallRow<'l> {
@@ -89,7 +90,7 @@ fn summarize(rows: &[CallRow<'_>]) -> [(f64, f64); 4] {
 }
 
 fn faxsim(dir: &Path, command_line: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output =
         command.args(command_line.split(' ')).current_dir(dir).output().expect("faxsim runs");
     assert!(output.status.success(), "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
@@ -99,7 +100,7 @@ fn faxsim(dir: &Path, command_line: &str) -> String {
 /// Returns the text of a built-in scenario without its faults and expectations. Traffic whose rate
 /// changes in `stages` is made to repeat them every day.
 fn fault_free_scenario(name: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(name);
+    let path = repository().join("scenarios").join(name);
     let text = fs::read_to_string(path).expect("the scenario file is readable");
     let paragraphs =
         text.split("\n\n").filter(|it| !it.contains("[[faults]]") && !it.contains("[[expect]]"));
@@ -308,7 +309,7 @@ fn server_names_are_kept_only_with_keep_names() {
 #[test]
 fn phone_numbers_stay_out_of_the_model() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
-    let records = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/Master.csv");
+    let records = repository().join("tests/fixtures/Master.csv");
     let text = fs::read_to_string(&records).expect("the fixture is readable");
     fs::write(folder.path().join("Anna.csv"), text.replace("\"Fax\"", "\"Fax of Anna\""))
         .expect("the file can be written");

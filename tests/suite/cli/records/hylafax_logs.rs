@@ -4,18 +4,18 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
 
 use faxsim::engine::RandomStreams;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::support::repository;
 
 const POLICIES: [&str; 5] = ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"];
 
 /// Returns the log of a calibration run, or else the fixture called `name`.
 fn real_log(name: &str) -> String {
-    let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests");
+    let tests = repository().join("tests");
     fs::read_to_string(tests.join(format!("hylafax/calibration/{name}/xferfaxlog")))
         .or_else(|_| {
             fs::read_to_string(tests.join(format!("fixtures/xferfaxlogs/{name}.xferfaxlog")))

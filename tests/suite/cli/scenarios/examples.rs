@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::{OFFICE, TestDir};
 
-const EXAMPLES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
+const EXAMPLES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
 
 fn find_scenarios(folder: &Path) -> Vec<PathBuf> {
     let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());

@@ -10,6 +10,7 @@ use faxsim::what_if::WhatIfSession;
 use serde_json::json;
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::programs;
 
 const SMALL: &str = "[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
 const FAXES_ALIVE: &str = "limit of 1000000 faxes alive at once";
@@ -32,7 +33,7 @@ fn run_capped(dir: &TestDir, gigabytes: u32, arguments: &[&str]) -> CommandOutpu
         return dir.run(arguments);
     }
     let script = format!("ulimit -v {gigabytes}000000 && exec \"$0\" \"$@\"");
-    let shell_arguments = ["-c", &script, env!("CARGO_BIN_EXE_faxsim")];
+    let shell_arguments = ["-c", &script, programs::faxsim_path()];
     let mut command = dir.command_for("sh", shell_arguments.iter().chain(arguments));
     command.output().unwrap().into()
 }

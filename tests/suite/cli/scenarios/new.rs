@@ -5,6 +5,7 @@ use std::fs;
 use std::process::Command;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::{programs, repository};
 
 /// Returns the fully resolved scenario, as printed by `faxsim explain`.
 fn explain(dir: &TestDir, file: &str) -> toml::Table {
@@ -151,7 +152,7 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
 #[test]
 #[ignore = "takes a minute or two"]
 fn sizing_guide_commands_print_the_documented_output() {
-    let guide = fs::read_to_string("docs/sizing.md").unwrap();
+    let guide = fs::read_to_string(repository().join("docs/sizing.md")).unwrap();
     let dir = TestDir::new(OFFICE);
     // Write out each TOML block whose first line is a comment with a file name.
     for block in guide.split("```toml\n# ").skip(1) {
@@ -167,7 +168,7 @@ fn sizing_guide_commands_print_the_documented_output() {
         }
         // Run through a shell so that quotes work as they do for a user.
         let mut shell = Command::new("sh");
-        shell.args(["-c", &format!("\"$0\" {command}"), env!("CARGO_BIN_EXE_faxsim")]);
+        shell.args(["-c", &format!("\"$0\" {command}"), programs::faxsim_path()]);
         let mut output = CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap());
         // `plan` may print its first verdict to stderr, but nothing else.
         if let Some(verdict) = output.stderr.strip_suffix(" Searching for the minimum...\n") {

@@ -5,9 +5,8 @@ use std::fmt::Write as _;
 use std::fs;
 use std::process::Command;
 
-use faxsim::scenario::{self, Overrides};
-
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::tiff::tiff;
 
 const OFFICE: &str = r#"
 length = "1 h"
@@ -159,33 +158,6 @@ fn page_type_needs_either_a_file_or_sizes() {
     }
 }
 
-/// Returns a TIFF file of `pages` equal pages, 1,728 pixels wide, that share one strip.
-fn tiff(pages: u32, height: u32, bits: u32, compression: u32, strip: &[u8]) -> Vec<u8> {
-    let length = strip.len() as u32;
-    // The tags are width, height, bits per sample, compression, photometric interpretation (0 is
-    // white), strip offset and strip length.
-    let entries: [(u32, u32); 7] = [
-        (256, 1_728),
-        (257, height),
-        (258, bits),
-        (259, compression),
-        (262, 0),
-        (273, 8),
-        (279, length),
-    ];
-    let mut file = [b"II\x2A\0", &(8 + length).to_le_bytes(), strip].concat();
-    for page in 1..=pages {
-        file.extend(7_u16.to_le_bytes());
-        for (tag, value) in entries {
-            // Each entry has one value of type LONG (4).
-            file.extend([tag | 4 << 16, 1, value].map(u32::to_le_bytes).concat());
-        }
-        let next = if page < pages { file.len() as u32 + 4 } else { 0 };
-        file.extend(next.to_le_bytes());
-    }
-    file
-}
-
 #[test]
 fn notes_on_a_file_are_printed_once_by_every_command_that_reads_it() {
     // An EOL with fill bits, and the code words of a white line.
@@ -216,21 +188,10 @@ fn notes_on_a_file_are_printed_once_by_every_command_that_reads_it() {
 }
 
 #[test]
-fn memory_does_not_grow_with_the_pages_and_their_number_is_limited() {
+fn number_of_pages_is_limited() {
     let dir = dir_with_bill(&OFFICE.replace("bill.pbm", "bill.tif"));
     // In Group 4, each white line is a single 1.
-    let write = |pages| fs::write(dir.path("bill.tif"), tiff(pages, 400, 1, 4, &[0xFF; 50]));
-    let peak_memory = |pages| {
-        write(pages).unwrap();
-        let load =
-            || drop(scenario::load(&dir.path("office.toml"), &Overrides::default()).unwrap());
-        allocation_counter::measure(load).bytes_max
-    };
-    // The first load also builds tables that all later ones share.
-    peak_memory(1);
-    let bitmap_size = 400 * 216;
-    assert!(peak_memory(30) < peak_memory(1) + bitmap_size);
-    write(10_001).unwrap();
+    fs::write(dir.path("bill.tif"), tiff(10_001, 400, 1, 4, &[0xFF; 50])).unwrap();
     assert_eq!(
         dir.faxsim("explain bill.tif").expect_error(2),
         "bill.tif: the file exceeds the limit of 10000 pages; use fewer pages\n"

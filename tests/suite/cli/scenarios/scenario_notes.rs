@@ -3,12 +3,13 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use crate::cli::TestDir;
+use crate::support::repository;
 
 /// The server `a` has the client and a standby. The server `b` has no work of its own.
 const SITE: &str = r#"
@@ -238,7 +239,7 @@ fn a_division_that_yields_only_0_or_1_is_reported() {
 #[test]
 fn shipped_scenarios_have_no_warnings() {
     let dir = TestDir::new("");
-    let mut paths = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")];
+    let mut paths = vec![repository().join("scenarios")];
     let mut count = 0;
     while let Some(path) = paths.pop() {
         if path.is_dir() {

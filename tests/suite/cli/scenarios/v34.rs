@@ -96,7 +96,7 @@ fn v34_by_job(set: &[&str]) -> BTreeMap<JobId, bool> {
 
 #[test]
 fn invoice_takes_14_seconds_in_explain_and_in_a_run() {
-    let image = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/invoice.tif");
+    let image = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/invoice.tif");
     let table = TestDir::new("").run(["explain", image]).expect_success();
     let row = table.lines().find(|row| row.starts_with("fine") && row.contains("MMR")).unwrap();
     let explained: f64 = row.split_whitespace().nth_back(1).unwrap().parse().unwrap();

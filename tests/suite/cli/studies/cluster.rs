@@ -6,11 +6,13 @@
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
+
+use crate::support::{programs, repository};
 
 /// The controller's port. The two nodes use the ports that follow it.
 const BASE_PORT: &str = "17340";
@@ -32,7 +34,7 @@ struct SlurmCluster {
 impl SlurmCluster {
     fn start() -> Self {
         let folder = TempDir::new().unwrap();
-        let mut process = Command::new("tests/suite/cli/studies/slurm.sh")
+        let mut process = Command::new(repository().join("tests/suite/cli/studies/slurm.sh"))
             .arg(folder.path().join("slurm"))
             .arg(BASE_PORT)
             .stdin(Stdio::piped())
@@ -55,7 +57,7 @@ impl SlurmCluster {
             .args(arguments)
             .current_dir(self.folder.path())
             .env("SLURM_CONF", self.path("slurm/slurm.conf"))
-            .env("FAXSIM", env!("CARGO_BIN_EXE_faxsim"))
+            .env("FAXSIM", programs::faxsim_path())
             .output()
             .unwrap()
     }
@@ -128,8 +130,8 @@ fn node_failure_does_not_change_study_results() {
         return;
     }
     let cluster = SlurmCluster::start();
-    fs::copy("scenarios/office-1993.toml", cluster.path("office.toml")).unwrap();
-    let script = Path::new("docs/compare.slurm").canonicalize().unwrap();
+    fs::copy(repository().join("scenarios/office-1993.toml"), cluster.path("office.toml")).unwrap();
+    let script = repository().join("docs/compare.slurm").canonicalize().unwrap();
     let mut sbatch_args = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
     sbatch_args.extend([script.to_str().unwrap(), "office.toml", "study"]);
     sbatch_args.extend(STUDY_ARGS);
@@ -150,7 +152,7 @@ fn node_failure_does_not_change_study_results() {
     });
     cluster.kill_node("n2");
     // Exit code 5 means that the study is incomplete.
-    let incomplete_merge = cluster.run(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
+    let incomplete_merge = cluster.run(programs::faxsim_path(), &["merge", "study"]);
     assert_eq!(
         incomplete_merge.status.code(),
         Some(5),
@@ -169,10 +171,10 @@ fn node_failure_does_not_change_study_results() {
     wait_until("the study", || cluster.run_ok("squeue", &["--noheader"]).trim().is_empty());
 
     // The cluster's results must equal those of the same study run in a single process.
-    let merged = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &["merge", "study"]);
+    let merged = cluster.run_ok(programs::faxsim_path(), &["merge", "study"]);
     let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
     local_args.extend(STUDY_ARGS);
-    let local_output = cluster.run_ok(env!("CARGO_BIN_EXE_faxsim"), &local_args);
+    let local_output = cluster.run_ok(programs::faxsim_path(), &local_args);
     assert_eq!(merged, crate::cli::strip_run_count(&local_output));
     for file in ["runs.csv", "summary.csv", "summary.json", "study.json"] {
         let [local_bytes, cluster_bytes] =

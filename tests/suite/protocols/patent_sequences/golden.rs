@@ -3,9 +3,10 @@
 //! **a**) with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI. In folder
 //! names, `seed` means the patent.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 use std::{env, fs};
+
+use crate::support::{programs, repository};
 
 /// A bug in `src/protocol` that a sequence guards against. Each has been introduced by hand and
 /// seen to fail the tests that list it.
@@ -128,12 +129,8 @@ impl Variant {
     }
 }
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
-
 fn golden_dir() -> PathBuf {
-    root().join("tests/golden/seed")
+    repository().join("tests/golden/seed")
 }
 
 /// Returns the sorted names of all golden files.
@@ -150,12 +147,12 @@ pub(crate) fn file_names() -> Vec<String> {
 /// Returns the message letters of a built-in scenario, with the `--set` options in `set` and the
 /// TOML in `append`.
 pub(crate) fn trace_letters(scenario: &str, set: &[&str], append: &str) -> String {
-    let built_in = root().join(format!("scenarios/seed/{scenario}.toml"));
+    let built_in = repository().join(format!("scenarios/seed/{scenario}.toml"));
     let text = fs::read_to_string(&built_in).expect("the built-in scenario is readable");
     let folder = tempfile::tempdir().expect("a temporary folder");
     let path = folder.path().join("scenario.toml");
     fs::write(&path, format!("{text}\n{append}")).expect("a scenario is written");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     command.arg("trace").arg(&path).args(["--format", "letters"]);
     for option in set {
         command.args(["--set", option]);

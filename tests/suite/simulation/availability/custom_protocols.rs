@@ -4,7 +4,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::support::examples;
+use crate::support::programs;
 
 /// The client's server cannot send, nor can the next one in the ring.
 const SITE: &str = r#"
@@ -21,7 +21,7 @@ const WARNING: &str = "`ring` does not declare which peers its servers try";
 fn output_of(program: &str, command_line: &str) -> String {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     fs::write(folder.path().join("site.toml"), SITE).expect("the folder is writable");
-    let mut command = Command::new(examples::path(program));
+    let mut command = Command::new(programs::example(program));
     command.args(command_line.split(' ')).current_dir(folder.path());
     let output = command.output().expect("the program starts");
     // `failover` exits with 1 if a target is missed.

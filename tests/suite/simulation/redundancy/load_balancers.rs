@@ -1,13 +1,12 @@
 //! The routing of hunt groups, against queueing theory and cases counted by hand. `tests/kamailio`
 //! compares it with a real load balancer.
 
-use std::process::Command;
-
 use faxsim::engine::RandomStreams;
 use faxsim::simulation::DialOutcome;
 use faxsim::statistics::erlang;
 
 use super::{Dials, fault, metric, run_with, twelve_calls};
+use crate::support::programs;
 
 const UNEQUAL_PATH: &str = "tests/fixtures/failover/unequal-servers.toml";
 const UNEQUAL: &str = include_str!("../../../fixtures/failover/unequal-servers.toml");
@@ -136,7 +135,7 @@ fn ideal_pool_ignores_the_balancer() {
 }
 
 fn faxsim(arguments: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+    let mut command = programs::faxsim();
     let output = command.args(arguments.split(' ')).output().unwrap();
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()

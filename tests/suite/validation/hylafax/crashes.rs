@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use assert_cmd::Command;
 use serde_json::Value as Json;
 
 use super::experiment::{Experiment, read, rows};
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs, repository};
 
 const CALIBRATION: [&str; 6] =
     ["k-mid-page", "k-every-page", "k-last-page", "k-retry-wait", "k-receiving", "k-far-end"];
@@ -49,7 +49,7 @@ struct CrashRun {
 
 impl CrashRun {
     fn load(kind: &str, name: &str) -> Self {
-        let folder = Path::new("tests/hylafax").join(kind).join(name);
+        let folder = repository().join("tests/hylafax").join(kind).join(name);
         let experiment = Experiment::load(&folder.join("scenario.toml"));
         Self { experiment, events: read(&folder.join("events.tsv")), folder }
     }
@@ -77,7 +77,7 @@ impl CrashRun {
     fn simulated(&self, set: &[&str]) -> Course {
         let folder = tempfile::tempdir().unwrap();
         let faxsim = |command: &str| {
-            let mut faxsim = Command::cargo_bin("faxsim").unwrap();
+            let mut faxsim = Command::from_std(programs::faxsim());
             faxsim.arg(command).arg(&self.experiment.scenario);
             let early_dial = self.folder.ends_with(EARLY_DIAL.0).then_some(EARLY_DIAL.1);
             let options = ["fax.profile=hylafax", "lans.lan.ideal=true"].into_iter();

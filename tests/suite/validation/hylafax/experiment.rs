@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use serde_json::Value as Json;
+
+use crate::support::programs;
 
 /// One row of a scenario's `traffic`.
 pub(super) struct Fax {
@@ -129,7 +130,7 @@ impl Experiment {
 
     /// Simulates the experiment.
     pub(super) fn predicted(&self, profile: Profile) -> Timeline {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_faxsim"));
+        let mut command = programs::faxsim();
         command.arg("trace").arg(&self.scenario).args(["--format", "chrome"]);
         if profile == Profile::HylaFax {
             command.args(["--set", "fax.profile=hylafax"]);

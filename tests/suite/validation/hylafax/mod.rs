@@ -11,10 +11,12 @@ mod live;
 mod plot;
 mod published;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use comparison::Comparison;
 use experiment::{Experiment, Profile};
+
+use crate::support::repository;
 
 /// The calibration runs that test times.
 const TIMED: [&str; 8] =
@@ -36,7 +38,7 @@ struct RecordedRun {
 
 impl RecordedRun {
     fn load(kind: &str, name: &str) -> Self {
-        let folder = Path::new("tests/hylafax").join(kind).join(name);
+        let folder = repository().join("tests/hylafax").join(kind).join(name);
         Self { experiment: Experiment::load(&folder.join("scenario.toml")), folder }
     }
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use faxsim::protocol::CallEnd;
 
 use crate::simulation::server_behaviour::{metric, simulate};
-use crate::support::doc_figures;
+use crate::support::{doc_figures, repository};
 
 const CALLS_PER_CELL: u32 = 10_000;
 
@@ -24,7 +24,8 @@ struct CellResult {
 }
 
 fn validation_cells() -> Vec<Row> {
-    let mut reader = csv::Reader::from_path("tests/voip/validation.csv").unwrap();
+    let mut reader =
+        csv::Reader::from_path(repository().join("tests/voip/validation.csv")).unwrap();
     reader.deserialize().map(Result::unwrap).collect()
 }
 

@@ -6,7 +6,7 @@ use assert_cmd::Command;
 use plotters::prelude::*;
 
 use super::Row;
-use crate::support::doc_figures;
+use crate::support::{doc_figures, programs};
 
 const STUDY: &str = "scenarios/study/packet-loss.toml";
 
@@ -27,7 +27,7 @@ const PANELS: [(&str, &str, f64); 2] = [
 
 fn run_study() -> Vec<Row> {
     let folder = tempfile::tempdir().unwrap();
-    let mut faxsim = Command::cargo_bin("faxsim").unwrap();
+    let mut faxsim = Command::from_std(programs::faxsim());
     faxsim.args(["compare", STUDY, "--out"]).arg(folder.path()).assert().success();
     let mut reader = csv::Reader::from_path(folder.path().join("summary.csv")).unwrap();
     reader.deserialize().map(Result::unwrap).collect()
@@ -81,7 +81,7 @@ fn draw(rows: &[Row]) -> String {
 
 /// Returns the lines that block under 1 % of the callers, with the options `set`.
 fn lines_needed(set: &[String; 2]) -> String {
-    let mut faxsim = Command::cargo_bin("faxsim").unwrap();
+    let mut faxsim = Command::from_std(programs::faxsim());
     faxsim.args(["plan", STUDY, "--choose", "fax.lines=10..40"]);
     faxsim.args(["--target", "calls.incoming.busy.busiest_hour < 1 %"]);
     let output = faxsim.args(["--set", &set[0], "--set", &set[1]]).output().unwrap();

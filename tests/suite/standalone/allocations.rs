@@ -2,6 +2,11 @@
 //! different lengths allocate about equally often. Start-up allocations grow linearly with the
 //! number of servers, or with the number of pairs of servers if every server monitors every other.
 
+#[path = "../support/tiff.rs"]
+mod tiff;
+
+use std::fs;
+
 use allocation_counter::measure;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
@@ -112,4 +117,28 @@ fn startup_allocations_grow_quadratically_with_full_mesh_monitoring() {
         // servers.
         assert!(large[2] < 180 * 180 * 300, "{policy_toml}: {large:?}");
     }
+}
+
+#[test]
+fn memory_does_not_grow_with_the_pages_of_an_image() {
+    const OFFICE: &str = r#"
+length = "1 h"
+servers.fax = {}
+pages.bill.file = "bill.tif"
+documents.order.pages = ["bill", "itu1"]
+traffic = [{ at = "0 s" }]
+"#;
+    let folder = tempfile::tempdir().unwrap();
+    let office = folder.path().join("office.toml");
+    fs::write(&office, OFFICE).unwrap();
+    let peak_memory = |pages| {
+        // In Group 4, each white line is a single 1.
+        let image = tiff::tiff(pages, 400, 1, 4, &[0xFF; 50]);
+        fs::write(folder.path().join("bill.tif"), image).unwrap();
+        measure(|| drop(scenario::load(&office, &Overrides::default()).unwrap())).bytes_max
+    };
+    // The first load also builds tables that all later ones share.
+    peak_memory(1);
+    let bitmap_size = 400 * 216;
+    assert!(peak_memory(30) < peak_memory(1) + bitmap_size);
 }

@@ -1,0 +1,50 @@
+//! The programs that tests start. Cargo does not build another package's programs for a test, so
+//! they are built on first use, with the profile and features of the tests.
+
+use std::env;
+use std::path::PathBuf;
+use std::process::Command;
+use std::sync::LazyLock;
+
+use super::repository;
+
+/// Returns a command that runs `faxsim` in the root of the repository.
+pub(crate) fn faxsim() -> Command {
+    let mut command = Command::new(faxsim_path());
+    command.current_dir(repository());
+    command
+}
+
+/// Returns the path of the `faxsim` executable.
+pub(crate) fn faxsim_path() -> &'static str {
+    static PATH: LazyLock<PathBuf> =
+        LazyLock::new(|| build("--bins").join("faxsim").with_extension(env::consts::EXE_EXTENSION));
+    PATH.to_str().expect("the path is UTF-8")
+}
+
+/// Returns the path of an example's executable, or that of a program in `tests/compat`.
+pub(crate) fn example(name: &str) -> PathBuf {
+    static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| build("--examples").join("examples"));
+    FOLDER.join(name)
+}
+
+/// Builds the targets that an option of Cargo selects, and returns the profile's folder.
+fn build(targets: &str) -> PathBuf {
+    let test_binary = env::current_exe().unwrap();
+    // The test binary is `<target dir>/<profile>/deps/<name>`.
+    let profile_dir = test_binary.ancestors().nth(2).unwrap();
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["build", "--quiet", "--offline", targets, "--target-dir"]);
+    cargo.arg(profile_dir.parent().unwrap()).current_dir(repository());
+    if !profile_dir.ends_with("debug") {
+        cargo.arg("--profile").arg(profile_dir.file_name().unwrap());
+    }
+    if cfg!(feature = "pictures") {
+        cargo.arg("--features=pictures");
+    }
+    if cfg!(feature = "what-if") {
+        cargo.arg("--features=what-if");
+    }
+    assert!(cargo.status().unwrap().success(), "{cargo:?} failed");
+    profile_dir.to_owned()
+}
