@@ -69,8 +69,7 @@ pub fn offered(
         let run = Scenario { seed, ..unconstrained.clone() };
         let mut observer = CallObserver { window: scenario.measured_window(), per_server };
         // Use a trait object, so that the simulation is not compiled again for this observer type.
-        Simulation::new(&run, &mut observer as &mut dyn Observer)
-            .run(&mut |_| should_continue())?;
+        Simulation::new(&run, &mut observer).run(&mut |_| should_continue())?;
         per_server = observer.per_server;
         total = sum(&per_server);
         runs += 1;

@@ -2,8 +2,8 @@
 //! callers, and is stopped once it is empty. Moving its jobs elsewhere is up to its node (the
 //! server's protocol logic).
 
-use super::observer::{Observer, TraceEvent};
-use super::{SimEvent, Simulation};
+use super::observer::TraceEvent;
+use super::{Core, SimEvent};
 use crate::ids::ServerId;
 use crate::protocol::Input;
 use crate::record::findings::PartState;
@@ -28,7 +28,7 @@ const CHECK_INTERVAL: Span = Span::from_secs(1);
 /// Each attempt returns them to the node, which can then hand them over to a peer.
 const CHECKS_PER_RETRY: u64 = 60;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(super) fn schedule_drains(&mut self) {
         for (index, drain) in self.scenario.drains.iter().enumerate() {
             if drain.active {
@@ -46,7 +46,7 @@ impl<O: Observer> Simulation<'_, O> {
         let part = scenario::Part::Server(server);
         match stage {
             DrainStage::Start => {
-                self.observer.see(self.now, &TraceEvent::DrainBegins(server));
+                self.emit(&TraceEvent::DrainBegins(server));
                 self.start_outage(part, PartState::Drained, &mut |sim| {
                     sim.sites[server.index()].active_drains += 1;
                     sim.enqueue_input(server, Input::Drain(true));
@@ -57,7 +57,7 @@ impl<O: Observer> Simulation<'_, O> {
             }
             DrainStage::Check if self.is_server_empty(server) => {
                 *self.faults.stopped_by_drain_mut(index) = true;
-                self.observer.see(self.now, &TraceEvent::Drained(server));
+                self.emit(&TraceEvent::Drained(server));
                 self.anticipate_fault(part);
                 self.switch_off(part);
             }
@@ -75,7 +75,7 @@ impl<O: Observer> Simulation<'_, O> {
                 site.active_drains -= 1;
                 let is_last_drain = site.active_drains == 0;
                 if is_last_drain && !*self.faults.stopped_by_drain_mut(index) {
-                    self.observer.see(self.now, &TraceEvent::DrainEnds(server));
+                    self.emit(&TraceEvent::DrainEnds(server));
                 }
                 if is_last_drain && self.sites[server.index()].is_up() {
                     self.enqueue_input(server, Input::Drain(false));

@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use smallvec::SmallVec;
 
 use super::availability::Availability;
-use super::observer::{Observer, Step, TraceEvent, is_crash_point};
-use super::{FollowUp, SimEvent, Simulation};
+use super::observer::{Step, TraceEvent, is_crash_point};
+use super::{Core, FollowUp, SimEvent};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
@@ -144,7 +144,7 @@ fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
     Span::from_secs_f64(distribution.sample(stream))
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(super) fn schedule_faults(&mut self) {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
             // The first of several joint faults stands for them all.
@@ -231,7 +231,7 @@ impl<O: Observer> Simulation<'_, O> {
             (scenario::Part::Imaging(server), Some(_)) => {
                 self.anticipate_fault(fault.part);
                 if self.sites[server.index()].slowed_by.is_empty() {
-                    self.observer.see(self.now, &TraceEvent::GoesSlow(server));
+                    self.emit(&TraceEvent::GoesSlow(server));
                 }
                 self.sites[server.index()].slowed_by.push(index);
                 self.outages.begin(self.now, fault.part, PartState::Slow);
@@ -309,7 +309,7 @@ impl<O: Observer> Simulation<'_, O> {
                     slowed_by.remove(position);
                 }
                 if slowed_by.is_empty() {
-                    self.observer.see(self.now, &TraceEvent::SlowNoMore(server));
+                    self.emit(&TraceEvent::SlowNoMore(server));
                 }
                 self.outages.end(self.now, fault.part, PartState::Slow);
                 self.record_service_repair();
@@ -405,11 +405,11 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn emit_fault(&mut self, part: scenario::Part, line: Option<u32>) {
-        self.observer.see(self.now, &TraceEvent::FaultBegins { part, line });
+        self.emit(&TraceEvent::FaultBegins { part, line });
     }
 
     fn emit_repair(&mut self, part: scenario::Part, line: Option<u32>) {
-        self.observer.see(self.now, &TraceEvent::Repaired { part, line });
+        self.emit(&TraceEvent::Repaired { part, line });
     }
 
     /// Schedules the next occurrence of fault `index` if it is a random fault.
@@ -675,10 +675,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.break_sessions(server);
         self.record_availability(server, true);
         if let Some(stopped_at) = self.sites[server.index()].stopped_at.take() {
-            self.observer.see(
-                self.now,
-                &TraceEvent::RunsAgain { server, after: self.now.since(stopped_at) },
-            );
+            self.emit(&TraceEvent::RunsAgain { server, after: self.now.since(stopped_at) });
         }
         self.start_turnarounds_after_restart(server);
         let site = &mut self.sites[server.index()];

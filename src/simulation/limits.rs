@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use super::{Observer, Simulation};
+use super::Core;
 use crate::ids::JobId;
 use crate::scenario::limits::{FAXES_ALIVE, Limit, MESSAGES_IN_TRANSIT, PAGES_ALIVE};
 use crate::scenario::{Route, ScenarioError, Traffic};
@@ -46,6 +46,7 @@ pub(crate) fn keep_limit_error<T>(result: Result<T, RunStopped>) -> Option<T> {
 /// [`try_run`](super::try_run) returns the reason instead.
 ///
 /// [`run`]: super::run
+/// [`Simulation::advance`]: super::Simulation::advance
 pub fn take_limit_error() -> Option<ScenarioError> {
     LIMIT_ERROR.take()
 }
@@ -65,18 +66,18 @@ impl RunLimits {
         Self { exceeded: None, page_bound: 0 }
     }
 
+    /// Returns whether the run has stopped at a limit.
+    pub(super) const fn is_exceeded(&self) -> bool {
+        self.exceeded.is_some()
+    }
+
     /// Fails if the run has stopped at a limit.
     pub(super) fn check(&self) -> Result<(), RunStopped> {
         self.exceeded.as_deref().cloned().map(RunStopped::LimitExceeded).map_or(Ok(()), Err)
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
-    /// Returns whether the run has stopped at a limit.
-    pub(crate) const fn is_past_limit(&self) -> bool {
-        self.limits.exceeded.is_some()
-    }
-
+impl Core<'_, '_> {
     /// Stops the run unless there is room for the jobs of `count` more documents of `traffic`.
     pub(super) fn check_room_for_documents(&mut self, traffic: &Traffic, count: u64) {
         let recipients = match traffic.mix().map(|mix| &mix.route) {

@@ -207,11 +207,20 @@ enum FollowUp {
 
 /// One run of a scenario, with an observer of type `O`.
 pub struct Simulation<'s, O> {
+    state: RunState<'s, O>,
+}
+
+/// A run with the type of its observer erased. The simulator's logic is written on this type, so
+/// that it is compiled once for all observers.
+type Core<'s, 'o> = RunState<'s, dyn Observer + 'o>;
+
+/// The state of a run. A reference to it coerces to a reference to a [`Core`].
+struct RunState<'s, O: ?Sized> {
     scenario: &'s Scenario,
     /// The protocol's assumptions about its environment.
     assumptions: Assumptions,
     now: Time,
-    /// The time limit passed to the latest [`Self::advance`].
+    /// The time limit passed to the latest [`Simulation::advance`].
     time_limit: Time,
     queue: EventQueue<SimEvent>,
     follow_ups: VecDeque<FollowUp>,
@@ -236,9 +245,13 @@ pub struct Simulation<'s, O> {
     event_count: u64,
     /// The run's fingerprint so far.
     digest: Digest,
-    observer: O,
     /// The start of the current measurement period.
     measured_since: Time,
+    /// Sees each event before `observer` does, without the cost of a dynamic call.
+    collector: Option<Box<MetricsCollector>>,
+    /// Whether `observer` needs to be called at all.
+    is_observed: bool,
+    observer: O,
 }
 
 /// The result of a completed run.
@@ -255,6 +268,13 @@ pub struct FinishedRun<O> {
     pub parts: metrics::ResourceMetrics,
 }
 
+impl FinishedRun<()> {
+    fn with_observer<O>(self, observer: O) -> FinishedRun<O> {
+        let Self { observer: (), ledger, digest, events, parts } = self;
+        FinishedRun { observer, ledger, digest, events, parts }
+    }
+}
+
 /// Runs `scenario` to its end and collects metrics. `observer` receives every event; pass `&mut ()`
 /// to ignore them. Fails if `progress` cancels the run, or if the run exceeds a limit.
 pub fn try_run(
@@ -262,9 +282,10 @@ pub fn try_run(
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Result<FinishedRun<MetricsCollector>, RunStopped> {
-    let finished = measured_simulation(scenario, observer).try_run(progress)?;
-    let FinishedRun { observer: (observer, _), ledger, digest, events, parts } = finished;
-    Ok(FinishedRun { observer, ledger, digest, events, parts })
+    let mut simulation = Simulation::measured(scenario, observer);
+    let core = simulation.core_mut();
+    core.run_to_end(progress)?;
+    Ok(core.finish_measured())
 }
 
 /// Like [`try_run`], but returns `None` instead of the reason; see [`take_limit_error`].
@@ -274,27 +295,6 @@ pub fn run(
     progress: Progress,
 ) -> Option<FinishedRun<MetricsCollector>> {
     keep_limit_error(try_run(scenario, observer, progress))
-}
-
-/// Like [`try_run`] without an observer, but slightly slower: it shares its machine code with
-/// [`measure_probes`], which keeps a second copy of the simulator out of `what-if.html`.
-pub(crate) fn run_with_shared_code(
-    scenario: &Scenario,
-) -> Result<FinishedRun<MetricsCollector>, RunStopped> {
-    let mut observer = MetricsCollector::new(scenario);
-    let FinishedRun { ledger, digest, events, parts, .. } =
-        Simulation::new(scenario, &mut observer as &mut dyn Observer).try_run(&mut |_| true)?;
-    Ok(FinishedRun { observer, ledger, digest, events, parts })
-}
-
-/// A simulation that collects metrics and also notifies a second observer.
-type MeasuredSimulation<'s, 'o> = Simulation<'s, (MetricsCollector, &'o mut dyn Observer)>;
-
-fn measured_simulation<'s, 'o>(
-    scenario: &'s Scenario,
-    observer: &'o mut dyn Observer,
-) -> MeasuredSimulation<'s, 'o> {
-    Simulation::new(scenario, (MetricsCollector::new(scenario), observer))
 }
 
 /// A callback that is periodically given the simulated time. If it returns `false`, the run is
@@ -309,37 +309,25 @@ const EVENTS_PER_AUDIT: u64 = 16 * EVENTS_PER_PROGRESS_CHECK;
 impl<'s, O: Observer> Simulation<'s, O> {
     /// Creates a simulation of `scenario` at time zero.
     pub fn new(scenario: &'s Scenario, observer: O) -> Self {
-        let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
-        Self::with_rules(scenario, rules, observer)
+        Self::start(scenario, &policy_rules(scenario), None, observer)
     }
 
-    fn with_rules(scenario: &'s Scenario, rules: Rules, observer: O) -> Self {
+    /// Like [`Self::new`], but the run also collects metrics.
+    fn measured(scenario: &'s Scenario, observer: O) -> Self {
+        let collector = Box::new(MetricsCollector::new(scenario));
+        Self::start(scenario, &policy_rules(scenario), Some(collector), observer)
+    }
+
+    fn start(
+        scenario: &'s Scenario,
+        rules: &Rules,
+        collector: Option<Box<MetricsCollector>>,
+        observer: O,
+    ) -> Self {
         let streams = RandomStreams::new(scenario.seed, 0);
-        let specs = scenario.sites();
         let peers = PeerTopology::new(scenario);
-        let setups = servers::site::node_setups(scenario, &rules, &peers);
-        let nodes = build_nodes(scenario, &rules, &setups);
-        // Heartbeats can be batched only if every node declares the heartbeat it would send.
-        let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
-        let heartbeat_interval_and_misses =
-            rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
-        let mut nodes = nodes.into_iter();
-        let mut sites: Vec<_> =
-            specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
-        for (site, setup) in sites.iter_mut().zip(&setups) {
-            site.set_behaviour(scenario.behaviour_of(setup.id));
-            if rules.assumptions().copies > 1 {
-                let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
-                let capacities = peers.map(|peer| specs[peer.index()].storage);
-                site.max_peer_capacity = capacities.max().unwrap_or_default();
-            }
-        }
-        let heartbeats = HeartbeatScheduler::new(
-            scenario,
-            heartbeat_interval_and_misses,
-            setups.iter().map(|it| &*it.peers),
-        );
-        let mut simulation = Self {
+        let (sites, heartbeats) = build_sites(scenario, rules, &peers);
+        let state = RunState {
             scenario,
             assumptions: rules.assumptions(),
             now: Time::ZERO,
@@ -347,7 +335,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),
             peers,
-            step_state: StepState::new(scenario, &rules, &streams, observer.follows_steps()),
+            step_state: StepState::new(scenario, rules, &streams, observer.follows_steps()),
             diagnoses: Slab::new(),
             pool_bounds: servers::ideal_pool::PoolSpaceBounds::default(),
             pool_queue: servers::pool_queue::PoolQueue::default(),
@@ -361,32 +349,87 @@ impl<'s, O: Observer> Simulation<'s, O> {
             service: ServiceTracker::new(),
             event_count: 0,
             digest: Digest::default(),
-            observer,
             measured_since: Time::ZERO,
             sites,
+            collector,
+            is_observed: !observer.ignores_everything(),
+            observer,
         };
-        simulation.schedule_background_traffic();
-        simulation.schedule_faults();
-        simulation.schedule_drains();
-        simulation.schedule_facsimile_hours();
-        simulation.start_background_calls();
-        simulation.start_traffic();
+        let mut simulation = Self { state };
+        simulation.core_mut().start();
+        simulation
+    }
+
+    fn core(&self) -> &Core<'s, '_> {
+        &self.state
+    }
+
+    fn core_mut(&mut self) -> &mut Core<'s, '_> {
+        &mut self.state
+    }
+
+    /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
+    /// `progress` cancels the run, or if it exceeds a limit (see [`take_limit_error`]).
+    pub fn run(mut self, progress: Progress) -> Option<FinishedRun<O>> {
+        keep_limit_error(self.core_mut().run_to_end(progress))?;
+        Some(self.core_mut().finish().with_observer(self.state.observer))
+    }
+
+    /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
+    /// no event is due by `end`, or if the run has exceeded a limit (see [`take_limit_error`]).
+    pub fn advance(&mut self, end: Time) -> bool {
+        let has_advanced = self.core_mut().step(end);
+        keep_limit_error(self.state.limits.check());
+        has_advanced
+    }
+
+    /// Returns whether the run has stopped at a limit.
+    pub(crate) const fn is_past_limit(&self) -> bool {
+        self.state.limits.is_exceeded()
+    }
+
+    /// Settles the jobs that are lost for good, as the end of a run does.
+    pub(crate) fn settle_lost_jobs(&mut self) {
+        self.core_mut().settle_lost_jobs();
+    }
+
+    /// Checks the accounting invariants: all stored bytes are accounted for, every reserved line
+    /// has a reservation, and the job counts add up. (That a line carries at most one call is
+    /// asserted whenever it is seized or released.)
+    ///
+    /// # Panics
+    ///
+    /// Panics if an invariant is violated.
+    pub fn audit(&self) {
+        self.core().audit();
+    }
+}
+
+impl Core<'_, '_> {
+    /// Schedules the first events and starts the nodes.
+    fn start(&mut self) {
+        let scenario = self.scenario;
+        self.schedule_background_traffic();
+        self.schedule_faults();
+        self.schedule_drains();
+        self.schedule_facsimile_hours();
+        self.start_background_calls();
+        self.start_traffic();
         for terminal in 0..scenario.terminals.len() {
-            simulation.schedule_poll(terminal.into());
+            self.schedule_poll(terminal.into());
         }
         if scenario.warm_up > Span::ZERO {
-            simulation.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
+            self.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
         }
         // Nodes get the same input at their first start as after a restart.
-        for server in 0..simulation.sites.len() {
-            simulation.enqueue_input(server.into(), Input::Restarted);
+        for server in 0..self.sites.len() {
+            self.enqueue_input(server.into(), Input::Restarted);
         }
-        simulation.park_standbys();
+        self.park_standbys();
         if reachability::has_narrow_trunk(scenario) {
-            simulation.update_service_state();
+            self.update_service_state();
         }
-        simulation.run_follow_ups();
-        simulation
+        self.run_follow_ups();
     }
 
     /// Whether nodes get session feedback: they are told how their transfers and calls ended. See
@@ -401,15 +444,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.assumptions.clients_know_jobs
     }
 
-    /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
-    /// `progress` cancels the run, or if it exceeds a limit (see [`take_limit_error`]).
-    pub fn run(self, progress: Progress) -> Option<FinishedRun<O>> {
-        keep_limit_error(self.try_run(progress))
-    }
-
-    fn try_run(mut self, progress: Progress) -> Result<FinishedRun<O>, RunStopped> {
-        self.run_until(Time::ZERO + self.scenario.length, progress)?;
-        Ok(self.finish())
+    fn run_to_end(&mut self, progress: Progress) -> Result<(), RunStopped> {
+        self.run_until(Time::ZERO + self.scenario.length, progress)
     }
 
     /// Splits the measurement period into `count` equal intervals and returns the time at which
@@ -441,24 +477,18 @@ impl<'s, O: Observer> Simulation<'s, O> {
         Ok(())
     }
 
-    /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
-    /// no event is due by `end`, or if the run has exceeded a limit (see [`take_limit_error`]).
-    pub fn advance(&mut self, end: Time) -> bool {
-        let has_advanced = self.step(end);
-        keep_limit_error(self.limits.check());
-        has_advanced
-    }
-
-    /// Like [`Self::advance`], but leaves an exceeded limit to the caller.
+    /// Like [`Simulation::advance`], but leaves an exceeded limit to the caller.
     fn step(&mut self, end: Time) -> bool {
         self.time_limit = end;
-        if self.is_past_limit() || !self.handle_next_event(end) {
+        if self.limits.is_exceeded() || !self.handle_next_event(end) {
             return false;
         }
         if !self.follow_ups.is_empty() || self.faxes.has_unreferenced() {
             self.run_follow_ups();
         }
-        self.observer.after_event(self.now, self.event_count, &self.digest);
+        if self.is_observed {
+            self.observer.after_event(self.now, self.event_count, &self.digest);
+        }
         true
     }
 
@@ -575,14 +605,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.follow_ups.push_back(FollowUp::Step(server, input));
     }
 
-    /// Checks the accounting invariants: all stored bytes are accounted for, every reserved line
-    /// has a reservation, and the job counts add up. (That a line carries at most one call is
-    /// asserted whenever it is seized or released.)
-    ///
-    /// # Panics
-    ///
-    /// Panics if an invariant is violated.
-    pub fn audit(&self) {
+    /// See [`Simulation::audit`].
+    fn audit(&self) {
         for site in &self.sites {
             site.station.storage.audit();
             site.audit_reservations();
@@ -592,7 +616,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 
     fn on_warm_up_over(&mut self) {
         self.reset_all_metrics();
-        self.observer.see(self.now, &TraceEvent::WarmUpOver);
+        self.emit(&TraceEvent::WarmUpOver);
     }
 
     fn reset_all_metrics(&mut self) {
@@ -614,7 +638,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 
     /// Ends the run: settles the jobs that are lost for good, reports the jobs still in flight to
     /// the observer, completes the digest and reads the resource metrics.
-    fn finish(mut self) -> FinishedRun<O> {
+    fn finish(&mut self) -> FinishedRun<()> {
         self.settle_lost_jobs();
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
         for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
@@ -638,8 +662,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
         );
         for (settlement, breakdown) in in_flight {
             // A job in flight is reported as a settlement without an outcome.
-            self.observer.see(self.now, &TraceEvent::Settled(settlement));
-            self.observer.reckon(self.now, &settlement, &breakdown);
+            self.emit(&TraceEvent::Settled(settlement));
+            self.emit_latency(&settlement, &breakdown);
         }
         let remaining: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
         for (job, arrived) in remaining {
@@ -652,21 +676,62 @@ impl<'s, O: Observer> Simulation<'s, O> {
         {
             stream.fold_into(&mut self.digest);
         }
-        let resources = metrics::ResourceMetrics::read(&self);
+        let resources = metrics::ResourceMetrics::read(self);
         FinishedRun {
-            observer: self.observer,
+            observer: (),
             ledger: *self.faxes.stats().ledger(),
             digest: self.digest,
             events: self.event_count,
             parts: resources,
         }
     }
+
+    /// Ends a run that [`Simulation::measured`] created.
+    fn finish_measured(&mut self) -> FinishedRun<MetricsCollector> {
+        self.finish().with_observer(*self.collector.take().expect("the run collects metrics"))
+    }
+}
+
+fn policy_rules(scenario: &Scenario) -> Rules {
+    scenario.rules_of(scenario.rules).expect("the policy was validated")
+}
+
+/// Builds the servers with their nodes, and the scheduler of their heartbeats.
+fn build_sites(
+    scenario: &Scenario,
+    rules: &Rules,
+    peers: &PeerTopology<'_>,
+) -> (Vec<Site>, HeartbeatScheduler) {
+    let specs = scenario.sites();
+    let setups = servers::site::node_setups(scenario, rules, peers);
+    let nodes = build_nodes(scenario, rules, &setups);
+    // Heartbeats can be batched only if every node declares the heartbeat it would send.
+    let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
+    let heartbeat_interval_and_misses =
+        rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
+    let mut nodes = nodes.into_iter();
+    let mut sites: Vec<_> =
+        specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
+    for (site, setup) in sites.iter_mut().zip(&setups) {
+        site.set_behaviour(scenario.behaviour_of(setup.id));
+        if rules.assumptions().copies > 1 {
+            let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
+            let capacities = peers.map(|peer| specs[peer.index()].storage);
+            site.max_peer_capacity = capacities.max().unwrap_or_default();
+        }
+    }
+    let heartbeats = HeartbeatScheduler::new(
+        scenario,
+        heartbeat_interval_and_misses,
+        setups.iter().map(|setup| &*setup.peers),
+    );
+    (sites, heartbeats)
 }
 
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
 /// the ideal pool, where one dispatcher controls all servers.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
-    let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
+    let rules = policy_rules(scenario);
     let setups = servers::site::node_setups(scenario, &rules, &PeerTopology::new(scenario));
     build_nodes(scenario, &rules, &setups).swap_remove(server.index())
 }

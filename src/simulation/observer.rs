@@ -1,12 +1,12 @@
-//! Read-only observation of a run. The observer is a type parameter of the simulation, so an
-//! unobserved run has no overhead.
+//! Read-only observation of a run.
 
+use super::Core;
 use crate::engine::Digest;
 use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
 use crate::protocol::{DispatcherAction, Input, Medium};
 use crate::record::causes::LatencyBreakdown;
-use crate::record::events::Annotation;
+use crate::record::events::{Annotation, AnnotationKind};
 pub use crate::record::events::{
     CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Settlement, Takeover,
     TraceEvent,
@@ -98,19 +98,64 @@ pub trait Observer {
     /// Called after an event and all the work it triggers at the same instant, with the number of
     /// events so far and the run's digest (its fingerprint) so far.
     fn after_event(&mut self, _now: Time, _events: u64, _digest: &Digest) {}
+
+    /// Whether the simulation may leave out all notifications. Asked once, when a run starts.
+    #[doc(hidden)]
+    fn ignores_everything(&self) -> bool {
+        false
+    }
+}
+
+impl Core<'_, '_> {
+    /// Reports `event` to the metrics collector and the observer.
+    #[inline(always)]
+    pub(super) fn emit(&mut self, event: &TraceEvent) {
+        if let Some(collector) = &mut self.collector {
+            collector.see(self.now, event);
+        }
+        if self.is_observed {
+            self.observer.see(self.now, event);
+        }
+    }
+
+    /// Reports an annotation to the metrics collector and the observer.
+    #[inline(always)]
+    pub(super) fn emit_annotation(&mut self, kind: AnnotationKind) {
+        let annotation = Annotation(kind);
+        if let Some(collector) = &mut self.collector {
+            collector.annotate(self.now, &annotation);
+        }
+        if self.is_observed {
+            self.observer.annotate(self.now, &annotation);
+        }
+    }
+
+    /// Reports a job's latency to the metrics collector and the observer.
+    #[inline(always)]
+    pub(super) fn emit_latency(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
+        if let Some(collector) = &mut self.collector {
+            collector.reckon(self.now, job, breakdown);
+        }
+        if self.is_observed {
+            self.observer.reckon(self.now, job, breakdown);
+        }
+    }
 }
 
 /// Ignores all events.
 impl Observer for () {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
+    fn ignores_everything(&self) -> bool {
+        true
+    }
+
     fn needs_heartbeats_in_order(&self) -> bool {
         false
     }
 }
 
-/// Forwards to a borrowed observer. With `&mut dyn Observer`, the simulation is compiled once for
-/// all observer types.
+/// Forwards to a borrowed observer.
 impl<O: Observer + ?Sized> Observer for &mut O {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         (**self).see(now, event);
@@ -142,6 +187,10 @@ impl<O: Observer + ?Sized> Observer for &mut O {
 
     fn after_event(&mut self, now: Time, events: u64, digest: &Digest) {
         (**self).after_event(now, events, digest);
+    }
+
+    fn ignores_everything(&self) -> bool {
+        (**self).ignores_everything()
     }
 }
 

@@ -5,9 +5,9 @@
 //! peers get no answer during the pause. Messages wait in their sessions, and expired timers fire
 //! when the server resumes.
 
-use super::Simulation;
+use super::Core;
 use super::faxes::references::JobRef;
-use super::observer::{Observer, TraceEvent};
+use super::observer::TraceEvent;
 use crate::ids::{Part, ServerId};
 use crate::protocol::{CallEnd, Input};
 use crate::record::findings::PartState;
@@ -21,7 +21,7 @@ pub(crate) struct Pause {
     deferred_inputs: Vec<(Input, Option<JobRef>)>,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Pauses `server` until `until`, or extends its current pause.
     pub(super) fn pause_server(&mut self, server: ServerId, until: Time) {
         let site = &mut self.sites[server.index()];
@@ -32,7 +32,7 @@ impl<O: Observer> Simulation<'_, O> {
             return self.keep_down_until(server, until);
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |sim| {
-            sim.observer.see(sim.now, &TraceEvent::pause_started(server));
+            sim.emit(&TraceEvent::pause_started(server));
             // Keep in memory the jobs that the server's journal (its durable log) may mention.
             sim.pin_journal_jobs(server);
             sim.sites[server.index()].pause = Some(Pause { until, deferred_inputs: Vec::new() });
@@ -105,7 +105,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Ends and returns the pause of `server`, if there is one.
     fn end_pause(&mut self, server: ServerId) -> Option<Pause> {
         let pause = self.sites[server.index()].pause.take()?;
-        self.observer.see(self.now, &TraceEvent::pause_ended(server));
+        self.emit(&TraceEvent::pause_ended(server));
         self.record_availability(server, true);
         self.end_outage(Part::Server(server), PartState::Paused);
         Some(pause)

@@ -2,9 +2,8 @@
 
 use std::cmp::Reverse;
 
-use super::Simulation;
+use super::Core;
 use super::health_check::HealthCheck;
-use super::observer::Observer;
 use super::standby::StandbyState;
 use crate::ids::{Part, ServerId};
 use crate::scenario::Scenario;
@@ -101,7 +100,7 @@ impl<'s> ReactionReplay<'s> {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the reactions now, and at each later time at which a health check will change its
     /// verdict unless something else happens first.
     pub(super) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {

@@ -10,14 +10,14 @@
 use super::faxes::causes::failure_reason_for;
 use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
 use super::lans::sessions::Payload;
-use super::observer::{Departure, Observer, TraceEvent};
+use super::observer::{Departure, TraceEvent};
 use super::servers::site;
 use super::telephony::batches::Batch;
 use super::telephony::calls::{
     Call, CallKind, CallStage, ChannelSource, FarEndResponse, RemoteEnd,
 };
 use super::telephony::trunks::{ChannelGrant, ChannelUse, TrunkRoute};
-use super::{FollowUp, SimEvent, Simulation};
+use super::{Core, FollowUp, SimEvent};
 use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
@@ -28,7 +28,7 @@ use crate::station;
 use crate::units::{Span, Time};
 
 /// Submission: a terminal uploads its document.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Schedules the expiry of job `id` and submits its document for the first time. A terminal
     /// that tracks jobs holds the document until a server accepts it. Any other releases it at
     /// once.
@@ -158,7 +158,7 @@ impl<O: Observer> Simulation<'_, O> {
 
 /// Encoding: the image processor (reference numeral 62 in the patent) compresses the bitmap into a
 /// fax format.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Passes a node's request to encode `job` to the station of `server`.
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Coding);
@@ -264,7 +264,7 @@ impl<O: Observer> Simulation<'_, O> {
 }
 
 /// Dialling: the server calls the facsimile.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Handles a dial that did not take place. If the fax has not expired and a line was idle,
     /// tries to route the call over the trunks anyway, so that a full trunk counts it as blocked.
     pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
@@ -400,7 +400,7 @@ impl<O: Observer> Simulation<'_, O> {
 }
 
 /// Transmission: the pages are sent and confirmed.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Starts the first page. For a call with a facsimile, this is when the trace shows the fax
     /// departing.
     pub(super) fn start_first_page(&mut self, call_id: u32) {
@@ -542,7 +542,7 @@ impl<O: Observer> Simulation<'_, O> {
 }
 
 /// Completion: the call ends and the client is notified.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Records that the document has reached its recipient, possibly as a duplicate.
     pub(super) fn record_delivery(&mut self, id: JobId) {
         let now = self.now;

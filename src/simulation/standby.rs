@@ -3,8 +3,7 @@
 //! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
 //! After a failback it is drained again, and finishes or hands over what it has.
 
-use super::observer::Observer;
-use super::{FollowUp, SimEvent, Simulation};
+use super::{Core, FollowUp, SimEvent};
 use crate::ids::{Part, ServerId};
 use crate::protocol::Input;
 use crate::scenario::Scenario;
@@ -101,7 +100,7 @@ impl StandbyState {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Makes every standby idle, at the start of the run.
     pub(super) fn park_standbys(&mut self) {
         self.standbys = StandbyState::all_idle(self.scenario);

@@ -5,7 +5,7 @@ use std::hash::{Hash, Hasher as _};
 use std::mem::discriminant;
 
 use super::faxes::jobs::Job;
-use super::{Observer, SimEvent, Simulation};
+use super::{Core, SimEvent};
 use crate::engine::{Digest, DigestLevel, FingerprintHasher};
 use crate::units::Time;
 
@@ -22,7 +22,7 @@ pub(crate) struct StateSummary {
 
 impl StateSummary {
     /// Returns `None` during an outage and the recovery from it.
-    pub(super) fn of<O: Observer>(run: &mut Simulation<'_, O>) -> Option<Self> {
+    pub(super) fn of(run: &mut Core<'_, '_>) -> Option<Self> {
         let normal_backlog = run.service.normal_backlog(run.now)?;
         let mut hasher = FingerprintHasher::new();
         run.faxes.iter().for_each(|job| hash_job(job, &mut hasher));

@@ -208,7 +208,7 @@ impl WhatIfSession {
 
     fn print(&self) -> Json {
         let Some(loaded) = &self.loaded else { return Json::Null };
-        let results = match simulation::run_with_shared_code(&loaded.scenario) {
+        let results = match simulation::try_run(&loaded.scenario, &mut (), &mut |_| true) {
             Ok(run) => run.results(&loaded.scenario),
             Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };

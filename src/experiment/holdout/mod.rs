@@ -65,7 +65,7 @@ impl<'s> HoldoutTest<'s> {
         let tested = self.holdout().unwrap_or(self.site);
         let scenario = Scenario { seed, ..self.model.clone() };
         let mut recorder = CallRecorder::new(tested);
-        Simulation::new(&scenario, &mut recorder as &mut dyn Observer).run(progress)?;
+        Simulation::new(&scenario, &mut recorder).run(progress)?;
         // Rates that were fitted to the last hour already allow for an early end of the log.
         let end = self.holdout().and_then(SiteLog::early_end);
         let is_logged = |call: &ObservedCall| end.is_none_or(|end| call.start <= end);

@@ -15,8 +15,7 @@
 use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::units::{Span, Time};
 
 /// The extra queueing delay at a server, and the failed part that last added to it.
@@ -28,7 +27,7 @@ pub(crate) struct Backlog {
     earlier_downtime: Span,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Updates the backlog of `server` when a call for job `id` is about to release its line after
     /// `holding_time`.
     pub(crate) fn update_outage_delay_estimate(

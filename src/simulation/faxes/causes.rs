@@ -5,10 +5,9 @@ use super::jobs::Direction;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
 use crate::record::causes::{Cause, FailureReason};
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Attributes the job's time from now on to `cause`. If a failed part (a component such as a
     /// server, disk or line) blocks the job, the time is attributed to that part instead. Does
     /// nothing if the job already has an outcome.

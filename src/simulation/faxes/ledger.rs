@@ -11,9 +11,9 @@ use crate::ids::{JobId, ServerId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
-use crate::record::events::{Annotation, AnnotationKind};
-use crate::simulation::Simulation;
-use crate::simulation::observer::{Observer, Settlement, TraceEvent};
+use crate::record::events::AnnotationKind;
+use crate::simulation::Core;
+use crate::simulation::observer::{Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
 /// Job counts by outcome, for the jobs that arrived after the warm-up.
@@ -173,12 +173,12 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Sends `event` to the observer if `counted`, that is, if its job arrived after the warm-up.
     #[inline]
     pub(crate) fn emit_if_counted(&mut self, counted: bool, event: TraceEvent) {
         if counted {
-            self.observer.see(self.now, &event);
+            self.emit(&event);
         }
     }
 
@@ -213,7 +213,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
-            self.observer.reckon(self.now, &settlement, &breakdown);
+            self.emit_latency(&settlement, &breakdown);
         }
     }
 
@@ -232,7 +232,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.
     pub(crate) fn annotate(&mut self, id: JobId, kind: AnnotationKind) {
         if self.faxes.get(id).counted {
-            self.observer.annotate(self.now, &Annotation(kind));
+            self.emit_annotation(kind);
         }
     }
 
@@ -309,7 +309,7 @@ impl<O: Observer> Simulation<'_, O> {
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.stats.record(self.now, counted, None);
-        self.observer.see(self.now, &TraceEvent::Offered { job: id, direction, source, counted });
+        self.emit(&TraceEvent::Offered { job: id, direction, source, counted });
         self.update_backlog(id);
     }
 }

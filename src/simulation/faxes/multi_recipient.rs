@@ -10,13 +10,13 @@ use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
 use crate::scenario::{Endpoint, Service};
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
-use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::observer::TraceEvent;
 use crate::units::Time;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Creates a job for each of `recipients`. Submits all of them, or only the first for a
     /// circulation. `flow` is the index of the traffic source, and `document` that of the document
     /// type.

@@ -10,11 +10,11 @@ use crate::protocol::{Message, Node};
 use crate::record::causes::Cause;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
-use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Core, SimEvent};
 use crate::units::Span;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Handles a fully received document, if the protocol leaves it to clients to check for
     /// documents (patent \[0007\]). Does nothing if the protocol notifies them.
     ///

@@ -7,8 +7,7 @@ use std::cmp::Reverse;
 use crate::ids::{JobId, ServerId};
 use crate::record::events::AnnotationKind;
 use crate::simulation::lans::sessions::Transfer;
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station::SpaceLevel;
 use crate::units::{Octets, Span};
 
@@ -16,7 +15,7 @@ use crate::units::{Octets, Span};
 /// often frees enough space in the meantime by encoding or sending other faxes.
 const REFERRAL_INTERVAL: Span = Span::from_secs(30);
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Schedules a referral attempt if there is none pending, the protocol supports referrals and
     /// there are other servers. Called when a client has to wait at `server`.
     pub(crate) fn schedule_referrals(&mut self, server: ServerId) {

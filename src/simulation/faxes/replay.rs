@@ -7,8 +7,7 @@ use std::sync::Arc;
 use super::jobs::Direction;
 use crate::ids::JobId;
 use crate::scenario::{self, Arrivals, CallsByRow, LoggedCalls, Scenario, Traffic};
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::units::Span;
 
 /// The state of a traffic source's replay.
@@ -24,7 +23,7 @@ impl ReplayState {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Offers the fax of `row`, whose time has come, unless it is offered with another.
     pub(super) fn replay_row(&mut self, flow: u32, row: usize) {
         let calls = self.faxes.flows[flow as usize].replay.calls.get(&row);

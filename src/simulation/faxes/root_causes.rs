@@ -16,11 +16,10 @@ use crate::ids::{JobId, LanId, Part, ServerId};
 use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
     /// carry out the effects.
     pub(crate) fn start_outage(

@@ -6,11 +6,10 @@ use super::jobs::SubmissionState;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Node;
 use crate::simulation::lans::sessions::Transfer;
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, Simulation};
+use crate::simulation::{Core, FollowUp};
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the size of the largest document that can be submitted to `server`. The document
     /// must fit on the server's own disk. It must also fit on the disk of the shared queue if there
     /// is one, or else on some peer's disk if the protocol keeps a second copy.

@@ -10,8 +10,7 @@ use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
     Arrivals, DocumentSpec, Endpoint, RateStage, Route, Scenario, Service, Traffic, TrafficMix,
 };
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::units::{Span, Time};
 
 /// The state of one traffic source.
@@ -158,7 +157,7 @@ pub(crate) fn sample_page_types(
     true
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(crate) fn schedule_arrival(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
         let at = match &self.scenario.traffic[flow_index as usize].arrivals {
@@ -227,7 +226,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.check_room_for_documents(spec, batch_size);
         let (spacing, mut at) = (self.scenario.batch_spacing(spec), self.now);
         for index in 0..batch_size {
-            if self.is_past_limit() {
+            if self.limits.is_exceeded() {
                 return;
             }
             if let Some(spacing) = spacing.filter(|_| index > 0) {

@@ -12,8 +12,7 @@ use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
 use crate::ids::ServerId;
 use crate::protocol::{DiagnosisReason, Medium, Message, Node, Timer};
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::units::Time;
 
 /// The batched state messages in transit.
@@ -46,7 +45,7 @@ struct AnnouncementBatch {
     arrivals: Vec<(Time, usize)>,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Tries to add a state message to the batch that `from` is sending now. Returns `false` if it
     /// must be sent as an ordinary message.
     pub(crate) fn try_batch_announcement(

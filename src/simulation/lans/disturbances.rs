@@ -4,8 +4,8 @@
 use super::sessions::Transfer;
 use crate::protocol::{Message, Node};
 use crate::scenario::MessageFault;
-use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Core, SimEvent};
 use crate::units::Span;
 
 /// A delayed or duplicated message. It travels outside its session, so later messages may overtake
@@ -17,14 +17,14 @@ pub(crate) struct DelayedMessage {
     message: Message,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Applies any matching disturbance to a transfer that has reached its receiver. Returns
     /// whether to deliver the transfer now.
     #[inline(never)]
     pub(crate) fn apply_disturbance(&mut self, transfer: &Transfer) -> bool {
         let Some((effect, delay)) = self.match_disturbance(transfer) else { return true };
         let (from, to, message) = (transfer.from, transfer.to, transfer.message());
-        self.observer.see(self.now, &TraceEvent::Disturbed { from, to, message, effect });
+        self.emit(&TraceEvent::Disturbed { from, to, message, effect });
         match effect {
             MessageFault::Lost => self.on_transfer_lost(transfer),
             MessageFault::Doubled | MessageFault::Late => {

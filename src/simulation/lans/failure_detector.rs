@@ -25,7 +25,7 @@ use crate::ordering::StableSort as _;
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -255,7 +255,7 @@ pub(crate) fn adjust_for_clock(span: Span, clock_rate: f64) -> Span {
     if clock_rate == 1.0 { span } else { Span::from_secs_f64(span.as_secs_f64() / clock_rate) }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// If the heartbeats of `from` are batched, holds back `heartbeat` and returns `true`. The
     /// batch is sent once the node has output the heartbeat for every peer.
     pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
@@ -342,7 +342,12 @@ impl<O: Observer> Simulation<'_, O> {
                     group.peers.len() as u32,
                     repeats,
                 );
-                (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
+                if let Some(collector) = &mut self.collector {
+                    (0..repeats).for_each(|_| collector.heartbeats(at, from, &group.peers));
+                }
+                if self.is_observed {
+                    (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
+                }
             }
             self.schedule_heartbeats(from, at + skipped, event_count);
         }
@@ -360,7 +365,12 @@ impl<O: Observer> Simulation<'_, O> {
                 self.schedule_group_timeout(index);
                 continue;
             }
-            self.observer.heartbeats(now, from, &group.peers);
+            if let Some(collector) = &mut self.collector {
+                collector.heartbeats(now, from, &group.peers);
+            }
+            if self.is_observed {
+                self.observer.heartbeats(now, from, &group.peers);
+            }
             let lans = [self.sites[from.index()].lan, group.key.0];
             let peer_count = group.peers.len() as u32;
             let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };

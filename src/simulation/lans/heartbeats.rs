@@ -8,11 +8,11 @@ use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sessions::Payload;
 use crate::ids::ServerId;
 use crate::protocol::{CallEnd, Input, Medium, Message, Node};
-use crate::simulation::Simulation;
-use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::Core;
+use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::calls::{CallKind, RemoteEnd};
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(crate) fn send_heartbeat(
         &mut self,
         from: ServerId,
@@ -35,7 +35,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     pub(crate) fn emit_heartbeat_sent(&mut self, from: Node, to: Node, medium: Medium) {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
-            self.observer.see(self.now, &TraceEvent::Heartbeat { from, to, way: medium });
+            self.emit(&TraceEvent::Heartbeat { from, to, way: medium });
         }
     }
 

@@ -14,15 +14,15 @@ use crate::network::transport::Direction;
 use crate::protocol::{Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
-use crate::simulation::observer::{Departure, Observer, TraceEvent};
-use crate::simulation::{DigestLevel, FollowUp, SimEvent, Simulation};
+use crate::simulation::observer::{Departure, TraceEvent};
+use crate::simulation::{Core, DigestLevel, FollowUp, SimEvent};
 use crate::station;
 use crate::units::Octets;
 
 /// The wire size of a control message: one segment with its TCP, IP and Ethernet headers.
 pub(crate) const CONTROL_MESSAGE_SIZE: Octets = Octets::new(128);
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     #[inline]
     fn lan_of(&self, node: Node) -> LanId {
         match node {
@@ -349,7 +349,7 @@ impl<O: Observer> Simulation<'_, O> {
         let route_bits = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
         self.digest.fold(DigestLevel::Messages, route_bits | message.letter() as u64);
         self.digest.fold(DigestLevel::Messages, message.job().map_or(0, |job| u64::from(job.0)));
-        self.observer.see(self.now, &TraceEvent::Departure(departure));
+        self.emit(&TraceEvent::Departure(departure));
     }
 
     /// Handles a transfer that has crossed the LANs. A document may still have to be written to the

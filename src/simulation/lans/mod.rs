@@ -17,9 +17,8 @@ mod sink;
 
 use slab::Slab;
 
-use super::Simulation;
+use super::Core;
 use super::faxes::references::JobRef;
-use super::observer::Observer;
 use super::servers::site::{self, Site};
 use crate::engine::EventKey;
 use crate::ids::ServerId;
@@ -92,7 +91,7 @@ impl Lans {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
     pub(crate) fn with_lan_model(
         &mut self,

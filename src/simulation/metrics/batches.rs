@@ -9,7 +9,7 @@ use crate::record::{Record, Results};
 use crate::scenario::Scenario;
 use crate::simulation::faxes::ledger;
 use crate::simulation::metrics;
-use crate::simulation::{Progress, keep_limit_error, measured_simulation};
+use crate::simulation::{Progress, Simulation, keep_limit_error};
 
 /// Runs a scenario and returns a record for each of `count` batches. Returns `None` if `progress`
 /// cancels the run.
@@ -24,23 +24,22 @@ pub(crate) fn results_in_batches(
     count: u32,
     progress: Progress,
 ) -> Option<Vec<Results>> {
-    let mut no_observer = ();
-    let mut simulation = measured_simulation(scenario, &mut no_observer);
+    let mut simulation = Simulation::measured(scenario, ());
+    let simulation = simulation.core_mut();
     let mut results = Vec::with_capacity(count as usize);
     let mut earlier_event_count = 0;
     for batch in 1..=count as usize {
         let [from, until] =
             [batch - 1, batch].map(|boundary| simulation.end_of_interval(boundary, count as usize));
-        // `run.observer.0` is the metrics collector.
-        simulation.observer.0.set_interval(from, until);
+        simulation.collector.as_mut().expect("the run collects metrics").set_interval(from, until);
         keep_limit_error(simulation.run_until(until, progress))?;
+        let mut collector = simulation.collector.take().expect("the run collects metrics");
         let in_flight = simulation.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
         for job in in_flight {
-            simulation.observer.0.record_on_time_only(until, &ledger::settlement(job));
+            collector.record_on_time_only(until, &ledger::settlement(job));
         }
-        let resources = metrics::ResourceMetrics::read(&simulation);
-        let next_collector = simulation.observer.0.fresh(scenario);
-        let collector = std::mem::replace(&mut simulation.observer.0, next_collector);
+        let resources = metrics::ResourceMetrics::read(simulation);
+        simulation.collector = Some(Box::new(collector.fresh(scenario)));
         let batch_event_count = simulation.event_count - earlier_event_count;
         results.push(collector.results(
             &resources,

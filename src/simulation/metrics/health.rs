@@ -8,10 +8,9 @@ use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
-use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
-use crate::simulation::observer::Observer;
 use crate::simulation::telephony::calls::CallKind;
+use crate::simulation::{Observer, Simulation};
 use crate::station::SpaceLevel;
 use crate::units::{Octets, Span, Time};
 
@@ -23,27 +22,28 @@ const SLOW_WRITE: Span = Span::from_secs(5);
 
 impl<O: Observer> Simulation<'_, O> {
     pub(crate) const fn scenario(&self) -> &Scenario {
-        self.scenario
+        self.state.scenario
     }
 
     pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
-        self.peers.peers_of(server)
+        self.state.peers.peers_of(server)
     }
 
     /// Returns whether `server` is up and not paused.
     pub(crate) fn is_responsive(&self, server: ServerId) -> bool {
-        self.sites[server.index()].is_responsive()
+        self.state.sites[server.index()].is_responsive()
     }
 
     pub(crate) fn is_draining(&self, server: ServerId) -> bool {
-        self.sites[server.index()].active_drains > u32::from(self.is_idle_standby(server))
+        self.state.sites[server.index()].active_drains
+            > u32::from(self.core().is_idle_standby(server))
     }
 
     /// Returns whether `server` accepts jobs and could promptly store `octets` more without its
     /// free space falling below the low-water mark.
     pub(crate) fn has_spare_space(&self, server: ServerId, octets: Octets) -> bool {
-        let storage = self.storage(server);
-        self.sites[server.index()].accepts_jobs()
+        let storage = self.core().storage(server);
+        self.state.sites[server.index()].accepts_jobs()
             && self.has_fast_disk(server)
             && storage.is_up()
             && storage.space_level_after(octets) == SpaceLevel::Plenty
@@ -52,51 +52,52 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether `server` writes documents fast enough not to delay the messages queued
     /// behind them.
     pub(crate) fn has_fast_disk(&self, server: ServerId) -> bool {
-        self.sites[server.index()]
+        self.state.sites[server.index()]
             .storage_rate
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 
     /// Returns whether `server` has stopped at some time in this run.
     pub(crate) fn has_restarted(&self, server: ServerId) -> bool {
-        self.sites[server.index()].incarnation > 0
+        self.state.sites[server.index()].incarnation > 0
     }
 
     /// Returns whether the server can make and answer calls: it is up and not paused, and its fax
     /// modem works.
     pub(crate) fn can_call(&self, server: ServerId) -> bool {
-        self.sites[server.index()].can_call()
+        self.state.sites[server.index()].can_call()
     }
 
     /// Returns whether `server` could encode and send a fax for a peer, without using the lines
     /// that it keeps for its own clients.
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
-        let site = &self.sites[server.index()];
+        let site = &self.state.sites[server.index()];
         site.can_call()
             && site.imaging.is_healthy()
-            && self.spare_lines(server) > site.own_lines
+            && self.core().spare_lines(server) > site.own_lines
             && self.has_working_trunk(server)
     }
 
     /// Returns whether `server` has a trunk that is up, or needs none.
     pub(crate) fn has_working_trunk(&self, server: ServerId) -> bool {
-        self.telephony.trunks().first_if_all_down(server).is_none()
+        self.state.telephony.trunks().first_if_all_down(server).is_none()
     }
 
     /// Returns whether all LANs and bridges work and no LAN is congested.
     pub(crate) fn are_lans_healthy(&self) -> bool {
         let is_network_part = |part: &Part| matches!(part, Part::Lan(_) | Part::Bridge(_));
-        !self.outages.down().iter().any(is_network_part)
-            && !(0..self.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
+        !self.state.outages.down().iter().any(is_network_part)
+            && !(0..self.state.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
     }
 
     /// Returns whether no disturbance (scheduled loss, duplication or delay) affects messages
     /// between the two servers at time `at`, and their clock rates are close enough for heartbeats
     /// to arrive in time.
     pub(crate) fn are_connected(&self, at: Time, first: ServerId, second: ServerId) -> bool {
-        let clock_ratio =
-            self.sites[first.index()].clock_rate / self.sites[second.index()].clock_rate;
+        let clock_ratio = self.state.sites[first.index()].clock_rate
+            / self.state.sites[second.index()].clock_rate;
         if self
+            .state
             .assumptions
             .heartbeat
             .is_some_and(|(_, misses)| clock_ratio.max(1.0 / clock_ratio) >= f64::from(misses))
@@ -104,7 +105,7 @@ impl<O: Observer> Simulation<'_, O> {
             return false;
         }
         let (first, second) = (Node::Server(first), Node::Server(second));
-        let mut disturbances = self.scenario.disturbances.iter();
+        let mut disturbances = self.state.scenario.disturbances.iter();
         !disturbances.any(|it| it.applies_to(at, first, second) || it.applies_to(at, second, first))
     }
 
@@ -117,13 +118,12 @@ impl<O: Observer> Simulation<'_, O> {
                 Part::Server(id) if self.is_gone_for_good(id) || self.is_draining(id)
             )
         };
-        self.outages.down().iter().all(is_exempt)
+        self.state.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
-            && self.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
+            && self.state.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
             // A disturbance starts at `it.at` and lasts for `it.r#for`. A message that it delays
             // may arrive up to `it.by` after that.
-            && !self
-                .scenario
+            && !self.state.scenario
                 .disturbances
                 .iter()
                 .any(|it| (it.at..it.at + it.r#for + it.by).contains(&at))
@@ -131,25 +131,25 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the size of a fax as a bitmap, which is an upper bound on its encoded size.
     pub(crate) fn bitmap_size(&self, job: JobId) -> Octets {
-        self.faxes.get(job).raw_size(&self.scenario.documents)
+        self.state.faxes.get(job).raw_size(&self.state.scenario.documents)
     }
 
     /// Returns a responsive server that considers itself the job's owner.
     pub(crate) fn owner_of(&self, job: JobId) -> Option<ServerId> {
-        let mut servers = (0..self.scenario.servers.len()).map(ServerId::from);
-        servers.find(|&server| self.is_responsive(server) && self.node(server).owns(job))
+        let mut servers = (0..self.state.scenario.servers.len()).map(ServerId::from);
+        servers.find(|&server| self.is_responsive(server) && self.core().node(server).owns(job))
     }
 
     /// Returns the job's mirror: the peer that `server` relies on to hold the second copy.
     pub(crate) fn mirror_of(&self, server: ServerId, job: JobId) -> Option<ServerId> {
-        self.node(server).counts_on(job)
+        self.core().node(server).counts_on(job)
     }
 
     /// Returns the server at which a client's fax is waiting for a line, a trunk, disk space or a
     /// second copy. Returns `None` if the fax is not waiting for any of these, or did not come from
     /// a client.
     pub(crate) fn server_lacking_resource(&self, job: JobId) -> Option<ServerId> {
-        let job = self.faxes.get(job);
+        let job = self.state.faxes.get(job);
         let is_waiting = match job.time_account.cause() {
             Cause::Line | Cause::Storage | Cause::SecondCopy => true,
             // If a full trunk rejected the fax's call, the fax does not count as waiting. Its
@@ -171,7 +171,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that dialled the job's current call, if it did so outside the job's send
     /// window (see [`Self::is_in_send_window`]).
     pub(crate) fn caller_outside_send_window(&self, job: JobId) -> Option<ServerId> {
-        let call = &self.telephony[self.faxes.get(job).call?];
+        let call = &self.state.telephony[self.state.faxes.get(job).call?];
         (call.kind == CallKind::Outgoing && !self.is_in_send_window(job, call.dialled_at))
             .then_some(call.server)
     }
@@ -179,19 +179,29 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether `at` is in the job's send window: no earlier than the `send-at` time of its
     /// traffic source, and within that source's `hours`.
     pub(crate) fn is_in_send_window(&self, job: JobId, at: Time) -> bool {
-        let job = self.faxes.get(job);
-        let hours = self.scenario.traffic[job.flow as usize].hours.as_ref();
-        at >= job.due && hours.is_none_or(|it| it.include(self.scenario.start, at))
+        let job = self.state.faxes.get(job);
+        let hours = self.state.scenario.traffic[job.flow as usize].hours.as_ref();
+        at >= job.due && hours.is_none_or(|it| it.include(self.state.scenario.start, at))
     }
 
     /// Returns the server at the near end of the job's current call, whether it made or answered
     /// the call.
     pub(crate) fn server_in_call(&self, job: JobId) -> Option<ServerId> {
-        Some(self.telephony[self.faxes.get(job).call?].server)
+        Some(self.state.telephony[self.state.faxes.get(job).call?].server)
     }
 
     /// Returns whether any fax is waiting for its send window to open.
     pub(crate) fn has_postponed_dials(&self) -> bool {
-        self.telephony.has_postponed_dials()
+        self.state.telephony.has_postponed_dials()
+    }
+
+    /// Returns whether `from` could check on `to` with a telephone call.
+    pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
+        self.core().can_probe_by_call(from, to)
+    }
+
+    /// Returns whether the trunks have channels for a call from `from` to `to`.
+    pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
+        self.core().has_channels_between(from, to)
     }
 }

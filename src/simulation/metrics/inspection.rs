@@ -90,59 +90,59 @@ pub struct ServerLoad {
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the time of the last event.
     pub const fn now(&self) -> Time {
-        self.now
+        self.state.now
     }
 
     /// Returns the observer.
     pub const fn observer(&self) -> &O {
-        &self.observer
+        &self.state.observer
     }
 
     /// Returns the number of events handled so far, excluding those that send heartbeats.
     pub const fn events(&self) -> u64 {
-        self.event_count
+        self.state.event_count
     }
 
     /// Returns the digest of the run so far.
     pub const fn digest(&self) -> &Digest {
-        &self.digest
+        &self.state.digest
     }
 
     /// Returns the name of a server or of the shared queue.
     pub fn name_of(&self, server: ServerId) -> &str {
-        self.scenario.server_name(server)
+        self.state.scenario.server_name(server)
     }
 
     /// Returns whether the job's result is in transit to its client.
     pub fn is_result_in_transit(&self, id: JobId) -> bool {
         let is_result = |message| matches!(message, Message::Result { job, .. } if job == id);
-        self.lans.sessions().iter().any(|transfer| is_result(transfer.message()))
+        self.state.lans.sessions().iter().any(|transfer| is_result(transfer.message()))
     }
 
     /// Returns the number of messages affected by each of the scenario's disturbances, which lose,
     /// duplicate or delay messages.
     pub fn disturbed(&self) -> &[u32] {
-        self.lans.disturbance_counts()
+        self.state.lans.disturbance_counts()
     }
 
     /// Returns how many times a server has crashed in the middle of a step, that is, between the
     /// actions caused by one input.
     pub(crate) const fn mid_step_crashes(&self) -> u32 {
-        self.faults.mid_step_crashes()
+        self.state.faults.mid_step_crashes()
     }
 
     /// Returns the jobs that the simulation still keeps in memory, in order of arrival. A job is
     /// removed once nothing refers to it.
     pub fn jobs(&self) -> impl Iterator<Item = JobFacts<'_>> {
-        self.faxes.iter().map(JobFacts::from_job)
+        self.state.faxes.iter().map(JobFacts::from_job)
     }
 
     /// Returns the servers in order, followed by the shared queue if there is one.
     pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
-        (0..self.sites.len()).map(|index| {
-            let (id, site) = (ServerId::from(index), &self.sites[index]);
+        (0..self.state.sites.len()).map(|index| {
+            let (id, site) = (ServerId::from(index), &self.state.sites[index]);
             ServerFacts {
-                view: self.node(id).view_of(id),
+                view: self.core().node(id).view_of(id),
                 stored: site.station.storage.used(),
                 sets_aside: !site.station.volatile.promises.is_empty(),
             }
@@ -151,21 +151,25 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
-        let has_dispatcher = self.assumptions.one_dispatcher;
-        let count = if has_dispatcher { 1 } else { self.sites.len() };
+        let has_dispatcher = self.state.assumptions.one_dispatcher;
+        let count = if has_dispatcher { 1 } else { self.state.sites.len() };
         (0..count).map(ServerId::from).map(move |id| {
-            NodeState::new(id, self.node(id), has_dispatcher || self.sites[id.index()].is_up())
+            NodeState::new(
+                id,
+                self.core().node(id),
+                has_dispatcher || self.state.sites[id.index()].is_up(),
+            )
         })
     }
 
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
-        self.storage(server).stored_size(job) > Octets::ZERO
+        self.core().storage(server).stored_size(job) > Octets::ZERO
     }
 
     /// Returns the current load of a server or of the shared queue.
     pub fn levels(&self, server: ServerId) -> ServerLoad {
-        let site = &self.sites[server.index()];
+        let site = &self.state.sites[server.index()];
         ServerLoad {
             lines_busy: site.lines.busy(),
             waiting: site.waiting_for_line.level(),
@@ -176,17 +180,17 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether the LAN interfaces (reference numeral 61 in the patent) on `lan` detect
     /// congestion.
     pub fn is_congested(&self, lan: LanId) -> bool {
-        self.lans.model().is_congested(lan)
+        self.state.lans.model().is_congested(lan)
     }
 
     /// Returns the server that is calling the job's facsimile (the remote fax machine) without
     /// holding the document, if any. With a central dispatcher, a copy on any server counts as
     /// held.
     pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
-        let job = self.faxes.get(job);
-        let call = &self.telephony[job.call?];
+        let job = self.state.faxes.get(job);
+        let call = &self.state.telephony[job.call?];
         let is_usable_holder =
-            |server: &ServerId| self.assumptions.one_dispatcher || *server == call.server;
+            |server: &ServerId| self.state.assumptions.one_dispatcher || *server == call.server;
         let has_document = job.holders.iter().any(is_usable_holder);
         (call.kind == CallKind::Outgoing && !has_document).then_some(call.server)
     }
@@ -196,16 +200,16 @@ impl<O: Observer> Simulation<'_, O> {
     pub fn is_moving(&self, job: JobId, from: Node, to: Node) -> bool {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
             let mut job_if_alive =
-                self.faxes.is_alive(job).then(|| self.faxes.get(job)).into_iter();
+                self.state.faxes.is_alive(job).then(|| self.state.faxes.get(job)).into_iter();
             return job_if_alive
                 .any(|job| job.handovers().iter().any(|it| it.from == from && it.to == to));
         }
-        !self.lans.sessions().document_transfers_between(job, from, to).is_empty()
+        !self.state.lans.sessions().document_transfers_between(job, from, to).is_empty()
     }
 
     /// Returns whether `server` has stopped permanently.
     pub fn is_gone_for_good(&self, server: ServerId) -> bool {
-        self.sites[server.index()].is_permanently_down
+        self.state.sites[server.index()].is_permanently_down
     }
 
     /// Returns the number of disks large enough for the job's submitted document. The candidates
@@ -213,28 +217,28 @@ impl<O: Observer> Simulation<'_, O> {
     /// Candidates that have stopped permanently do not count. If the job's own server has stopped
     /// permanently, returns 0.
     pub fn storages_for(&self, id: JobId) -> usize {
-        let server = self.submission_server(id);
+        let server = self.core().submission_server(id);
         if self.is_gone_for_good(server) {
             return 0;
         }
-        let peers = self.peers.peers_of(server);
+        let peers = self.state.peers.peers_of(server);
         let is_candidate = |candidate: ServerId| {
             candidate == server
                 || peers.contains(&candidate)
                 // The shared queue is numbered after the servers.
-                || candidate.index() >= self.scenario.servers.len()
+                || candidate.index() >= self.state.scenario.servers.len()
         };
-        let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
+        let octets = self.state.faxes.get(id).raw_size(&self.state.scenario.documents);
         let can_hold =
             |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
-        let sites = self.sites.iter().enumerate();
-        let sites = sites.filter(|(index, _)| !self.is_idle_standby((*index).into()));
+        let sites = self.state.sites.iter().enumerate();
+        let sites = sites.filter(|(index, _)| !self.core().is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()
     }
 
     /// Returns the server's timers that refer to a job, each with that job.
     pub fn timers(&self, server: ServerId) -> impl Iterator<Item = (Timer, JobId)> {
-        let timers = self.sites[server.index()].station.volatile.timers.keys();
+        let timers = self.state.sites[server.index()].station.volatile.timers.keys();
         timers.filter_map(|&timer| Some((timer, timer.job()?)))
     }
 }

@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 
 use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, Takeover, TraceEvent};
-use super::{FinishedRun, Simulation};
+use super::{Core, FinishedRun};
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::{self, ServerId};
 use crate::protocol::{Medium, Message, Part};
@@ -437,7 +437,7 @@ struct ServerResourceMetrics {
 }
 
 impl ResourceMetrics {
-    pub(super) fn read<O: Observer>(simulation: &Simulation<'_, O>) -> Self {
+    pub(super) fn read(simulation: &Core<'_, '_>) -> Self {
         let now = simulation.now;
         let start = simulation.measured_since;
         let duration = now.since(start);

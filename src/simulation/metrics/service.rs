@@ -11,13 +11,12 @@
 
 use crate::ids::{JobId, Part};
 use crate::record::causes::Cause;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::AnnotationKind;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Job;
-use crate::simulation::observer::Observer;
 use crate::simulation::reachability::{ServiceModel, directions_in_use, is_service_down};
 use crate::units::{Span, Time};
 
@@ -309,7 +308,7 @@ impl Job {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Adds job `id` to the backlog or removes it, after a change to its activity or outcome.
     #[inline]
     pub(crate) fn update_backlog(&mut self, id: JobId) {
@@ -323,7 +322,7 @@ impl<O: Observer> Simulation<'_, O> {
         let service = &mut self.service;
         service.advance(self.now);
         service.backlog = if is_increment { service.backlog + 1 } else { service.backlog - 1 };
-        self.observer.annotate(self.now, &Annotation(AnnotationKind::Backlog(service.backlog)));
+        self.emit_annotation(AnnotationKind::Backlog(self.service.backlog));
     }
 
     /// Updates the service metrics after `outages` has recorded a failure.

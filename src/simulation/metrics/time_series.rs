@@ -14,7 +14,7 @@ use crate::record::{Record, Results};
 use crate::scenario::{Drain, Scenario};
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{FinishedRun, Progress, Simulation, keep_limit_error, measured_simulation};
+use crate::simulation::{Core, Progress, Simulation, keep_limit_error};
 use crate::units::Time;
 
 /// The number of intervals in a time series.
@@ -200,7 +200,7 @@ struct IntegralSnapshot {
 }
 
 impl IntegralSnapshot {
-    fn capture<O: Observer>(simulation: &Simulation<'_, O>) -> Self {
+    fn capture(simulation: &Core<'_, '_>) -> Self {
         let now = simulation.now;
         let servers = simulation.sites.iter().map(|site| {
             let waiting = site.waiting_for_line.integral(now);
@@ -252,18 +252,17 @@ pub(crate) fn results_with_time_series(
     progress: Progress,
 ) -> Option<(Results, TimeSeries)> {
     let mut recorder = TimeSeriesRecorder::new(scenario);
-    let mut observers = (&mut recorder, observer);
-    let mut simulation = measured_simulation(scenario, &mut observers);
+    let mut simulation = Simulation::measured(scenario, (&mut recorder, observer));
+    let simulation = simulation.core_mut();
     let measured_nanos = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
     for boundary in 0..=INTERVAL_COUNT {
         let until = simulation.end_of_interval(boundary, INTERVAL_COUNT);
         keep_limit_error(simulation.run_until(until, progress))?;
-        snapshots.push(IntegralSnapshot::capture(&simulation));
+        snapshots.push(IntegralSnapshot::capture(simulation));
     }
-    let FinishedRun { observer: (collector, _), digest, events, parts: resources, .. } =
-        simulation.finish();
-    let results = collector.results(&resources, scenario, events, &digest);
+    let finished = simulation.finish_measured();
+    let results = finished.results(scenario);
     let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
     let sites = scenario.sites();
     // `metric` is an index into an entry of `IntegralSnapshot::servers`.
@@ -315,7 +314,7 @@ pub(crate) fn results_with_time_series(
         in_system: interval_means(&snapshots, interval_nanos, |snapshot| snapshot.in_system),
         outages: recorder.outages,
         more_outages: recorder.omitted_outages,
-        delivery_times: collector.delivery_times(),
+        delivery_times: finished.observer.delivery_times(),
         remarkable: undelivered.chain(recorder.slowest).collect(),
         network: network_topology(scenario),
     };

@@ -4,16 +4,20 @@
 
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::protocol::Node;
-use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
+use crate::simulation::{Core, Simulation};
 use crate::units::Octets;
 
 /// A read-only view of a run's waiting faxes and idle resources.
-pub(crate) struct WaitFacts<'r, 's, O>(pub(crate) &'r Simulation<'s, O>);
+pub(crate) struct WaitFacts<'r, 's>(&'r Core<'s, 'r>);
 
-impl<O: Observer> WaitFacts<'_, '_, O> {
+impl<'r, 's> WaitFacts<'r, 's> {
+    pub(crate) fn of(run: &'r Simulation<'s, impl Observer>) -> Self {
+        Self(run.core())
+    }
+
     /// Returns the idle lines of `server` that are not reserved for a peer's fax.
     pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
         let site = &self.0.sites[server.index()];
@@ -38,7 +42,7 @@ impl<O: Observer> WaitFacts<'_, '_, O> {
     /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
     /// line, and those that are queued for a number that has become free.
     pub(crate) fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
-        let Simulation { faxes, scenario, .. } = self.0;
+        let Core { faxes, scenario, .. } = self.0;
         let destinations = &self.0.controlling_site(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
         waiting.retain(|&job| {
@@ -90,6 +94,11 @@ impl<O: Observer> WaitFacts<'_, '_, O> {
 
     pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
         self.0.storage(server).fits(octets)
+    }
+
+    /// Returns the size of the largest document that can be submitted to `server`.
+    pub(crate) fn max_document_size(&self, server: ServerId) -> Octets {
+        self.0.max_document_size(server)
     }
 
     pub(crate) fn can_render(&self, server: ServerId) -> bool {

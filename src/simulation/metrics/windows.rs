@@ -11,7 +11,7 @@ use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{Progress, RunStopped, Simulation, StateSummary};
+use crate::simulation::{Core, Progress, RunStopped, Simulation, StateSummary};
 use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
@@ -39,9 +39,9 @@ pub(crate) struct Checkpoints<'c> {
 
 impl Checkpoints<'_> {
     /// Runs `simulation` until `end`, unless a visit on the way ends it.
-    fn run_until<O: Observer>(
+    fn run_until(
         &mut self,
-        simulation: &mut Simulation<'_, O>,
+        simulation: &mut Core<'_, '_>,
         end: Time,
         progress: Progress,
     ) -> Result<ControlFlow<()>, RunStopped> {
@@ -88,8 +88,8 @@ pub(crate) fn measure_with_checkpoints(
             .then(|| collectors.add(scope_of(probe), &probe.metric, || template.fresh(scenario)))
     };
     let indices: Vec<_> = probes.iter().map(add_collector).collect();
-    let mut observers = (&mut collectors, observer);
-    let mut simulation = Simulation::new(scenario, &mut observers as &mut dyn Observer);
+    let mut simulation = Simulation::new(scenario, (&mut collectors, observer));
+    let simulation = simulation.core_mut();
     let watch_service = |probe: &WindowedMetric| {
         let (get, measured) =
             (metrics::service_accessor(&probe.metric)?, scenario.measured_window());
@@ -101,14 +101,14 @@ pub(crate) fn measure_with_checkpoints(
     if let Some(Window { from, until }) =
         outage.and_then(|it| it.intersection(scenario.measured_window()))
     {
-        if checkpoints.run_until(&mut simulation, from, progress)?.is_break() {
+        if checkpoints.run_until(simulation, from, progress)?.is_break() {
             return Ok(Vec::new());
         }
         simulation.reset_all_metrics();
         simulation.run_until(until, progress)?;
-        resources = Some(ResourceMetrics::read(&simulation));
+        resources = Some(ResourceMetrics::read(simulation));
     }
-    let _ = checkpoints.run_until(&mut simulation, Time::ZERO + scenario.length, progress)?;
+    let _ = checkpoints.run_until(simulation, Time::ZERO + scenario.length, progress)?;
     let finished = simulation.finish();
     let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =

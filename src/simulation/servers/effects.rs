@@ -7,12 +7,12 @@ use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
-use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{FollowUp, SimEvent, Simulation, Site};
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Core, FollowUp, SimEvent, Site};
 use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Applies and pops the effects on the stack from index `first` upwards. The stack is
     /// `StepState::effects`.
     #[inline(never)]
@@ -150,10 +150,7 @@ impl<O: Observer> Simulation<'_, O> {
                 unreachable_peers.retain(|&other| other != peer);
                 unreachable_peers.extend((medium != Some(Medium::Lan)).then_some(peer));
                 let would_answer = self.can_probe_by_call(server, peer);
-                self.observer.see(
-                    self.now,
-                    &TraceEvent::Reach { server, peer, way: medium, answers: would_answer },
-                );
+                self.emit(&TraceEvent::Reach { server, peer, way: medium, answers: would_answer });
             }
             _ => {}
         }

@@ -11,12 +11,11 @@ use crate::protocol::{
 };
 use crate::record::events::{AnnotationKind, CallFact};
 use crate::scenario::{Scenario, ServerBehaviour};
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::faxes::Faxes;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
-use crate::simulation::observer::Observer;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::channel_waits::{DialPreparations, TurnaroundAdmission};
 use crate::simulation::telephony::schedules::next_window_opening;
@@ -87,7 +86,7 @@ impl StepState {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Passes `event` to the station of `server` and applies the resulting effects.
     #[expect(
         clippy::inline_always,

@@ -6,15 +6,15 @@
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Output, Request};
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::faxes::jobs::{Direction, Handover};
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::{Payload, Transfer};
-use crate::simulation::observer::{Observer, Takeover, TraceEvent};
+use crate::simulation::observer::{Takeover, TraceEvent};
 use crate::station::Event;
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Starts transferring job `id` to a peer. If the sender is still receiving the fax, sends the
     /// pages it has so far.
     pub(crate) fn hand_over(

@@ -11,9 +11,9 @@ use super::pool_queue::{GroupId, GroupKey, Pass, Submission};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverSide, Input, Output, Part};
 use crate::scenario;
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
-use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::observer::TraceEvent;
 use crate::station::Event;
 use crate::units::Octets;
 
@@ -43,7 +43,7 @@ impl PoolSpaceBounds {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the server that stores all or part of job `id`.
     pub(crate) fn holding_server(&self, id: JobId) -> Option<ServerId> {
         let stores_job =

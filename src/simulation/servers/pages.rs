@@ -9,13 +9,13 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Output};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::Direction;
-use crate::simulation::observer::{Observer, TraceEvent};
+use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::calls::{Call, CallKind, CallStage, RemoteEnd};
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station::{self, PageState};
 use crate::units::{Octets, Span};
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the encoded size of the current page of `call`.
     #[inline]
     pub(crate) fn page_size(&self, call: &Call) -> Octets {

@@ -5,14 +5,13 @@
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::protocol::Node;
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
-use crate::simulation::observer::Observer;
 use crate::station::{Event, Storage};
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(crate) fn has_shared_image(&self, id: JobId) -> bool {
         self.faxes.get(id).image_group.count > 1
     }

@@ -7,12 +7,11 @@
 //! deadlock: Merlin and Schweitzer, IEEE Trans. Commun. 28(3), 1980.)
 
 use crate::ids::{JobId, ServerId};
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, Simulation};
+use crate::simulation::{Core, FollowUp};
 use crate::station::Event;
 use crate::units::Octets;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the ID of the shared queue if `server` must reserve space in its store. Reservations
     /// are made only if the protocol is told how transfers end.
     pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {

@@ -6,12 +6,12 @@ use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::attribution::Attribution;
 use crate::simulation::lans::failure_detector::adjust_for_clock;
-use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Core, SimEvent};
 use crate::station;
 use crate::units::Span;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Arms `timer` to expire after `span` on the server's own clock.
     pub(crate) fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Span) {
         self.arm_timer_at_rate(server, timer, span, self.sites[server.index()].clock_rate);
@@ -96,7 +96,7 @@ impl<O: Observer> Simulation<'_, O> {
             Some(job) if !timer.is_custom() || self.faxes.is_alive(job) => {
                 self.emit_for_job(job, event);
             }
-            _ if timer.is_custom() => self.observer.see(self.now, &event),
+            _ if timer.is_custom() => self.emit(&event),
             _ => {}
         }
         if let Timer::Redial(job) = timer {
@@ -125,7 +125,7 @@ impl<O: Observer> Simulation<'_, O> {
         {
             site.detected_by.push(server);
             let detection_time = self.now.since(at);
-            self.observer.see(self.now, &TraceEvent::Missed { peer, after: detection_time });
+            self.emit(&TraceEvent::Missed { peer, after: detection_time });
         }
     }
 }

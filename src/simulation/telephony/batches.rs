@@ -9,8 +9,7 @@ use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::V34Rate;
 use crate::protocol::CallEnd;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::simulation::telephony::schedules::next_window_opening;
 use crate::station;
 use crate::units::{Span, Time};
@@ -38,7 +37,7 @@ pub(super) struct Continuation {
     pub(super) v34: Option<V34Rate>,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Opens a batch for a call to `to` that has just got a line, if `server` batches such calls.
     pub(crate) fn open_batch(&mut self, server: ServerId, to: FacsimileId) -> Option<Batch> {
         let remaining = self.sites[server.index()].behaviour.faxes_per_call - 1;

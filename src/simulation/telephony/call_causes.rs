@@ -8,11 +8,11 @@ use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
-use crate::simulation::Simulation;
-use crate::simulation::observer::{DialOutcome, Observer, TraceEvent};
+use crate::simulation::Core;
+use crate::simulation::observer::{DialOutcome, TraceEvent};
 use crate::units::Time;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Records the failed or full part, if any, that prevents a newly dialled call from being
     /// answered.
     pub(super) fn record_dial_obstacle(&mut self, call_id: u32) {

@@ -12,8 +12,7 @@ use crate::network::facsimile::t30::CallTimes;
 use crate::network::trunk_errors::{LossyCall, TrunkErrors};
 use crate::protocol::CallEnd;
 use crate::scenario::Scenario;
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// The time from the answer until HylaFAX hangs up, if it has no page to send. Measured in the run
@@ -216,7 +215,7 @@ impl Call {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Samples whether and where a newly answered call will drop, and starts its time limit.
     pub(crate) fn plan_call_errors(&mut self, call_id: u32) {
         let call = &self.telephony.calls[call_id];

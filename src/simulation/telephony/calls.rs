@@ -22,9 +22,9 @@ use crate::scenario::FacsimileSpec;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::jobs::ReadState;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::observer::{CallParties, FinishedCall, Observer, TraceEvent};
+use crate::simulation::observer::{CallParties, FinishedCall, TraceEvent};
 use crate::simulation::servers::site;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -223,7 +223,7 @@ pub(crate) enum CallStage {
     },
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Starts a call on `line` of `server` and returns its ID. The lines must already have been
     /// seized; this function seizes the trunk channels.
     pub(crate) fn start_call(

@@ -10,8 +10,7 @@ use super::Telephony;
 use super::turnaround::Purpose;
 use crate::ids::{JobId, ServerId};
 use crate::network::pstn::TrunkGroup;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::units::Span;
 
 /// A server's turnarounds before dials.
@@ -76,7 +75,7 @@ impl TurnaroundAdmission<'_> {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     fn admission(&self, server: ServerId) -> TurnaroundAdmission<'_> {
         let site = &self.sites[server.index()];
         let (lines, preparations) = (&site.lines, site.dial_preparations);

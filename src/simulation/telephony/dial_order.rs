@@ -9,8 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{Input, Part, Timer};
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, Simulation};
+use crate::simulation::{Core, FollowUp};
 
 /// Faxes with a higher priority value are bulk faxes.
 const LAST_NORMAL_PRIORITY: u8 = 190;
@@ -54,7 +53,7 @@ impl LineWaiters {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the index for the node of `server`. An ideal pool has one node for all servers.
     fn line_waiters(&mut self, server: ServerId) -> &mut LineWaiters {
         let index = if self.assumptions.one_dispatcher { 0 } else { server.index() };

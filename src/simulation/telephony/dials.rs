@@ -5,8 +5,8 @@
 use super::calls::RemoteEnd;
 use super::load_balancing::HuntRoute;
 use crate::ids::{JobId, ServerId};
-use crate::simulation::Simulation;
-use crate::simulation::observer::{DialAttempt, DialOutcome, Observer, TraceEvent};
+use crate::simulation::Core;
+use crate::simulation::observer::{DialAttempt, DialOutcome, TraceEvent};
 
 impl RemoteEnd {
     /// Returns the outcome of a dial to this end, given that the caller got a line.
@@ -20,7 +20,7 @@ impl RemoteEnd {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Reports a dial for job `id`, from or to `server`.
     pub(crate) fn emit_dial(&mut self, id: JobId, server: ServerId, outcome: DialOutcome) {
         self.emit_for_job(id, TraceEvent::Dialled(self.latest_dial(id, server, outcome)));

@@ -9,10 +9,9 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Timer};
 use crate::record::causes::Cause;
 use crate::record::events::{AnnotationKind, CallFact};
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Dials `job` on a line that is seized for the next call, or holds the line for it.
     pub(crate) fn dial_or_hold(&mut self, near: (ServerId, u32), job: JobId, batch: Option<Batch>) {
         if !self.assumptions.confirms_dials {

@@ -5,10 +5,9 @@
 use super::load_balancing::HuntRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
     /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
     /// also considers the servers outside that list. If no server accepts jobs, or clients do not

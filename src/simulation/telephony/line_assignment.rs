@@ -12,8 +12,7 @@ use super::trunk_pools::planned_calls;
 use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{Input, Output, Part};
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, Simulation};
+use crate::simulation::{Core, FollowUp};
 use crate::station;
 use crate::units::Time;
 
@@ -51,7 +50,7 @@ impl LineReviews {
 }
 
 /// Lines and channels that have become idle.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Offers a line of `server` that has just become idle to its node, and to its faxes that are
     /// queued for a number.
     pub(super) fn offer_freed_line(&mut self, server: ServerId) {
@@ -155,7 +154,7 @@ impl<O: Observer> Simulation<'_, O> {
 }
 
 /// The assignment step.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Queues an assignment for `server`, to run after all other work of this instant.
     pub(crate) fn request_line_review(&mut self, server: ServerId) {
         if !std::mem::replace(&mut self.sites[server.index()].line_reviews.is_queued, true) {

@@ -12,9 +12,8 @@ use super::calls::CallKind;
 use crate::engine::{KeyedStreams, RandomStreams};
 use crate::ids::{JobId, ServerId};
 use crate::scenario::{Routing, Scenario, dialled_number_index};
-use crate::simulation::Simulation;
+use crate::simulation::Core;
 use crate::simulation::health_check::HealthCheck;
-use crate::simulation::observer::Observer;
 use crate::units::Time;
 
 /// The servers that one inbound call is offered to.
@@ -153,7 +152,7 @@ impl BalancerState {
     }
 }
 
-impl<'s, O: Observer> Simulation<'s, O> {
+impl<'s> Core<'s, '_> {
     /// Routes the latest dial of the incoming job `id`. Each redial is routed afresh.
     pub(super) fn route_incoming_call(&mut self, id: JobId) -> HuntRoute<'s> {
         let job = self.faxes.get(id);

@@ -7,15 +7,14 @@ use crate::protocol::{CallEnd, CallResult};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::FailedCall;
 use crate::simulation::faxes::causes::failure_reason_for;
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, Simulation};
+use crate::simulation::{Core, FollowUp};
 use crate::station;
 use crate::units::Span;
 
 /// How often a fax that waits for the call of another checks whether that call can still come.
 const RECHECK_INTERVAL: Span = Span::from_secs(10);
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns how attempt number `attempt` of `job` fails, counting from 1. A fax that was given
     /// up never succeeds.
     #[inline]

@@ -10,8 +10,7 @@ use crate::engine::EventKey;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Timer;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::observer::Observer;
-use crate::simulation::{FollowUp, SimEvent, Simulation};
+use crate::simulation::{Core, FollowUp, SimEvent};
 use crate::station;
 
 /// The holds, by the fax that waits for its retry and by its server.
@@ -24,7 +23,7 @@ pub(crate) struct NumberHold {
     timeout: Option<EventKey>,
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Holds the number of `job` after a call. The server's node has yet to decide on a retry, so
     /// [`Self::release_hold_without_retry`] must follow.
     pub(super) fn hold_number(&mut self, server: ServerId, job: JobId) {

@@ -10,11 +10,10 @@ use crate::network::facsimile::Modem;
 use crate::protocol::{CallEnd, CallResult, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::CrashRecovery;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::units::Time;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Prepares the next attempt after the outgoing `call`. Returns the end to report to the
     /// protocol.
     pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {

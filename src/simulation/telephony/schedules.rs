@@ -9,8 +9,7 @@ use crate::record::causes::Cause;
 use crate::scenario::{self, Scenario};
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station;
 use crate::units::Time;
 
@@ -36,7 +35,7 @@ pub(crate) fn next_window_opening(scenario: &Scenario, job: &Job, now: Time) -> 
     (next > now).then_some(next)
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Postpones the dial of job `id` if its send window is closed, and returns whether it did. A
     /// postponed dial occupies no line.
     pub(crate) fn postpone_if_outside_window(&mut self, server: ServerId, id: JobId) -> bool {

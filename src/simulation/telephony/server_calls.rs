@@ -5,11 +5,10 @@ use super::calls::{CallKind, RemoteEnd};
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{Medium, Message, Node};
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::station::Event;
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Seizes a line at each server and returns both ends of the call: the calling server with its
     /// line, and the far end. Both servers must be able to call, and each needs a trunk channel and
     /// an idle, unreserved line. If the call hands over `handover_job`, `to` may instead use a line

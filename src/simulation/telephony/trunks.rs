@@ -12,8 +12,8 @@ use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
 use crate::scenario::{RateStage, Scenario, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
-use crate::simulation::observer::{Observer, TraceEvent};
-use crate::simulation::{FollowUp, SimEvent, Simulation};
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Core, FollowUp, SimEvent};
 use crate::units::{Span, Time};
 
 /// The kind of call that occupies a channel.
@@ -395,7 +395,7 @@ impl super::Telephony {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns how many more calls `server` believes it can make. Each needs an idle line that is
     /// not reserved, and a channel if the server tracks channels.
     pub(crate) fn spare_lines(&self, server: ServerId) -> u32 {
@@ -573,7 +573,7 @@ impl<O: Observer> Simulation<'_, O> {
 }
 
 /// Background calls, such as voice.
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     pub(crate) fn start_background_calls(&mut self) {
         for trunk in 0..self.telephony.trunks.trunks.len() {
             self.schedule_background_call(trunk.into());

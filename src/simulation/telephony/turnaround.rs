@@ -9,11 +9,10 @@ use crate::ids::{JobId, ServerId};
 use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, Input};
 use crate::record::causes::Cause;
-use crate::record::events::{Annotation, AnnotationKind, TurnaroundEvent};
+use crate::record::events::{AnnotationKind, TurnaroundEvent};
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::observer::Observer;
-use crate::simulation::{SimEvent, Simulation};
+use crate::simulation::{Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -52,7 +51,7 @@ impl Connection for Turnaround {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Starts the turnaround before the dial of `job`, for which a line of `server` is idle. Returns
     /// `false` if the dial needs none.
     pub(crate) fn start_turnaround_before_dial(
@@ -153,7 +152,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     fn report_turnaround(&mut self, event: TurnaroundEvent) {
-        self.observer.annotate(self.now, &Annotation(AnnotationKind::Turnaround(event)));
+        self.emit_annotation(AnnotationKind::Turnaround(event));
     }
 
     /// Removes a turnaround and undoes its bookkeeping, but leaves its line as it is.

@@ -7,8 +7,7 @@ use crate::engine::{KeyedStreams, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::V34Rate;
 use crate::scenario::Scenario;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 
 /// The V.34 support of a scenario's parts, indexed by their IDs.
 pub(super) struct V34Support {
@@ -36,7 +35,7 @@ impl V34Support {
     }
 }
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Returns the V.34 rate of a new call between `server` and `remote` on `channels`, or `None`
     /// if the call does not use V.34.
     pub(super) fn negotiate_v34(

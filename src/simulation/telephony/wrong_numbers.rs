@@ -3,14 +3,13 @@
 //! To a protocol, such a call is an unanswered one.
 
 use crate::ids::JobId;
-use crate::simulation::Simulation;
-use crate::simulation::observer::Observer;
+use crate::simulation::Core;
 use crate::units::Span;
 
 /// How long a person listens to the calling tone before hanging up. This is an assumption.
 pub(super) const LISTENING_TIME: Span = Span::from_secs(10);
 
-impl<O: Observer> Simulation<'_, O> {
+impl Core<'_, '_> {
     /// Samples whether `job` has a wrong number. The result is the same for all of its calls.
     pub(crate) fn has_wrong_number(&self, job: JobId) -> bool {
         let facsimile = self.faxes.get(job).facsimile;

@@ -13,9 +13,9 @@ fn document_is_accepted_only_on_the_accept_output() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     assert_eq!(script.holders(OUTGOING_JOB), [S14]);
-    assert!(!script.sim.faxes.get(OUTGOING_JOB).accepted);
+    assert!(!script.sim.state.faxes.get(OUTGOING_JOB).accepted);
     script.execute(S14, Output::Accept(OUTGOING_JOB));
-    assert!(script.sim.faxes.get(OUTGOING_JOB).accepted);
+    assert!(script.sim.state.faxes.get(OUTGOING_JOB).accepted);
     script.inputs.clear();
     script.fail(scenario::Part::Server(S14));
     script.repair(scenario::Part::Server(S14));
@@ -68,10 +68,10 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     script.fail(scenario::Part::Server(S14));
     // Server 14 (index 0) never restarts. The job is not lost, because the terminal still has the
     // document.
-    script.sim.sites[0].is_permanently_down = true;
-    script.sim.unpin_journal_jobs(S14);
-    script.sim.settle_lost_jobs();
-    assert_eq!(script.sim.faxes.get(OUTGOING_JOB).outcome, None);
+    script.sim.state.sites[0].is_permanently_down = true;
+    script.sim.core_mut().unpin_journal_jobs(S14);
+    script.sim.core_mut().settle_lost_jobs();
+    assert_eq!(script.sim.state.faxes.get(OUTGOING_JOB).outcome, None);
 }
 
 /// Returns the output with which a server reports `result` for `OUTGOING_JOB` to the terminal.
@@ -81,7 +81,7 @@ fn report_result(result: CallResult) -> Output {
 }
 
 fn duplicate_count(script: &ScriptedRun) -> usize {
-    let events = script.sim.observer.0.iter();
+    let events = script.sim.state.observer.0.iter();
     events.filter(|event| **event == TraceEvent::Doubled(OUTGOING_JOB)).count()
 }
 
@@ -114,7 +114,7 @@ fn fax_with_unknown_result_is_in_doubt_and_abandoned() {
     script.execute(S14, Output::InDoubt(OUTGOING_JOB));
     script.execute(S14, report_result(CallResult::Unknown));
     script.run_until(30);
-    let events = &script.sim.observer.0;
+    let events = &script.sim.state.observer.0;
     assert!(events.contains(&TraceEvent::InDoubt { server: S14, job: OUTGOING_JOB }));
     assert!(events.contains(&TraceEvent::GivenUp(OUTGOING_JOB)));
 }
@@ -143,10 +143,10 @@ fn job_stays_alive_while_a_journal_may_mention_it() {
     script.execute(S14, Output::Accept(OUTGOING_JOB));
     script.execute(S14, report_result(CallResult::Sent));
     script.run_until(30);
-    script.sim.record_delivery(OUTGOING_JOB);
+    script.sim.core_mut().record_delivery(OUTGOING_JOB);
     script.fail(scenario::Part::Server(S15));
     script.execute(S14, Output::Discard(OUTGOING_JOB));
-    assert!(script.sim.faxes.is_alive(OUTGOING_JOB));
+    assert!(script.sim.state.faxes.is_alive(OUTGOING_JOB));
     script.repair(scenario::Part::Server(S15));
-    assert!(!script.sim.faxes.is_alive(OUTGOING_JOB));
+    assert!(!script.sim.state.faxes.is_alive(OUTGOING_JOB));
 }

@@ -15,7 +15,7 @@ repair-after = "1 min"
 /// Runs `scenario` under the protocol `rules`, and returns the run's digest (a hash of its events)
 /// and job counts as text.
 fn run_summary(scenario: &Scenario, rules: Rules) -> String {
-    let run = Simulation::with_rules(scenario, rules, ())
+    let run = Simulation::start(scenario, &rules, None, ())
         .run(&mut |_| true)
         .expect("the run was not cancelled");
     assert!(run.events > 10, "the run has enough events to compare");

@@ -123,7 +123,7 @@ fn policy<P: Protocol<Settings = Settings>>(settings: &Settings) -> Rules {
 
 fn arrivals(scenario: &Scenario, rules: Rules) -> Vec<(f64, Option<JobId>, u64)> {
     let mut arrivals = Arrivals::default();
-    Simulation::with_rules(scenario, rules, &mut arrivals).run(&mut |_| true).unwrap();
+    Simulation::start(scenario, &rules, None, &mut arrivals).run(&mut |_| true).unwrap();
     arrivals.0
 }
 
@@ -174,9 +174,9 @@ fn equal_messages_all_arrive_whatever_their_job_even_through_a_wrapper() {
 fn flood_of_messages_stops_at_a_limit() {
     let (scenario, settings) =
         (network(&[]), Settings { copies: 1, multiplies: true, ..Settings::default() });
-    let mut simulation = Simulation::with_rules(&scenario, policy::<Courier>(&settings), ());
+    let mut simulation = Simulation::start(&scenario, &policy::<Courier>(&settings), None, ());
     while simulation.advance(Time::ZERO + scenario.length) {}
-    let Err(RunStopped::LimitExceeded(error)) = simulation.limits.check() else {
+    let Err(RunStopped::LimitExceeded(error)) = simulation.state.limits.check() else {
         panic!("no limit")
     };
     assert!(error.to_string().contains("in transit at once"), "{error}");

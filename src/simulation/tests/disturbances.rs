@@ -52,9 +52,9 @@ fn message_loss_affects_one_direction_only() {
     let is_loss = |event: &&TraceEvent| {
         matches!(event, TraceEvent::Disturbed { effect: MessageFault::Lost, .. })
     };
-    assert_eq!(script.sim.observer.0.iter().filter(is_loss).count(), 1);
+    assert_eq!(script.sim.state.observer.0.iter().filter(is_loss).count(), 1);
     // The scenario's only disturbance has affected one message.
-    assert_eq!(script.sim.disturbed(), [1]);
+    assert_eq!(script.sim.core_mut().disturbed(), [1]);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn message_loss_aborts_a_document_transfer() {
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert_eq!(script.holders(INCOMING_JOB), [S14]);
     // Nothing remains on the disk of server 15.
-    assert_eq!(script.sim.sites[1].station.storage.used().get(), 0);
+    assert_eq!(script.sim.state.sites[1].station.storage.used().get(), 0);
 }
 
 #[test]

@@ -22,7 +22,7 @@ fn mirroring_and_handover_run_concurrently() {
     let mut script = script_with_document(&scenario);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.sim.faxes.get(INCOMING_JOB).handovers().len(), 2);
+    assert_eq!(script.sim.state.faxes.get(INCOMING_JOB).handovers().len(), 2);
     assert_eq!(
         script.take_inputs(),
         [(S15, arriving(S14, INCOMING_JOB, 1)), (S16, arriving(S14, INCOMING_JOB, 2)),]
@@ -33,7 +33,7 @@ fn mirroring_and_handover_run_concurrently() {
     assert!(inputs.contains(&(S14, transfer_ended(S16, INCOMING_JOB, 2, true))));
     assert_eq!(script.stored_octets(S15, INCOMING_JOB), script.stored_octets(S14, INCOMING_JOB));
     let mirrored = TraceEvent::Mirrored { from: S14, to: S15, job: INCOMING_JOB };
-    assert!(script.sim.observer.0.contains(&mirrored));
+    assert!(script.sim.state.observer.0.contains(&mirrored));
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn aborting_one_transfer_leaves_the_other_running() {
             (S16, transfer_ended(S14, INCOMING_JOB, 2, false)),
         ]
     );
-    assert_eq!(script.sim.sites[2].station.storage.used().get(), 0);
+    assert_eq!(script.sim.state.sites[2].station.storage.used().get(), 0);
     script.run_until(900);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
@@ -65,17 +65,17 @@ fn stored_copy_survives_an_aborted_newer_transfer() {
     let octets = script.stored_octets(S15, INCOMING_JOB);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(
-        script.sim.sites[1].station.storage.used().get(),
+        script.sim.state.sites[1].station.storage.used().get(),
         2 * octets,
         "both copies use space"
     );
     script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
-    assert_eq!(script.sim.sites[1].station.storage.used().get(), octets);
+    assert_eq!(script.sim.state.sites[1].station.storage.used().get(), octets);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
     script.send_document(S14, S15, INCOMING_JOB, (3, HandoverPurpose::Help), Medium::Lan);
     script.run_until(1_800);
     assert_eq!(
-        script.sim.sites[1].station.storage.used().get(),
+        script.sim.state.sites[1].station.storage.used().get(),
         octets,
         "the new copy replaces the old one"
     );
@@ -88,7 +88,7 @@ fn stopped_server_refuses_a_transfer_immediately() {
     script.fail(scenario::Part::Server(S15));
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
-    assert!(script.sim.faxes.get(INCOMING_JOB).handovers().is_empty());
+    assert!(script.sim.state.faxes.get(INCOMING_JOB).handovers().is_empty());
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn document_lost_in_a_disk_failure_is_not_sent() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
     // Keep the job in memory after its only copy is lost.
-    let _reference = script.sim.faxes.reference(INCOMING_JOB);
+    let _reference = script.sim.state.faxes.reference(INCOMING_JOB);
     script.fail(scenario::Part::Storage(S14));
     script.inputs.clear();
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
@@ -145,9 +145,9 @@ fn job_is_lost_with_its_last_copy() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(400);
     script.fail(scenario::Part::Storage(S14));
-    assert!(!script.sim.faxes.get(INCOMING_JOB).has_no_copy(), "the second copy is complete");
+    assert!(!script.sim.state.faxes.get(INCOMING_JOB).has_no_copy(), "the second copy is complete");
     script.fail(scenario::Part::Storage(S15));
-    let is_settled_as_lost = script.sim.observer.0.iter().any(|event| {
+    let is_settled_as_lost = script.sim.state.observer.0.iter().any(|event| {
         matches!(event, TraceEvent::Settled(settlement) if settlement.job == INCOMING_JOB
             && settlement.outcome == Some(crate::simulation::Outcome::Lost))
     });
@@ -161,13 +161,13 @@ fn handover_call_drops_when_the_helper_fails() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     script.run_until(330);
     assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
-    assert!(script.sim.sites[1].lines.busy() == 1);
+    assert!(script.sim.state.sites[1].lines.busy() == 1);
     // `Unit` is the server's fax modem.
     script.fail(scenario::Part::Unit(S15));
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
-    assert!(script.sim.sites[1].station.storage.used().get() == 0);
+    assert!(script.sim.state.sites[1].station.storage.used().get() == 0);
 }
 
 #[test]
@@ -213,9 +213,9 @@ fn moved_job_is_removed_with_its_last_copy() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     script.execute(S14, Output::Accept(OUTGOING_JOB));
-    script.sim.move_document(OUTGOING_JOB, S14);
+    script.sim.core_mut().move_document(OUTGOING_JOB, S14);
     script.run_follow_ups();
     assert_eq!(script.holders(OUTGOING_JOB), [S15]);
     script.execute(S15, Output::Discard(OUTGOING_JOB));
-    assert!(!script.sim.faxes.is_alive(OUTGOING_JOB));
+    assert!(!script.sim.state.faxes.is_alive(OUTGOING_JOB));
 }

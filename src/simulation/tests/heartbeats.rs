@@ -9,7 +9,7 @@ fn heartbeat_to(to: ServerId, medium: Medium) -> Output {
 }
 
 fn heartbeat_count(script: &ScriptedRun) -> usize {
-    let events = script.sim.observer.0.iter();
+    let events = script.sim.state.observer.0.iter();
     events.filter(|event| matches!(event, TraceEvent::Heartbeat { .. })).count()
 }
 
@@ -32,15 +32,17 @@ fn heartbeat_is_not_traced_or_hashed_as_an_ordinary_message() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let (heartbeats_before, digest_before) =
-        (heartbeat_count(&script), script.sim.digest.get(crate::engine::DigestLevel::Messages));
+    let (heartbeats_before, digest_before) = (
+        heartbeat_count(&script),
+        script.sim.state.digest.get(crate::engine::DigestLevel::Messages),
+    );
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     assert_eq!(heartbeat_count(&script), heartbeats_before + 1);
-    assert_eq!(script.sim.digest.get(crate::engine::DigestLevel::Messages), digest_before);
+    assert_eq!(script.sim.state.digest.get(crate::engine::DigestLevel::Messages), digest_before);
     let is_departure = |event: &&TraceEvent| matches!(event, TraceEvent::Departure(_));
-    assert_eq!(script.sim.observer.0.iter().filter(is_departure).count(), 0);
+    assert_eq!(script.sim.state.observer.0.iter().filter(is_departure).count(), 0);
 }
 
 #[test]
@@ -53,7 +55,7 @@ fn heartbeats_do_not_pile_up_while_the_lan_is_down() {
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
     }
     // Only one heartbeat is waiting for the LAN.
-    assert_eq!(script.sim.lans.sessions().iter().count(), 1);
+    assert_eq!(script.sim.state.lans.sessions().iter().count(), 1);
     script.repair(scenario::Part::Lan(crate::ids::LanId(0)));
     script.run_until(30);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
@@ -83,7 +85,7 @@ fn delayed_heartbeat_neither_blocks_others_nor_lets_them_pile_up() {
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     // The waiting heartbeat is still the only one: the latest was not queued behind it.
-    assert_eq!(script.sim.lans.sessions().iter().count(), 1);
+    assert_eq!(script.sim.state.lans.sessions().iter().count(), 1);
 }
 
 #[test]
@@ -126,7 +128,7 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
 /// duration in whole seconds. The simulation must be at second 20. A call that is not answered
 /// lasts 4 s, the default call setup time.
 fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
-    let started_at = script.sim.now;
+    let started_at = script.sim.state.now;
     script.inputs.clear();
     script.execute(S14, heartbeat_to(S15, Medium::Pstn));
     for second in 20..60 {
@@ -135,7 +137,7 @@ fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
             _ => None,
         });
         if let Some(end) = end {
-            return (end, script.sim.now.since(started_at).as_nanos() / 1_000_000_000);
+            return (end, script.sim.state.now.since(started_at).as_nanos() / 1_000_000_000);
         }
         script.run_until(second);
     }
@@ -153,7 +155,7 @@ fn running_peer_answers() {
         "heartbeat messages are delivered only over the LAN"
     );
     // Both lines of both servers are idle again.
-    assert_eq!(script.sim.sites[0].lines.idle() + script.sim.sites[1].lines.idle(), 4);
+    assert_eq!(script.sim.state.sites[0].lines.idle() + script.sim.state.sites[1].lines.idle(), 4);
 }
 
 #[test]
@@ -174,7 +176,7 @@ fn peer_without_an_idle_line_gives_a_busy_signal() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     // Occupy the only line of server 15, with an arbitrary call ID.
-    script.sim.sites[1].lines.seize(script.sim.now, 99);
+    script.sim.state.sites[1].lines.seize(script.sim.state.now, 99);
     assert_eq!(heartbeat_call(&mut script), (CallEnd::Busy, 4));
 }
 

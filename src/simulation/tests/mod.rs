@@ -125,9 +125,10 @@ impl<'s> ScriptedRun<'s> {
     /// senders.
     fn new(scenario: &'s Scenario) -> Self {
         let rules = Rules::Hardened(HardenedSettings::default());
-        let sim = Simulation::with_rules(
+        let sim = Simulation::start(
             scenario,
-            crate::systems::Rules::Servers(rules),
+            &crate::systems::Rules::Servers(rules),
+            None,
             EventLog::default(),
         );
         let mut script = Self { sim, inputs: Vec::new() };
@@ -139,7 +140,7 @@ impl<'s> ScriptedRun<'s> {
 
     /// Executes `output` as if the node of `server` had produced it.
     fn execute(&mut self, server: ServerId, output: Output) {
-        self.sim.execute_output(server, output);
+        self.sim.core_mut().execute_output(server, output);
         self.run_follow_ups();
     }
 
@@ -147,23 +148,23 @@ impl<'s> ScriptedRun<'s> {
     /// of delivered. Heartbeat and failure detection timers are not recorded, nor are inputs for
     /// stopped servers. Then audits the accounting of disks and reservations.
     fn run_follow_ups(&mut self) {
-        while let Some(follow_up) = self.sim.follow_ups.pop_front() {
+        while let Some(follow_up) = self.sim.state.follow_ups.pop_front() {
             match follow_up {
                 FollowUp::Step(server, input) => {
                     let is_heartbeat_timer =
                         matches!(input, Input::Elapsed(Timer::Heartbeat | Timer::Silence(_)));
-                    if self.sim.sites[server.index()].is_up() && !is_heartbeat_timer {
+                    if self.sim.state.sites[server.index()].is_up() && !is_heartbeat_timer {
                         self.inputs.push((server, input));
                     }
                 }
                 FollowUp::OfferLine(server) => {
                     self.inputs.push((server, Input::Usable(Part::Line)));
                 }
-                other => self.sim.run_follow_up(&other),
+                other => self.sim.core_mut().run_follow_up(&other),
             }
         }
-        self.sim.remove_unreferenced_jobs();
-        for site in &self.sim.sites {
+        self.sim.core_mut().remove_unreferenced_jobs();
+        for site in &self.sim.state.sites {
             site.station.storage.audit();
             site.audit_reservations();
         }
@@ -172,10 +173,10 @@ impl<'s> ScriptedRun<'s> {
     /// Runs until `seconds` after the start.
     fn run_until(&mut self, seconds: u64) {
         let end = Time::ZERO + Span::from_secs(seconds);
-        while self.sim.handle_next_event(end) {
+        while self.sim.core_mut().handle_next_event(end) {
             self.run_follow_ups();
         }
-        self.sim.now = end;
+        self.sim.state.now = end;
     }
 
     /// Takes the recorded inputs, omitting notifications of LAN congestion and of a resource (such
@@ -187,22 +188,22 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn fail(&mut self, part: scenario::Part) {
-        self.sim.fail_part(part);
+        self.sim.core_mut().fail_part(part);
         self.run_follow_ups();
     }
 
     fn repair(&mut self, part: scenario::Part) {
-        self.sim.repair_part(part);
+        self.sim.core_mut().repair_part(part);
         self.run_follow_ups();
     }
 
     fn stored_octets(&self, server: ServerId, job: JobId) -> u64 {
-        self.sim.sites[server.index()].station.storage.stored_size(job).get()
+        self.sim.state.sites[server.index()].station.storage.stored_size(job).get()
     }
 
     /// Returns the servers that hold the complete document of `job`.
     fn holders(&self, job: JobId) -> Vec<ServerId> {
-        self.sim.faxes.get(job).holders.to_vec()
+        self.sim.state.faxes.get(job).holders.to_vec()
     }
 
     /// Makes server 14 answer the call for `INCOMING_JOB`, and then store and confirm all but the
@@ -219,7 +220,7 @@ impl<'s> ScriptedRun<'s> {
     /// Runs until a page of `INCOMING_JOB` arrives, and returns whether it is the last.
     fn await_page(&mut self) -> bool {
         for _ in 0..600 {
-            let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+            let second = self.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
             self.run_until(second + 1);
             let is_last_page = self.inputs.iter().find_map(|(_, input)| match *input {
                 Input::Page { last, .. } => Some(last),
@@ -267,7 +268,7 @@ impl<'s> ScriptedRun<'s> {
         };
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };
         self.execute(server, Output::Reserve { parts, subject, room: Octets::new(space) });
-        let second = self.sim.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        let second = self.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
         self.run_until(second + 1);
     }
 }

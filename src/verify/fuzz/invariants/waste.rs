@@ -34,7 +34,7 @@ fn servers(run: &ObservedRun<'_>) -> impl Iterator<Item = ServerId> + use<> {
 
 /// Returns how many more calls of `channels_per_call` channels `server` could start now.
 fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u32) -> u32 {
-    let (facts, scenario) = (WaitFacts(run), run.scenario());
+    let (facts, scenario) = (WaitFacts::of(run), run.scenario());
     let lines = if run.can_call(server) { facts.unreserved_idle_lines(server) } else { 0 };
     if scenario.trunk_of(server).is_none() {
         return lines;
@@ -53,7 +53,7 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
 
 /// Describes a fax that waits for a line although its server could dial it, if there is one.
 pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<String> {
-    let facts = WaitFacts(run);
+    let facts = WaitFacts::of(run);
     for server in servers(run) {
         let is_withdrawn = run.observer().is_pool && !facts.accepts_jobs(server);
         if is_withdrawn || facts.unreserved_idle_lines(server) == 0 {
@@ -75,14 +75,14 @@ pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<S
 /// could, if there is one. A client may wait for space on any working disk, and for the one server
 /// that is large enough for its fax. In a pool, it waits for space on any server.
 pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
-    let facts = WaitFacts(run);
+    let facts = WaitFacts::of(run);
     let takes_uploads = |server| facts.accepts_jobs(server) && facts.has_working_disk(server);
     for (job, server) in facts.waiting_uploads() {
         let own_server = facts.own_server(job);
         let size = run.bitmap_size(job);
         if !takes_uploads(server)
             && takes_uploads(own_server)
-            && size <= run.max_document_size(own_server)
+            && size <= facts.max_document_size(own_server)
             && (!run.observer().is_pool || facts.has_space(own_server, size))
         {
             let (server, own_server) = (run.name_of(server), run.name_of(own_server));
@@ -152,13 +152,13 @@ fn has_assignable_fax(run: &ObservedRun<'_>) -> bool {
     let queue = run.scenario().queue_id();
     let returned = run.timers(queue).filter(|(timer, _)| matches!(timer, Timer::Retry(_)));
     run.is_responsive(queue)
-        && WaitFacts(run).faxes_in_shared_queue() > returned.count()
+        && WaitFacts::of(run).faxes_in_shared_queue() > returned.count()
         && run.are_lans_healthy()
 }
 
 /// Returns whether `server` has everything that one more fax from the queue needs.
 fn could_fetch_fax(run: &ObservedRun<'_>, server: ServerId) -> bool {
-    let (facts, scenario) = (WaitFacts(run), run.scenario());
+    let (facts, scenario) = (WaitFacts::of(run), run.scenario());
     let widest = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
     run.has_spare_space(server, Octets::ZERO)
         && facts.can_render(server)
