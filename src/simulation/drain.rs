@@ -3,7 +3,7 @@
 //! server's protocol logic).
 
 use super::observer::TraceEvent;
-use super::{Core, SimEvent};
+use super::{Context, Core, SimEvent};
 use crate::ids::ServerId;
 use crate::protocol::Input;
 use crate::record::findings::PartState;
@@ -29,31 +29,21 @@ const CHECK_INTERVAL: Span = Span::from_secs(1);
 const CHECKS_PER_RETRY: u64 = 60;
 
 impl Core<'_, '_> {
-    pub(super) fn schedule_drains(&mut self) {
-        for (index, drain) in self.scenario.drains.iter().enumerate() {
-            if drain.active {
-                let drain_event = |stage| SimEvent::Drain { drain: index as u32, stage };
-                self.queue.push(drain.at, drain_event(DrainStage::Start));
-                self.queue.push(drain.at + drain.r#for, drain_event(DrainStage::End));
-            }
-        }
-    }
-
     /// Carries out `stage` of the scenario's drain number `index`.
     pub(super) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
-        let drain = &self.scenario.drains[index as usize];
+        let drain = &self.context.scenario.drains[index as usize];
         let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
         let part = scenario::Part::Server(server);
         match stage {
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));
                 self.start_outage(part, PartState::Drained, &mut |sim| {
-                    sim.sites[server.index()].active_drains += 1;
-                    sim.enqueue_input(server, Input::Drain(true));
+                    sim.servers[server].active_drains += 1;
+                    sim.context.enqueue_input(server, Input::Drain(true));
                     sim.return_postponed_dials(server);
                     sim.redirect_queued_submissions();
                 });
-                self.schedule_drain_check(index, ends_at);
+                schedule_drain_check(&mut self.context, index, ends_at);
             }
             DrainStage::Check if self.is_server_empty(server) => {
                 *self.faults.stopped_by_drain_mut(index) = true;
@@ -62,23 +52,24 @@ impl Core<'_, '_> {
                 self.switch_off(part);
             }
             DrainStage::Check => {
-                let check_count = self.now.since(drain.at).as_nanos() / CHECK_INTERVAL.as_nanos();
+                let check_count =
+                    self.context.now.since(drain.at).as_nanos() / CHECK_INTERVAL.as_nanos();
                 if check_count.is_multiple_of(CHECKS_PER_RETRY) {
                     self.return_postponed_dials(server);
                 }
-                self.schedule_drain_check(index, ends_at);
+                schedule_drain_check(&mut self.context, index, ends_at);
             }
             DrainStage::End => {
                 // Drains of one server can overlap. It accepts jobs again only when the last one
                 // ends.
-                let site = &mut self.sites[server.index()];
+                let site = &mut self.servers[server];
                 site.active_drains -= 1;
                 let is_last_drain = site.active_drains == 0;
                 if is_last_drain && !*self.faults.stopped_by_drain_mut(index) {
                     self.emit(&TraceEvent::DrainEnds(server));
                 }
-                if is_last_drain && self.sites[server.index()].is_up() {
-                    self.enqueue_input(server, Input::Drain(false));
+                if is_last_drain && self.servers[server].is_up() {
+                    self.context.enqueue_input(server, Input::Drain(false));
                     self.offer_lines_to_dispatcher(server);
                     self.notify_space_freed(server);
                     self.redirect_queued_submissions();
@@ -90,19 +81,11 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Schedules the next check of drain `index`, unless the drain will have ended by then.
-    fn schedule_drain_check(&mut self, index: u32, ends_at: Time) {
-        let at = self.now + CHECK_INTERVAL;
-        if at < ends_at {
-            self.queue.push(at, SimEvent::Drain { drain: index, stage: DrainStage::Check });
-        }
-    }
-
     /// Whether `server` is responsive and has no work left. Second copies of its peers' jobs
     /// (`mirrored`) do not count as work, nor do received faxes that stay available when the server
     /// stops (`safe`).
     fn is_server_empty(&self, server: ServerId) -> bool {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let view = self.node(server).view_of(server);
         site.is_responsive()
             && view.jobs == view.mirrored + view.safe
@@ -110,5 +93,23 @@ impl Core<'_, '_> {
             && view.promised == 0
             && site.lines.busy() == 0
             && !self.lans.sessions().has_job_transfers(server)
+    }
+}
+
+pub(super) fn schedule_drains(context: &mut Context<'_>) {
+    for (index, drain) in context.scenario.drains.iter().enumerate() {
+        if drain.active {
+            let drain_event = |stage| SimEvent::Drain { drain: index as u32, stage };
+            context.queue.push(drain.at, drain_event(DrainStage::Start));
+            context.queue.push(drain.at + drain.r#for, drain_event(DrainStage::End));
+        }
+    }
+}
+
+/// Schedules the next check of drain `index`, unless the drain will have ended by then.
+fn schedule_drain_check(context: &mut Context<'_>, index: u32, ends_at: Time) {
+    let at = context.now + CHECK_INTERVAL;
+    if at < ends_at {
+        context.queue.push(at, SimEvent::Drain { drain: index, stage: DrainStage::Check });
     }
 }

@@ -9,16 +9,14 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use smallvec::SmallVec;
-
 use super::availability::Availability;
 use super::observer::{Step, TraceEvent, is_crash_point};
-use super::{Core, FollowUp, SimEvent};
+use super::{Context, Core, FollowUp, SimEvent};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
-use crate::ids::{JobId, LanId, ServerId};
+use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
 use crate::network::gauge::TimeWeighted;
-use crate::protocol::{Input, Part};
+use crate::protocol::Input;
 use crate::record::findings::PartState;
 use crate::scenario::{self, FaultSchedule, Scenario};
 use crate::station;
@@ -90,6 +88,40 @@ impl Faults {
         self.crews.under_repair.reset(now);
         self.availability.reset(now);
     }
+
+    /// Returns the repair time for a new occurrence of fault `index`, or `None` if the failure is
+    /// permanent.
+    fn sample_repair_time(&mut self, scenario: &Scenario, index: u32) -> Option<Span> {
+        match scenario.faults[index as usize].when {
+            FaultSchedule::At { repair_after, .. }
+            | FaultSchedule::Between { repair_after, .. }
+            | FaultSchedule::Outputs { repair_after, .. } => repair_after,
+            FaultSchedule::Random { mean_time_to_repair, .. } => Some(sample_exponential(
+                mean_time_to_repair,
+                &mut self.states[index as usize].stream,
+            )),
+        }
+    }
+
+    /// Starts a repair, or queues it if all crews are busy.
+    fn request_repair(&mut self, context: &mut Context<'_>, index: u32, repair_time: Span) {
+        let busy_crews = self.crews.under_repair.level();
+        if context.scenario.repair_crews.is_some_and(|crews| busy_crews >= u64::from(crews)) {
+            return self.crews.waiting.push_back((index, repair_time));
+        }
+        self.crews.under_repair.set(context.now, busy_crews + 1);
+        context.queue.push(context.now + repair_time, SimEvent::Repair { fault: index });
+    }
+
+    /// Schedules the next occurrence of fault `index` if it is a random fault.
+    fn schedule_next_failure(&mut self, context: &mut Context<'_>, index: u32) {
+        let fault = &context.scenario.faults[index as usize];
+        if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
+            let stream = &mut self.states[index as usize].stream;
+            let delay = sample_exponential(mean_time_to_failure, stream);
+            context.queue.push(context.now + delay, SimEvent::Fault { fault: index });
+        }
+    }
 }
 
 /// The run-time state of one of the scenario's faults.
@@ -146,12 +178,12 @@ fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
 
 impl Core<'_, '_> {
     pub(super) fn schedule_faults(&mut self) {
-        for (index, fault) in self.scenario.faults.iter().enumerate() {
+        for (index, fault) in self.context.scenario.faults.iter().enumerate() {
             // The first of several joint faults stands for them all.
-            let mut joint = self.scenario.joint_faults(index);
+            let mut joint = self.context.scenario.joint_faults(index);
             if !fault.active
                 || joint.start != index
-                || !joint.any(|it| self.has_part(self.scenario.faults[it].part))
+                || !joint.any(|it| self.servers.has_part(self.context.scenario.faults[it].part))
             {
                 continue;
             }
@@ -159,21 +191,23 @@ impl Core<'_, '_> {
             match &fault.when {
                 FaultSchedule::At { instants, .. } => {
                     for &at in instants {
-                        self.queue.push(at, SimEvent::Fault { fault: index });
+                        self.context.queue.push(at, SimEvent::Fault { fault: index });
                     }
                 }
                 FaultSchedule::Between { earliest, latest, .. } => {
                     let fraction = self.faults.states[index as usize].stream.unit_open();
                     let delay = latest.since(*earliest).as_secs_f64() * fraction;
                     let at = *earliest + Span::from_secs_f64(delay);
-                    self.queue.push(at, SimEvent::Fault { fault: index });
+                    self.context.queue.push(at, SimEvent::Fault { fault: index });
                 }
-                FaultSchedule::Random { .. } => self.schedule_next_failure(index),
+                FaultSchedule::Random { .. } => {
+                    self.faults.schedule_next_failure(&mut self.context, index)
+                }
                 FaultSchedule::Outputs { numbers, .. } => {
                     // A central dispatcher, which controls all servers as one pool, never fails.
                     // Such a run therefore has no crash points.
                     if let (scenario::Part::Server(server), false) =
-                        (fault.part, self.assumptions.one_dispatcher)
+                        (fault.part, self.context.assumptions.one_dispatcher)
                     {
                         let crash_points = self.faults.crash_points.entry(server).or_default();
                         crash_points.pending.extend(numbers.iter().map(|&number| (number, index)));
@@ -183,40 +217,25 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Whether `part` exists in this run. The shared queue, whose ID follows those of the servers,
-    /// exists only under protocols that use one.
-    fn has_part(&self, part: scenario::Part) -> bool {
-        match part {
-            scenario::Part::Server(server) | scenario::Part::Storage(server) => {
-                server.index() < self.sites.len()
-            }
-            _ => true,
-        }
-    }
-
-    /// Returns the parts that fault `index` fails: its own, or all those of its failure domain.
-    fn failing_parts(&self, index: u32) -> SmallVec<[scenario::Part; 1]> {
-        let faults = &self.scenario.faults[self.scenario.joint_faults(index as usize)];
-        faults.iter().map(|fault| fault.part).filter(|&part| self.has_part(part)).collect()
-    }
-
     /// Fails the part of fault `index` and schedules its repair, unless the failure is permanent. A
     /// hook fault (a line stuck off-hook) is only noted here; it takes effect when a call next
     /// ends.
     pub(super) fn on_fault(&mut self, index: u32) {
-        let fault = &self.scenario.faults[index as usize];
+        let fault = &self.context.scenario.faults[index as usize];
         if let scenario::Part::Hook(server) = fault.part {
-            return self.sites[server.index()].pending_stuck_lines.push_back(index);
+            return self.servers[server].pending_stuck_lines.push_back(index);
         }
-        let repair_after = self.sample_repair_time(index);
+        let repair_after = self.faults.sample_repair_time(self.context.scenario, index);
         // A paused server hangs and later resumes without restarting. The central dispatcher of the
         // `ideal-pool` policy cannot be paused, so under that policy such a fault stops the server
         // instead.
         if let (Some(server), Some(duration), false) =
-            (fault.paused_server(), repair_after, self.assumptions.one_dispatcher)
+            (fault.paused_server(), repair_after, self.context.assumptions.one_dispatcher)
         {
-            self.queue.push(self.now + duration, SimEvent::PauseEnd { fault: index });
-            return self.pause_server(server, self.now + duration);
+            self.context
+                .queue
+                .push(self.context.now + duration, SimEvent::PauseEnd { fault: index });
+            return self.pause_server(server, self.context.now + duration);
         }
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server), _) => {
@@ -224,22 +243,24 @@ impl Core<'_, '_> {
                 if lines.is_empty() {
                     // No line is left to fail, so there is nothing to repair. If the fault is
                     // random, schedule its next occurrence now.
-                    return self.schedule_next_failure(index);
+                    return self.faults.schedule_next_failure(&mut self.context, index);
                 }
                 self.faults.states[index as usize].failed_lines.push_back(lines);
             }
             (scenario::Part::Imaging(server), Some(_)) => {
                 self.anticipate_fault(fault.part);
-                if self.sites[server.index()].slowed_by.is_empty() {
+                if self.servers[server].slowed_by.is_empty() {
                     self.emit(&TraceEvent::GoesSlow(server));
                 }
-                self.sites[server.index()].slowed_by.push(index);
-                self.outages.begin(self.now, fault.part, PartState::Slow);
+                self.servers[server].slowed_by.push(index);
+                self.outages.begin(self.context.now, fault.part, PartState::Slow);
                 self.record_service_failure();
-                self.update_imaging_speed(server);
+                self.servers.update_imaging_speed(&mut self.context, server);
             }
             _ => {
-                for (position, part) in self.failing_parts(index).into_iter().enumerate() {
+                for (position, part) in
+                    self.servers.failing_parts(self.context.scenario, index).into_iter().enumerate()
+                {
                     // The effects of one failure must be complete before the next, as if the faults
                     // were separate.
                     if position > 0 {
@@ -250,11 +271,11 @@ impl Core<'_, '_> {
             }
         }
         if let Some(repair_time) = repair_after {
-            return self.request_repair(index, repair_time);
+            return self.faults.request_repair(&mut self.context, index, repair_time);
         }
-        for part in self.failing_parts(index) {
+        for part in self.servers.failing_parts(self.context.scenario, index) {
             if let scenario::Part::Server(server) = part {
-                self.sites[server.index()].is_permanently_down = true;
+                self.servers[server].is_permanently_down = true;
                 self.unpin_journal_jobs(server);
             }
         }
@@ -262,62 +283,43 @@ impl Core<'_, '_> {
 
     /// Ends the pause caused by fault `index`. A pause needs no repair crew.
     pub(super) fn on_pause_end(&mut self, index: u32) {
-        if let Some(server) = self.scenario.faults[index as usize].paused_server() {
+        if let Some(server) = self.context.scenario.faults[index as usize].paused_server() {
             self.resume_server(server);
         }
-        self.schedule_next_failure(index);
-    }
-
-    /// Returns the repair time for a new occurrence of fault `index`, or `None` if the failure is
-    /// permanent.
-    fn sample_repair_time(&mut self, index: u32) -> Option<Span> {
-        match self.scenario.faults[index as usize].when {
-            FaultSchedule::At { repair_after, .. }
-            | FaultSchedule::Between { repair_after, .. }
-            | FaultSchedule::Outputs { repair_after, .. } => repair_after,
-            FaultSchedule::Random { mean_time_to_repair, .. } => Some(sample_exponential(
-                mean_time_to_repair,
-                &mut self.faults.states[index as usize].stream,
-            )),
-        }
-    }
-
-    /// Starts a repair, or queues it if all crews are busy.
-    fn request_repair(&mut self, index: u32, repair_time: Span) {
-        let busy_crews = self.faults.crews.under_repair.level();
-        if self.scenario.repair_crews.is_some_and(|crews| busy_crews >= u64::from(crews)) {
-            return self.faults.crews.waiting.push_back((index, repair_time));
-        }
-        self.faults.crews.under_repair.set(self.now, busy_crews + 1);
-        self.queue.push(self.now + repair_time, SimEvent::Repair { fault: index });
+        self.faults.schedule_next_failure(&mut self.context, index);
     }
 
     /// Completes the repair of fault `index` and gives the crew the next queued repair.
     pub(super) fn on_repair_done(&mut self, index: u32) {
-        self.faults.crews.under_repair.set(self.now, self.faults.crews.under_repair.level() - 1);
+        self.faults
+            .crews
+            .under_repair
+            .set(self.context.now, self.faults.crews.under_repair.level() - 1);
         if let Some((next_fault, repair_time)) = self.faults.crews.waiting.pop_front() {
-            self.request_repair(next_fault, repair_time);
+            self.faults.request_repair(&mut self.context, next_fault, repair_time);
         }
-        let fault = &self.scenario.faults[index as usize];
+        let fault = &self.context.scenario.faults[index as usize];
         match (fault.part, fault.slows_to) {
             (scenario::Part::Line(server) | scenario::Part::Hook(server), _) => {
                 self.repair_lines(server, index);
             }
             (scenario::Part::Imaging(server), Some(_)) => {
-                let slowed_by = &mut self.sites[server.index()].slowed_by;
+                let slowed_by = &mut self.servers[server].slowed_by;
                 if let Some(position) = slowed_by.iter().position(|&fault| fault == index) {
                     slowed_by.remove(position);
                 }
                 if slowed_by.is_empty() {
                     self.emit(&TraceEvent::SlowNoMore(server));
                 }
-                self.outages.end(self.now, fault.part, PartState::Slow);
+                self.outages.end(self.context.now, fault.part, PartState::Slow);
                 self.record_service_repair();
-                self.update_imaging_speed(server);
-                self.notify_if_imaging_healthy(server);
+                self.servers.update_imaging_speed(&mut self.context, server);
+                self.servers.notify_if_imaging_healthy(&mut self.context, server);
             }
             _ => {
-                for (position, part) in self.failing_parts(index).into_iter().enumerate() {
+                for (position, part) in
+                    self.servers.failing_parts(self.context.scenario, index).into_iter().enumerate()
+                {
                     // Otherwise a repaired trunk could offer a server a channel before that server
                     // has handled its restart.
                     if position > 0 {
@@ -327,7 +329,7 @@ impl Core<'_, '_> {
                 }
             }
         }
-        self.schedule_next_failure(index);
+        self.faults.schedule_next_failure(&mut self.context, index);
     }
 
     /// Executes the actions of a step, up to a crash point if there is one.
@@ -371,7 +373,7 @@ impl Core<'_, '_> {
             }
         }
         self.faults.mid_step_crashes += 1;
-        self.follow_ups.push_front(FollowUp::Crash(fault));
+        self.context.follow_ups.push_front(FollowUp::Crash(fault));
     }
 
     /// Reports a step to the observer. `choices` are the node's random choices. `executed` is the
@@ -401,7 +403,7 @@ impl Core<'_, '_> {
             page: page_index,
             coding,
         };
-        self.observer.step(self.now, &step);
+        self.observer.step(self.context.now, &step);
     }
 
     fn emit_fault(&mut self, part: scenario::Part, line: Option<u32>) {
@@ -410,16 +412,6 @@ impl Core<'_, '_> {
 
     fn emit_repair(&mut self, part: scenario::Part, line: Option<u32>) {
         self.emit(&TraceEvent::Repaired { part, line });
-    }
-
-    /// Schedules the next occurrence of fault `index` if it is a random fault.
-    fn schedule_next_failure(&mut self, index: u32) {
-        let fault = &self.scenario.faults[index as usize];
-        if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
-            let stream = &mut self.faults.states[index as usize].stream;
-            let delay = sample_exponential(mean_time_to_failure, stream);
-            self.queue.push(self.now + delay, SimEvent::Fault { fault: index });
-        }
     }
 
     /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two
@@ -466,7 +458,7 @@ impl Core<'_, '_> {
     fn fail_lines(&mut self, server: ServerId, count: u32, hangs: bool) -> Vec<u32> {
         let mut failed = Vec::new();
         while failed.len() < count as usize
-            && let Some(line) = self.sites[server.index()].lines.lowest_in_service()
+            && let Some(line) = self.servers[server].lines.lowest_in_service()
         {
             let part = scenario::Part::Line(server);
             self.emit_fault(part, Some(line));
@@ -482,10 +474,10 @@ impl Core<'_, '_> {
     /// Repairs the lines taken out by the oldest unrepaired occurrence of fault `index`.
     fn repair_lines(&mut self, server: ServerId, index: u32) {
         let lines = self.faults.states[index as usize].failed_lines.pop_front().unwrap_or_default();
-        let part = self.scenario.faults[index as usize].part;
+        let part = self.context.scenario.faults[index as usize].part;
         for line in lines {
             self.emit_repair(part, Some(line));
-            let site = &mut self.sites[server.index()];
+            let site = &mut self.servers[server];
             site.lines.repair_line(line);
             site.lines.unstick(line);
             self.offer_idle_line(server);
@@ -497,42 +489,22 @@ impl Core<'_, '_> {
     /// whether the line is now stuck, that is, stays busy because the far end does not clear the
     /// call.
     pub(super) fn try_stick_line(&mut self, server: ServerId, line: u32, call: u32) -> bool {
-        let site = &mut self.sites[server.index()];
+        let site = &mut self.servers[server];
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
-        site.lines.stick(self.now, line, call);
+        site.lines.stick(self.context.now, line, call);
         self.emit_fault(scenario::Part::Hook(server), Some(line));
         self.start_outage(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
         self.faults.states[index as usize].failed_lines.push_back(vec![line]);
-        if let Some(repair_time) = self.sample_repair_time(index) {
-            self.request_repair(index, repair_time);
+        if let Some(repair_time) = self.faults.sample_repair_time(self.context.scenario, index) {
+            self.faults.request_repair(&mut self.context, index, repair_time);
         }
         true
     }
 
-    /// Sets the speed of image processing to the smallest factor among the active slowdown faults.
-    fn update_imaging_speed(&mut self, server: ServerId) {
-        let site = &mut self.sites[server.index()];
-        let faults = &self.scenario.faults;
-        let factors = site.slowed_by.iter().filter_map(|&fault| faults[fault as usize].slows_to);
-        if let Some(done_at) = site.imaging.slow_to(self.now, factors.fold(1.0, f64::min)) {
-            let event = self.queue.push_cancellable(done_at, SimEvent::ImagingDone { server });
-            if let Some(previous) = site.imaging_event.replace(event) {
-                self.queue.cancel(previous);
-            }
-        }
-    }
-
-    /// Notifies the node if image processing is working at full speed again.
-    fn notify_if_imaging_healthy(&mut self, server: ServerId) {
-        if self.sites[server.index()].imaging.is_healthy() {
-            self.enqueue_input(server, Input::Usable(Part::Imaging));
-        }
-    }
-
     /// Fails one line and drops the call on it, if any. See [`Self::fail_lines`] for `hangs`.
     fn fail_line(&mut self, server: ServerId, line: u32, hangs: bool) {
-        let lines = &mut self.sites[server.index()].lines;
-        let token = lines.fail_line(self.now, line);
+        let lines = &mut self.servers[server].lines;
+        let token = lines.fail_line(self.context.now, line);
         if hangs {
             lines.hang_line(line);
         }
@@ -552,21 +524,26 @@ impl Core<'_, '_> {
                 self.abort_document_transfers(server);
                 self.dispatch_event(server, station::Event::StorageFailed);
                 // A shared queue assigns faxes unasked, so a worker must notice even if nothing is lost.
-                if self.assumptions.has_queue && server != self.scenario.queue_id() {
-                    self.enqueue_input(server, Input::StorageFailed);
+                if self.context.assumptions.has_queue && server != self.context.scenario.queue_id()
+                {
+                    self.context.enqueue_input(server, Input::StorageFailed);
                 }
-                self.follow_ups.push_back(FollowUp::RedirectSubmissions);
+                self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
             scenario::Part::Imaging(server) => {
-                let jobs = self.stop_imaging(server);
+                let jobs = self.servers.stop_imaging(&mut self.context, server);
                 self.dispatch_event(server, station::Event::ImagingFailed(&jobs));
             }
             scenario::Part::Server(server) => self.stop_server(server),
             scenario::Part::Lan(lan) => {
-                self.with_lan_model(|lans, now, sink| lans.set_lan_up(now, lan, false, sink));
+                self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+                    lans.set_lan_up(now, lan, false, sink)
+                });
             }
             scenario::Part::Bridge(bridge) => {
-                self.with_lan_model(|lans, now, sink| lans.set_bridge_up(now, bridge, false, sink));
+                self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+                    lans.set_bridge_up(now, bridge, false, sink)
+                });
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, false),
             scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, false),
@@ -587,39 +564,33 @@ impl Core<'_, '_> {
             scenario::Part::Imaging(server) => {
                 // The repair has no document to start on. The node was notified of the failure
                 // immediately, so it has queued none since.
-                let next_done_at = self.sites[server.index()].imaging.repair(self.now);
+                let next_done_at = self.servers[server].imaging.repair(self.context.now);
                 assert!(next_done_at.is_none(), "a failed image processor accepts no documents");
-                self.notify_if_imaging_healthy(server);
+                self.servers.notify_if_imaging_healthy(&mut self.context, server);
             }
             scenario::Part::Server(server) => self.start_server(server),
             scenario::Part::Lan(lan) => {
-                self.with_lan_model(|lans, now, sink| lans.set_lan_up(now, lan, true, sink));
+                self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+                    lans.set_lan_up(now, lan, true, sink)
+                });
             }
             scenario::Part::Bridge(bridge) => {
-                self.with_lan_model(|lans, now, sink| lans.set_bridge_up(now, bridge, true, sink));
+                self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+                    lans.set_bridge_up(now, bridge, true, sink)
+                });
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, true),
             scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, true),
         }
     }
 
-    /// Stops image processing and returns the jobs that were queued or in progress.
-    fn stop_imaging(&mut self, server: ServerId) -> Vec<JobId> {
-        let site = &mut self.sites[server.index()];
-        if let Some(key) = site.imaging_event.take() {
-            self.queue.cancel(key);
-        }
-        let lost_tokens = site.imaging.fail(self.now).into_iter();
-        lost_tokens.map(|token| site.imaging_jobs.remove(token as usize).id()).collect()
-    }
-
     /// Notifies the node that its disk has failed. The references to the jobs lost with the disk
     /// are dropped only after the node has handled this, because it may still report on those jobs.
     pub(super) fn notify_storage_failure(&mut self, server: ServerId) {
-        let lost_jobs = std::mem::take(&mut self.sites[server.index()].lost_documents);
+        let lost_jobs = std::mem::take(&mut self.servers[server].lost_documents);
         self.step_node(server, Input::StorageFailed);
         for job in lost_jobs {
-            self.fail_submission(server, job.id());
+            self.faxes.fail_submission(&mut self.context, server, job.id());
             self.on_copy_removed(server, job.id());
             self.update_backlog(job.id());
         }
@@ -628,42 +599,46 @@ impl Core<'_, '_> {
     fn stop_server(&mut self, server: ServerId) {
         self.pin_journal_jobs(server);
         self.record_availability(server, false);
-        let site = &mut self.sites[server.index()];
-        site.stopped_at = Some(self.now);
+        let site = &mut self.servers[server];
+        site.stopped_at = Some(self.context.now);
         site.detected_by.clear();
         site.unreachable_peers.clear();
         site.incarnation += 1;
         site.calls_awaiting_space.clear();
         let imaging_had_failed = site.imaging.is_failed();
-        self.stop_imaging(server);
+        self.servers.stop_imaging(&mut self.context, server);
         if !imaging_had_failed {
             // `stop_imaging` marked image processing as failed only to empty its queue, so undo
             // that.
-            self.sites[server.index()].imaging.repair(self.now);
+            self.servers[server].imaging.repair(self.context.now);
         }
         self.dispatch_event(server, station::Event::Stopped);
         self.break_sessions(server);
-        self.fail_unaccepted_submissions(server);
+        self.faxes.fail_unaccepted_submissions(&mut self.context, server);
         self.redirect_queued_submissions();
     }
 
     /// Records in the availability metrics that `server` went up or down.
     pub(super) fn record_availability(&mut self, server: ServerId, is_up: bool) {
-        self.sites[server.index()].uptime.set(self.now, is_up.into());
-        self.faults.availability.record_change(self.now, server, if is_up { 1 } else { -1 });
+        self.servers[server].uptime.set(self.context.now, is_up.into());
+        self.faults.availability.record_change(
+            self.context.now,
+            server,
+            if is_up { 1 } else { -1 },
+        );
     }
 
     /// Keeps alive all jobs that the journal of `server` may mention, until the server has replayed
     /// it. Does nothing under protocols whose nodes are not told how their transfers and calls
     /// ended.
     pub(super) fn pin_journal_jobs(&mut self, server: ServerId) {
-        if self.reports_how_transfers_end() && self.sites[server.index()].journal_pin.is_none() {
-            self.sites[server.index()].journal_pin = Some(self.faxes.pin_for_journal());
+        if self.context.reports_how_transfers_end() && self.servers[server].journal_pin.is_none() {
+            self.servers[server].journal_pin = Some(self.faxes.pin_for_journal());
         }
     }
 
     pub(super) fn unpin_journal_jobs(&mut self, server: ServerId) {
-        let Some(pin) = self.sites[server.index()].journal_pin.take() else { return };
+        let Some(pin) = self.servers[server].journal_pin.take() else { return };
         for job in self.faxes.release_journal_pin(pin) {
             self.remove_job(job);
         }
@@ -674,11 +649,11 @@ impl Core<'_, '_> {
         // lost.
         self.break_sessions(server);
         self.record_availability(server, true);
-        if let Some(stopped_at) = self.sites[server.index()].stopped_at.take() {
-            self.emit(&TraceEvent::RunsAgain { server, after: self.now.since(stopped_at) });
+        if let Some(stopped_at) = self.servers[server].stopped_at.take() {
+            self.emit(&TraceEvent::RunsAgain { server, after: self.context.now.since(stopped_at) });
         }
         self.start_turnarounds_after_restart(server);
-        let site = &mut self.sites[server.index()];
+        let site = &mut self.servers[server];
         let draining = site.active_drains > 0;
         let congested = self.lans.model().is_congested(site.lan);
         self.dispatch_event(server, station::Event::Restarted { congested, draining });
@@ -686,19 +661,13 @@ impl Core<'_, '_> {
         self.notify_space_freed(server);
         self.redirect_queued_submissions();
     }
+}
 
-    pub(super) fn schedule_background_traffic(&mut self) {
-        for (index, lan) in self.scenario.lans.iter().enumerate() {
-            for (stage, background) in lan.other_traffic.iter().enumerate() {
-                let event = SimEvent::BackgroundTraffic { lan: index.into(), stage: stage as u32 };
-                self.queue.push(background.at, event);
-            }
+pub(super) fn schedule_background_traffic(context: &mut Context<'_>) {
+    for (index, lan) in context.scenario.lans.iter().enumerate() {
+        for (stage, background) in lan.other_traffic.iter().enumerate() {
+            let event = SimEvent::BackgroundTraffic { lan: index.into(), stage: stage as u32 };
+            context.queue.push(background.at, event);
         }
-    }
-
-    /// Applies the background load at index `stage` of the LAN's `other_traffic` list.
-    pub(super) fn on_background_traffic(&mut self, lan: LanId, stage: u32) {
-        let load = self.scenario.lans[lan.index()].other_traffic[stage as usize].load;
-        self.with_lan_model(|lans, now, sink| lans.set_other_traffic(now, lan, load, sink));
     }
 }

@@ -75,6 +75,12 @@ impl RunLimits {
     pub(super) fn check(&self) -> Result<(), RunStopped> {
         self.exceeded.as_deref().cloned().map(RunStopped::LimitExceeded).map_or(Ok(()), Err)
     }
+
+    #[cold]
+    fn stop_at(&mut self, now: Time, limit: Limit) {
+        let place = format!("run stopped at {:.0} s", now.since(Time::ZERO).as_secs_f64());
+        self.exceeded = Some(Box::new(limit.error(place)));
+    }
 }
 
 impl Core<'_, '_> {
@@ -86,14 +92,14 @@ impl Core<'_, '_> {
         };
         let alive = count.saturating_mul(recipients).saturating_add(self.faxes.alive_count());
         if alive > FAXES_ALIVE.maximum {
-            self.stop_at(FAXES_ALIVE);
+            self.limits.stop_at(self.context.now, FAXES_ALIVE);
         }
     }
 
     /// Stops the run if a protocol sends messages faster than the LANs can ever carry them.
     pub(super) fn check_room_for_message(&mut self) {
         if self.lans.sessions().transfer_count() as u64 >= MESSAGES_IN_TRANSIT.maximum {
-            self.stop_at(MESSAGES_IN_TRANSIT);
+            self.limits.stop_at(self.context.now, MESSAGES_IN_TRANSIT);
         }
     }
 
@@ -104,14 +110,8 @@ impl Core<'_, '_> {
         if self.limits.page_bound > PAGES_ALIVE.maximum {
             self.limits.page_bound = self.faxes.iter().map(|job| u64::from(job.page_count())).sum();
             if self.limits.page_bound > PAGES_ALIVE.maximum {
-                self.stop_at(PAGES_ALIVE);
+                self.limits.stop_at(self.context.now, PAGES_ALIVE);
             }
         }
-    }
-
-    #[cold]
-    fn stop_at(&mut self, limit: Limit) {
-        let place = format!("run stopped at {:.0} s", self.now.since(Time::ZERO).as_secs_f64());
-        self.limits.exceeded = Some(Box::new(limit.error(place)));
     }
 }

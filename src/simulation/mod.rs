@@ -20,6 +20,7 @@
 mod availability;
 mod call_loads;
 mod connections;
+mod context;
 mod drain;
 mod faults;
 mod faxes;
@@ -34,15 +35,10 @@ mod reachability;
 mod reactions;
 mod send_path;
 mod servers;
-mod standby;
 mod state_summary;
 mod telephony;
 #[cfg(test)]
 mod tests;
-
-use std::collections::VecDeque;
-
-use slab::Slab;
 
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
@@ -71,24 +67,25 @@ pub use observer::{
     Takeover, TraceEvent,
 };
 
-use crate::engine::{Digest, DigestLevel, EventQueue, RandomStreams};
+use crate::engine::{Digest, DigestLevel, RandomStreams};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
-use crate::protocol::{Assumptions, ClusterLayout, Input, ServerSetup, Timer};
+use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
 use crate::scenario::{PeerTopology, Scenario};
-use crate::station::DiagnosisRequest;
 use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
-use faults::Faults;
+use context::Context;
+use drain::schedule_drains;
+use faults::{Faults, schedule_background_traffic};
 use faxes::Faxes;
-use faxes::references::JobRef;
+use faxes::reading::schedule_poll;
 use lans::Lans;
 use lans::failure_detector::HeartbeatScheduler;
 use metrics::service::ServiceTracker;
 use outages::Outages;
+use servers::Servers;
 use servers::events::StepState;
-use servers::site::Site;
 use telephony::Telephony;
 
 /// An entry in the event queue. Holds only IDs.
@@ -216,21 +213,11 @@ type Core<'s, 'o> = RunState<'s, dyn Observer + 'o>;
 
 /// The state of a run. A reference to it coerces to a reference to a [`Core`].
 struct RunState<'s, O: ?Sized> {
-    scenario: &'s Scenario,
-    /// The protocol's assumptions about its environment.
-    assumptions: Assumptions,
-    now: Time,
+    context: Context<'s>,
     /// The time limit passed to the latest [`Simulation::advance`].
     time_limit: Time,
-    queue: EventQueue<SimEvent>,
-    follow_ups: VecDeque<FollowUp>,
-    /// The servers, followed by the shared queue if there is one.
-    sites: Vec<Site>,
-    peers: PeerTopology<'s>,
+    servers: Servers<'s>,
     step_state: StepState,
-    /// Diagnoses in progress. Each has its request, the incarnation of its server (the number of
-    /// times that the server has stopped), and a reference that keeps its job in memory.
-    diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
     pool_bounds: servers::ideal_pool::PoolSpaceBounds,
     pool_queue: servers::pool_queue::PoolQueue,
     limits: limits::RunLimits,
@@ -239,12 +226,9 @@ struct RunState<'s, O: ?Sized> {
     faxes: Faxes,
     faults: Faults,
     outages: Outages,
-    standbys: Vec<standby::StandbyState>,
     service: ServiceTracker<'s>,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
-    /// The run's fingerprint so far.
-    digest: Digest,
     /// The start of the current measurement period.
     measured_since: Time,
     /// Sees each event before `observer` does, without the cost of a dynamic call.
@@ -325,32 +309,23 @@ impl<'s, O: Observer> Simulation<'s, O> {
         observer: O,
     ) -> Self {
         let streams = RandomStreams::new(scenario.seed, 0);
-        let peers = PeerTopology::new(scenario);
-        let (sites, heartbeats) = build_sites(scenario, rules, &peers);
+        let (servers, heartbeats) = build_servers(scenario, rules);
         let state = RunState {
-            scenario,
-            assumptions: rules.assumptions(),
-            now: Time::ZERO,
+            context: Context::new(scenario, rules.assumptions()),
             time_limit: Time::ZERO,
-            queue: EventQueue::new(),
-            follow_ups: VecDeque::new(),
-            peers,
             step_state: StepState::new(scenario, rules, &streams, observer.follows_steps()),
-            diagnoses: Slab::new(),
             pool_bounds: servers::ideal_pool::PoolSpaceBounds::default(),
             pool_queue: servers::pool_queue::PoolQueue::default(),
             limits: limits::RunLimits::start(),
-            lans: Lans::new(scenario, &sites, heartbeats),
-            telephony: Telephony::new(scenario, sites.len(), &streams),
+            lans: Lans::new(scenario, &servers, heartbeats),
+            telephony: Telephony::new(scenario, servers.len(), &streams),
             faxes: Faxes::new(scenario, &streams),
             faults: Faults::new(scenario, &streams),
             outages: Outages::default(),
-            standbys: Vec::new(),
             service: ServiceTracker::new(),
             event_count: 0,
-            digest: Digest::default(),
             measured_since: Time::ZERO,
-            sites,
+            servers,
             collector,
             is_observed: !observer.ignores_everything(),
             observer,
@@ -408,53 +383,32 @@ impl<'s, O: Observer> Simulation<'s, O> {
 impl Core<'_, '_> {
     /// Schedules the first events and starts the nodes.
     fn start(&mut self) {
-        let scenario = self.scenario;
-        self.schedule_background_traffic();
+        let scenario = self.context.scenario;
+        schedule_background_traffic(&mut self.context);
         self.schedule_faults();
-        self.schedule_drains();
+        schedule_drains(&mut self.context);
         self.schedule_facsimile_hours();
-        self.start_background_calls();
-        self.start_traffic();
+        self.telephony.start_background_calls(&mut self.context);
+        self.faxes.start_traffic(&mut self.context);
         for terminal in 0..scenario.terminals.len() {
-            self.schedule_poll(terminal.into());
+            schedule_poll(&mut self.context, terminal.into());
         }
         if scenario.warm_up > Span::ZERO {
-            self.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
+            self.context.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
         }
         // Nodes get the same input at their first start as after a restart.
-        for server in 0..self.sites.len() {
-            self.enqueue_input(server.into(), Input::Restarted);
+        for server in self.servers.ids() {
+            self.context.enqueue_input(server, Input::Restarted);
         }
-        self.park_standbys();
+        self.servers.park_standbys(&mut self.context);
         if reachability::has_narrow_trunk(scenario) {
             self.update_service_state();
         }
         self.run_follow_ups();
     }
 
-    /// Whether nodes get session feedback: they are told how their transfers and calls ended. See
-    /// [`Assumptions::sessions_tell`]. Without this feedback, a partly received document counts as
-    /// stored.
-    const fn reports_how_transfers_end(&self) -> bool {
-        self.assumptions.sessions_tell
-    }
-
-    /// Whether clients track jobs by ID; see [`Assumptions::clients_know_jobs`].
-    const fn clients_know_jobs(&self) -> bool {
-        self.assumptions.clients_know_jobs
-    }
-
     fn run_to_end(&mut self, progress: Progress) -> Result<(), RunStopped> {
-        self.run_until(Time::ZERO + self.scenario.length, progress)
-    }
-
-    /// Splits the measurement period into `count` equal intervals and returns the time at which
-    /// `elapsed_count` of them have elapsed.
-    fn end_of_interval(&self, elapsed_count: usize, count: usize) -> Time {
-        let Scenario { warm_up, length, .. } = self.scenario;
-        let measured_nanos = u128::from(length.as_nanos() - warm_up.as_nanos());
-        let elapsed_nanos = measured_nanos * elapsed_count as u128 / count as u128;
-        Time::ZERO + *warm_up + Span::from_nanos(elapsed_nanos as u64)
+        self.run_until(Time::ZERO + self.context.scenario.length, progress)
     }
 
     /// Runs up to and including `end`.
@@ -466,13 +420,13 @@ impl Core<'_, '_> {
                 if handled.is_multiple_of(EVENTS_PER_AUDIT) {
                     self.audit();
                 }
-                if !progress(self.now) {
+                if !progress(self.context.now) {
                     return Err(RunStopped::Cancelled);
                 }
             }
         }
         self.limits.check()?;
-        self.now = end;
+        self.context.now = end;
         self.audit();
         Ok(())
     }
@@ -483,24 +437,24 @@ impl Core<'_, '_> {
         if self.limits.is_exceeded() || !self.handle_next_event(end) {
             return false;
         }
-        if !self.follow_ups.is_empty() || self.faxes.has_unreferenced() {
+        if !self.context.follow_ups.is_empty() || self.faxes.has_unreferenced() {
             self.run_follow_ups();
         }
         if self.is_observed {
-            self.observer.after_event(self.now, self.event_count, &self.digest);
+            self.observer.after_event(self.context.now, self.event_count, &self.context.digest);
         }
         true
     }
 
     /// Handles the next event without its follow-ups. Returns `false` if no event is due by `end`.
     fn handle_next_event(&mut self, end: Time) -> bool {
-        let Some((now, event)) = self.queue.pop_until(end) else { return false };
-        self.now = now;
+        let Some((now, event)) = self.context.queue.pop_until(end) else { return false };
+        self.context.now = now;
         // The number of heartbeat events depends on the observer, because the heartbeats of an idle
         // period are merged for some observers. These events are therefore neither counted nor
         // included in the digest.
         if !matches!(event, SimEvent::HeartbeatsDue) {
-            self.digest.fold(DigestLevel::Timing, now.as_nanos());
+            self.context.digest.fold(DigestLevel::Timing, now.as_nanos());
             self.event_count += 1;
         }
         self.handle_event(event);
@@ -512,9 +466,13 @@ impl Core<'_, '_> {
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
             SimEvent::SpacedArrival { flow } => self.generate_document(flow),
             SimEvent::Lan(event) => {
-                self.with_lan_model(|lans, now, sink| lans.handle(now, event, sink));
+                self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+                    lans.handle(now, event, sink)
+                });
             }
-            SimEvent::BackgroundTraffic { lan, stage } => self.on_background_traffic(lan, stage),
+            SimEvent::BackgroundTraffic { lan, stage } => {
+                self.lans.on_background_traffic(&mut self.context, lan, stage)
+            }
             SimEvent::CallStep { call } => self.on_call_step(call),
             SimEvent::TurnaroundEnds { turnaround } => self.on_turnaround_ended(turnaround),
             SimEvent::HoldEnds { server, job } => self.on_hold_timeout(server, job),
@@ -529,9 +487,13 @@ impl Core<'_, '_> {
             SimEvent::Redial { job } => self.dial_from_facsimile(job),
             SimEvent::SendWindowOpens => self.on_send_window_open(),
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
-            SimEvent::BackgroundCall { trunk } => self.on_background_call(trunk),
+            SimEvent::BackgroundCall { trunk } => {
+                self.telephony.on_background_call(&mut self.context, trunk)
+            }
             SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),
-            SimEvent::TrunkAdmitsCalls { trunk } => self.review_call_rate(trunk),
+            SimEvent::TrunkAdmitsCalls { trunk } => {
+                self.telephony.review_call_rate(&mut self.context, trunk)
+            }
             SimEvent::CallTimeLimit { call } => self.on_call_time_limit(call),
             SimEvent::Overdue { job } => self.on_client_expiry(job),
             SimEvent::HeartbeatsDue => self.on_heartbeats_due(),
@@ -556,14 +518,14 @@ impl Core<'_, '_> {
     /// referenced.
     fn run_follow_ups(&mut self) {
         loop {
-            while let Some(follow_up) = self.follow_ups.front() {
+            while let Some(follow_up) = self.context.follow_ups.front() {
                 // Steps are by far the most frequent, and are read in place to save a copy.
                 if let FollowUp::Step(server, input) = *follow_up {
-                    self.follow_ups.pop_front();
+                    self.context.follow_ups.pop_front();
                     self.step_node_with(server, &input);
                 } else {
                     let follow_up = *follow_up;
-                    self.follow_ups.pop_front();
+                    self.context.follow_ups.pop_front();
                     self.run_follow_up(&follow_up);
                 }
             }
@@ -582,10 +544,12 @@ impl Core<'_, '_> {
                 Some(group) => self.on_group_heartbeat(group),
                 None => self.on_transfer_arrived(token),
             },
-            FollowUp::Congestion(lan, congested) => self.on_congestion_changed(lan, congested),
+            FollowUp::Congestion(lan, congested) => {
+                self.lans.on_congestion_changed(&mut self.context, lan, congested)
+            }
             FollowUp::SpaceFreed(server) => self.on_space_freed(server),
             FollowUp::Resubmit(job) => self.resubmit_if_needed(job),
-            FollowUp::JournalReplayed(server) if !self.sites[server.index()].is_up() => {}
+            FollowUp::JournalReplayed(server) if !self.servers[server].is_up() => {}
             FollowUp::JournalReplayed(server) => self.unpin_journal_jobs(server),
             FollowUp::ReviewRedundancy => self.review_redundancy(),
             FollowUp::Crash(fault) => self.on_fault(fault),
@@ -600,17 +564,9 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Queues `input` for `server`, behind the other follow-ups of this instant.
-    pub(super) fn enqueue_input(&mut self, server: ServerId, input: Input) {
-        self.follow_ups.push_back(FollowUp::Step(server, input));
-    }
-
     /// See [`Simulation::audit`].
     fn audit(&self) {
-        for site in &self.sites {
-            site.station.storage.audit();
-            site.audit_reservations();
-        }
+        self.servers.audit();
         self.faxes.stats().ledger().audit();
     }
 
@@ -620,20 +576,14 @@ impl Core<'_, '_> {
     }
 
     fn reset_all_metrics(&mut self) {
-        self.measured_since = self.now;
-        for site in &mut self.sites {
-            site.occupancy.reset(self.now);
-            site.imaging.reset_measures(self.now);
-            site.lines.reset_measures(self.now);
-            site.waiting_for_line.reset(self.now);
-            site.uptime.reset(self.now);
-        }
-        self.telephony.reset_metrics(self.now);
-        self.faxes.reset_metrics(self.now);
-        self.faults.reset_metrics(self.now);
-        self.outages.reset_metrics(self.now);
-        self.lans.reset_metrics(self.now);
-        self.service.reset(self.now);
+        self.measured_since = self.context.now;
+        self.servers.reset_metrics(self.context.now);
+        self.telephony.reset_metrics(self.context.now);
+        self.faxes.reset_metrics(self.context.now);
+        self.faults.reset_metrics(self.context.now);
+        self.outages.reset_metrics(self.context.now);
+        self.lans.reset_metrics(self.context.now);
+        self.service.reset(self.context.now);
     }
 
     /// Ends the run: settles the jobs that are lost for good, reports the jobs still in flight to
@@ -651,7 +601,11 @@ impl Core<'_, '_> {
             .map(|job| {
                 (
                     faxes::ledger::settlement(job),
-                    faxes::ledger::latency_breakdown(job, self.now, self.scenario.late_after),
+                    faxes::ledger::latency_breakdown(
+                        job,
+                        self.context.now,
+                        self.context.scenario.late_after,
+                    ),
                 )
             })
             .collect();
@@ -667,20 +621,20 @@ impl Core<'_, '_> {
         }
         let remaining: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
         for (job, arrived) in remaining {
-            self.report_missing_result(job, self.now.since(arrived));
+            self.report_missing_result(job, self.context.now.since(arrived));
         }
         self.faxes.stats().ledger().audit();
         let fault_streams = self.faults.streams();
         for stream in
             self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.used_streams())
         {
-            stream.fold_into(&mut self.digest);
+            stream.fold_into(&mut self.context.digest);
         }
         let resources = metrics::ResourceMetrics::read(self);
         FinishedRun {
             observer: (),
             ledger: *self.faxes.stats().ledger(),
-            digest: self.digest,
+            digest: self.context.digest,
             events: self.event_count,
             parts: resources,
         }
@@ -697,35 +651,20 @@ fn policy_rules(scenario: &Scenario) -> Rules {
 }
 
 /// Builds the servers with their nodes, and the scheduler of their heartbeats.
-fn build_sites(
-    scenario: &Scenario,
-    rules: &Rules,
-    peers: &PeerTopology<'_>,
-) -> (Vec<Site>, HeartbeatScheduler) {
-    let specs = scenario.sites();
-    let setups = servers::site::node_setups(scenario, rules, peers);
+fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, HeartbeatScheduler) {
+    let peers = PeerTopology::new(scenario);
+    let setups = servers::site::node_setups(scenario, rules, &peers);
     let nodes = build_nodes(scenario, rules, &setups);
     // Heartbeats can be batched only if every node declares the heartbeat it would send.
     let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
     let heartbeat_interval_and_misses =
         rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
-    let mut nodes = nodes.into_iter();
-    let mut sites: Vec<_> =
-        specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
-    for (site, setup) in sites.iter_mut().zip(&setups) {
-        site.set_behaviour(scenario.behaviour_of(setup.id));
-        if rules.assumptions().copies > 1 {
-            let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
-            let capacities = peers.map(|peer| specs[peer.index()].storage);
-            site.max_peer_capacity = capacities.max().unwrap_or_default();
-        }
-    }
     let heartbeats = HeartbeatScheduler::new(
         scenario,
         heartbeat_interval_and_misses,
         setups.iter().map(|setup| &*setup.peers),
     );
-    (sites, heartbeats)
+    (Servers::new(scenario, rules, peers, &setups, nodes), heartbeats)
 }
 
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support

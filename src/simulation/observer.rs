@@ -111,10 +111,10 @@ impl Core<'_, '_> {
     #[inline(always)]
     pub(super) fn emit(&mut self, event: &TraceEvent) {
         if let Some(collector) = &mut self.collector {
-            collector.see(self.now, event);
+            collector.see(self.context.now, event);
         }
         if self.is_observed {
-            self.observer.see(self.now, event);
+            self.observer.see(self.context.now, event);
         }
     }
 
@@ -123,10 +123,10 @@ impl Core<'_, '_> {
     pub(super) fn emit_annotation(&mut self, kind: AnnotationKind) {
         let annotation = Annotation(kind);
         if let Some(collector) = &mut self.collector {
-            collector.annotate(self.now, &annotation);
+            collector.annotate(self.context.now, &annotation);
         }
         if self.is_observed {
-            self.observer.annotate(self.now, &annotation);
+            self.observer.annotate(self.context.now, &annotation);
         }
     }
 
@@ -134,10 +134,10 @@ impl Core<'_, '_> {
     #[inline(always)]
     pub(super) fn emit_latency(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
         if let Some(collector) = &mut self.collector {
-            collector.reckon(self.now, job, breakdown);
+            collector.reckon(self.context.now, job, breakdown);
         }
         if self.is_observed {
-            self.observer.reckon(self.now, job, breakdown);
+            self.observer.reckon(self.context.now, job, breakdown);
         }
     }
 }

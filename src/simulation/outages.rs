@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::Part;
+use super::faxes::jobs::Job;
+use crate::ids::{Part, ServerId};
 use crate::record::findings::{Downtime, PartState};
 use crate::units::{Span, Time};
 
@@ -169,5 +170,20 @@ impl Outages {
             )
         };
         self.history.iter().map(downtime).collect()
+    }
+
+    pub(super) fn part_if_down(&self, part: Part) -> Option<Part> {
+        self.down().contains(&part).then_some(part)
+    }
+
+    /// Returns `Part::Line` if some lines of `server` have failed, or else `Part::Hook` if some are
+    /// stuck off-hook.
+    pub(super) fn failed_lines(&self, server: ServerId) -> Option<Part> {
+        self.part_if_down(Part::Line(server)).or_else(|| self.part_if_down(Part::Hook(server)))
+    }
+
+    /// Returns a part whose failure may have caused the protocol to lose or duplicate this fax.
+    pub(super) fn suspected_part(&self, job: &Job) -> Option<Part> {
+        job.attribution.affected_by.or_else(|| self.any_down_since(job.arrived))
     }
 }

@@ -24,7 +24,7 @@ pub(crate) struct Pause {
 impl Core<'_, '_> {
     /// Pauses `server` until `until`, or extends its current pause.
     pub(super) fn pause_server(&mut self, server: ServerId, until: Time) {
-        let site = &mut self.sites[server.index()];
+        let site = &mut self.servers[server];
         if let Some(pause) = &mut site.pause {
             return pause.until = pause.until.max(until);
         }
@@ -35,7 +35,7 @@ impl Core<'_, '_> {
             sim.emit(&TraceEvent::pause_started(server));
             // Keep in memory the jobs that the server's journal (its durable log) may mention.
             sim.pin_journal_jobs(server);
-            sim.sites[server.index()].pause = Some(Pause { until, deferred_inputs: Vec::new() });
+            sim.servers[server].pause = Some(Pause { until, deferred_inputs: Vec::new() });
             sim.record_availability(server, false);
             sim.drop_all_calls(server, CallEnd::Broken);
             sim.redirect_queued_submissions();
@@ -46,8 +46,8 @@ impl Core<'_, '_> {
     /// instead of resuming, once the pause has ended and the crash has been repaired. To this end,
     /// the pause counts as one more failure of the server, which `resume_server` repairs.
     fn keep_down_until(&mut self, server: ServerId, until: Time) {
-        let previous = self.sites[server.index()].stays_down_until;
-        self.sites[server.index()].stays_down_until = previous.max(Some(until));
+        let previous = self.servers[server].stays_down_until;
+        self.servers[server].stays_down_until = previous.max(Some(until));
         if previous.is_none() {
             self.fail_part(Part::Server(server));
         }
@@ -69,7 +69,7 @@ impl Core<'_, '_> {
             .job()
             .filter(|&job| self.faxes.is_alive(job))
             .map(|job| self.faxes.reference(job));
-        let Some(pause) = &mut self.sites[server.index()].pause else { return false };
+        let Some(pause) = &mut self.servers[server].pause else { return false };
         match input {
             Input::StorageFailed => return false,
             // This is the result of a heartbeat call. Drop it: the pause broke the call, so the
@@ -83,18 +83,18 @@ impl Core<'_, '_> {
     /// If the pause of `server` is over, resumes the server. If the server has also crashed, ends
     /// the pause's share of its downtime instead (see `keep_down_until`).
     pub(super) fn resume_server(&mut self, server: ServerId) {
-        let now = self.now;
-        if self.sites[server.index()].stays_down_until.take_if(|until| *until <= now).is_some() {
+        let now = self.context.now;
+        if self.servers[server].stays_down_until.take_if(|until| *until <= now).is_some() {
             return self.repair_part(Part::Server(server));
         }
-        if self.sites[server.index()].paused_until().is_none_or(|until| until > self.now) {
+        if self.servers[server].paused_until().is_none_or(|until| until > self.context.now) {
             return;
         }
         let Some(pause) = self.end_pause(server) else { return };
         for &(input, _) in &pause.deferred_inputs {
-            self.enqueue_input(server, input);
+            self.context.enqueue_input(server, input);
         }
-        self.follow_ups.push_back(super::FollowUp::JournalReplayed(server));
+        self.context.follow_ups.push_back(super::FollowUp::JournalReplayed(server));
         self.offer_all_idle_lines(server);
         self.offer_lines_to_dispatcher(server);
         self.notify_space_freed(server);
@@ -104,7 +104,7 @@ impl Core<'_, '_> {
 
     /// Ends and returns the pause of `server`, if there is one.
     fn end_pause(&mut self, server: ServerId) -> Option<Pause> {
-        let pause = self.sites[server.index()].pause.take()?;
+        let pause = self.servers[server].pause.take()?;
         self.emit(&TraceEvent::pause_ended(server));
         self.record_availability(server, true);
         self.end_outage(Part::Server(server), PartState::Paused);

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::Core;
 use super::health_check::HealthCheck;
-use super::standby::StandbyState;
+use super::servers::standby::StandbyState;
 use crate::ids::{Part, ServerId};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
@@ -104,13 +104,14 @@ impl Core<'_, '_> {
     /// Returns the reactions now, and at each later time at which a health check will change its
     /// verdict unless something else happens first.
     pub(super) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
-        let takeovers: Vec<_> = self.standbys.iter().filter_map(StandbyState::takeover).collect();
+        let takeovers: Vec<_> =
+            self.servers.standbys().iter().filter_map(StandbyState::takeover).collect();
         let mut upcoming = Vec::new();
-        let mut next = Some(self.now);
+        let mut next = Some(self.context.now);
         while let Some(at) = next {
             let out_of_rotation = self.out_of_rotation_at(at);
             upcoming.push((at, Reactions { takeovers: takeovers.clone(), out_of_rotation }));
-            next = self.next_health_verdict_after(at);
+            next = self.telephony.next_health_verdict_after(at);
         }
         upcoming
     }

@@ -21,7 +21,7 @@ use super::{Core, FollowUp, SimEvent};
 use crate::ids::{self, FacsimileId, JobId, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
-use crate::protocol::{CallEnd, CallResult, Header, Input, Medium, Message, Node, Output, Request};
+use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, CallFact};
 use crate::station;
@@ -34,10 +34,10 @@ impl Core<'_, '_> {
     /// once.
     pub(super) fn start_submission(&mut self, id: JobId) {
         if let Some(at) = self.faxes.get(id).expires {
-            let key = self.queue.push_cancellable(at, SimEvent::Overdue { job: id });
+            let key = self.context.queue.push_cancellable(at, SimEvent::Overdue { job: id });
             self.faxes.get_mut(id).expiry_event = Some((key, self.faxes.reference(id)));
         }
-        if self.clients_know_jobs() {
+        if self.context.clients_know_jobs() {
             self.faxes.set_submission(id, SubmissionState::Pending);
             self.submit_document(id);
         } else {
@@ -53,10 +53,11 @@ impl Core<'_, '_> {
     /// Uploads the document to `server`, or rejects the job if it could never fit there.
     pub(super) fn submit_document_to(&mut self, server: ServerId, id: JobId) {
         let preferred_server =
-            self.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
+            self.context.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
         // If the preferred server is down and another one gets the document, record that failure as
         // the cause.
         let diverted_by = self
+            .outages
             .part_if_down(ids::Part::Server(preferred_server))
             .filter(|_| server != preferred_server);
         let job = self.faxes.get_mut(id);
@@ -67,14 +68,15 @@ impl Core<'_, '_> {
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
         let (terminal, sender, options) = (job.terminal, job.sender, job.options);
-        let octets = job.raw_size(&self.scenario.documents);
-        if octets > self.max_document_size(server) {
-            self.set_failure_reason(id, FailureReason::TooLarge);
+        let octets = job.raw_size(&self.context.scenario.documents);
+        if octets > self.servers.max_document_size(&self.context, server) {
+            self.faxes.set_failure_reason(id, FailureReason::TooLarge);
             self.settle_as_refused(id);
-            return self.release_client_copy(id);
+            return self.faxes.release_client_copy(id);
         }
         let mut header = Header { handling: options, ..Header::of_client(terminal) };
-        if self.assumptions.clients_mark_resubmissions && self.needs_resubmission(id) {
+        if self.context.assumptions.clients_mark_resubmissions && self.faxes.needs_resubmission(id)
+        {
             header.mark_resubmission();
         }
         let message = Message::Image { job: id, request, header };
@@ -90,13 +92,13 @@ impl Core<'_, '_> {
     /// Handles a completed upload from a terminal. If clients do not track jobs by ID, the upload
     /// also counts as the acceptance of the job.
     pub(super) fn on_submission_received(&mut self, server: ServerId, id: JobId) {
-        self.record_complete_copy(server, id);
+        self.faxes.record_complete_copy(self.context.now, server, id);
         self.dispatch_event(
             server,
             // `None` means that the document came from a terminal rather than a peer.
             station::Event::TransferComplete { document: (id, None), is_encoded: false },
         );
-        let client_keeps_document = self.clients_know_jobs();
+        let client_keeps_document = self.context.clients_know_jobs();
         let job = self.faxes.get_mut(id);
         if !client_keeps_document {
             let is_internal = job.direction == Direction::Internal;
@@ -106,7 +108,7 @@ impl Core<'_, '_> {
             }
         } else if job.submission() != SubmissionState::Released {
             self.faxes.set_submission(id, SubmissionState::ReceivedBy(server));
-            if self.assumptions.copies > 1 {
+            if self.context.assumptions.copies > 1 {
                 self.set_time_cause_at(server, id, Cause::SecondCopy);
             }
         }
@@ -120,7 +122,7 @@ impl Core<'_, '_> {
                 self.charge_time_to(id, Cause::Transfer);
             }
             self.mark_accepted(server, id);
-            self.release_client_copy(id);
+            self.faxes.release_client_copy(id);
         }
     }
 
@@ -139,7 +141,8 @@ impl Core<'_, '_> {
         let job = self.faxes.get_mut(id);
         let is_newly_accepted = !std::mem::replace(&mut job.accepted, true);
         let counted = job.counted;
-        let may_lack_copy = self.assumptions.accepts_one_copy && self.assumptions.copies > 1;
+        let may_lack_copy =
+            self.context.assumptions.accepts_one_copy && self.context.assumptions.copies > 1;
         if is_newly_accepted && may_lack_copy && !self.has_second_copy(server, id) {
             self.annotate(id, AnnotationKind::OneCopy(id));
         }
@@ -151,7 +154,7 @@ impl Core<'_, '_> {
             job.direction == Direction::Outgoing && job.circulation == Circulation::Inactive;
         self.emit_if_counted(counted, TraceEvent::Accepted { server, job: id });
         if is_plain_outgoing && let Some((key, _)) = self.faxes.get_mut(id).expiry_event.take() {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
         }
     }
 }
@@ -162,10 +165,10 @@ impl Core<'_, '_> {
     /// Passes a node's request to encode `job` to the station of `server`.
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Coding);
-        if !self.sites[server.index()].slowed_by.is_empty() {
+        if !self.servers[server].slowed_by.is_empty() {
             self.faxes.get_mut(job).attribution.affected_by = Some(ids::Part::Imaging(server));
         }
-        if self.assumptions.one_dispatcher && self.has_shared_image(job) {
+        if self.context.assumptions.one_dispatcher && self.faxes.has_shared_image(job) {
             let is_encoded = self.is_encoded_at(self.holding_server(job).unwrap_or(server), job);
             self.dispatch_event(server, station::Event::EncodeForPool { job, is_encoded });
         } else {
@@ -175,22 +178,24 @@ impl Core<'_, '_> {
 
     /// Submits `job` to the image processor of `server`.
     pub(super) fn start_encoding(&mut self, server: ServerId, job: JobId) {
-        let octets = self.faxes.get(job).imaging_work(self.scenario);
+        let octets = self.faxes.get(job).imaging_work(self.context.scenario);
         let priority = self.faxes.get(job).options.priority;
-        let site = &mut self.sites[server.index()];
+        let site = &mut self.servers[server];
         let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
-        if let Some(end) = site.imaging.submit_with_priority(self.now, token, octets, priority) {
+        if let Some(end) =
+            site.imaging.submit_with_priority(self.context.now, token, octets, priority)
+        {
             site.imaging_event =
-                Some(self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+                Some(self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
         }
     }
 
     pub(super) fn on_imaging_done(&mut self, server: ServerId) {
-        let now = self.now;
-        let site = &mut self.sites[server.index()];
+        let now = self.context.now;
+        let site = &mut self.servers[server];
         let (token, next_done_at) = site.imaging.finish(now);
         site.imaging_event = next_done_at
-            .map(|end| self.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+            .map(|end| self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
         let job_ref = site.imaging_jobs.remove(token as usize);
         let id = job_ref.id();
         if self.faxes.get(id).direction == Direction::Outgoing {
@@ -209,10 +214,10 @@ impl Core<'_, '_> {
         // A server records its wait for a line when it tries to dial. With a central dispatcher or
         // in the shared queue, there is no such attempt while the job waits, so record the wait
         // here.
-        if self.assumptions.one_dispatcher || self.is_shared_queue(server) {
+        if self.context.assumptions.one_dispatcher || self.context.is_shared_queue(server) {
             self.record_line_wait(server, id);
         }
-        let now = self.now;
+        let now = self.context.now;
         let job = self.faxes.get_mut(id);
         job.ready_at = match (job.ready_at, job.fetched_at.take()) {
             (None, _) => Some(now),
@@ -223,44 +228,6 @@ impl Core<'_, '_> {
         // `true` adds one to the number of waiting documents.
         self.faxes.update_waiting(now, true);
     }
-
-    /// Ends the wait for the first call: the call starts, a server fetches the job from the shared
-    /// queue, or the job ends without a call.
-    pub(super) fn end_dial_wait(&mut self, id: JobId) {
-        self.suspend_dial_wait(id);
-        self.faxes.get_mut(id).is_wait_suspended = false;
-    }
-
-    /// Suspends the wait for the first call, because a line is in turnaround for it. That is line
-    /// time, not waiting time.
-    pub(super) fn suspend_dial_wait(&mut self, id: JobId) {
-        let job = self.faxes.get_mut(id);
-        let is_waiting =
-            job.ready_at.is_some() && job.fetched_at.is_none() && !job.is_wait_suspended;
-        if is_waiting && job.dials == 0 && job.outcome.is_none() {
-            job.is_wait_suspended = true;
-            // `false` subtracts one from the number of waiting documents.
-            self.faxes.update_waiting(self.now, false);
-        }
-    }
-
-    /// Resumes the wait for the first call after a turnaround of `duration`.
-    pub(super) fn resume_dial_wait(&mut self, id: JobId, duration: Span) {
-        let job = self.faxes.get_mut(id);
-        if std::mem::take(&mut job.is_wait_suspended) {
-            job.ready_at = job.ready_at.map(|ready_at| (ready_at + duration).min(self.now));
-            self.faxes.update_waiting(self.now, true);
-        }
-    }
-
-    /// Records that a server has fetched the job from the shared queue to encode and send it.
-    pub(super) fn mark_fetched(&mut self, id: JobId) {
-        self.end_dial_wait(id);
-        let job = self.faxes.get_mut(id);
-        if job.ready_at.is_some() && job.dials == 0 {
-            job.fetched_at = Some(self.now);
-        }
-    }
 }
 
 /// Dialling: the server calls the facsimile.
@@ -268,7 +235,7 @@ impl Core<'_, '_> {
     /// Handles a dial that did not take place. If the fax has not expired and a line was idle,
     /// tries to route the call over the trunks anyway, so that a full trunk counts it as blocked.
     pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         if !is_overdue && site.can_call() && site.lines.idle() > 0 {
             self.route_call(server, ChannelUse::Outgoing, job);
         }
@@ -282,8 +249,8 @@ impl Core<'_, '_> {
         if self.start_turnaround_before_dial(server, job, batch) {
             return;
         }
-        let (call_id, now) = (self.next_call_id(), self.now);
-        let line = self.sites[server.index()]
+        let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
+        let line = self.servers[server]
             .lines
             .seize_lowest(now, call_id)
             .expect("the station dials only when a line is idle");
@@ -292,27 +259,26 @@ impl Core<'_, '_> {
 
     /// Records that `server` starts an attempt to send `job`.
     pub(super) fn record_dial(&mut self, server: ServerId, job: JobId) {
-        self.end_dial_wait(job);
+        self.faxes.end_dial_wait(self.context.now, job);
         self.update_backlog_on_dial(server, job);
         let fax = self.faxes.get_mut(job);
         if fax.dials == 0
             && let Some(ready_at) = fax.ready_at
         {
-            let (counted, flow, waited) = (fax.counted, fax.flow, self.now.since(ready_at));
+            let (counted, flow, waited) = (fax.counted, fax.flow, self.context.now.since(ready_at));
             self.emit_if_counted(counted, TraceEvent::FirstDialled { flow, waited });
         }
         let fax = self.faxes.get_mut(job);
         (fax.dials, fax.was_queued, fax.has_found_no_channel) = (fax.dials + 1, false, false);
-        if self.assumptions.has_queue || self.assumptions.one_dispatcher {
-            fax.calls.continue_from_queue(server, &self.sites[server.index()].behaviour);
+        if self.context.assumptions.has_queue || self.context.assumptions.one_dispatcher {
+            fax.calls.continue_from_queue(server, &self.servers[server].behaviour);
         }
     }
 
     /// Returns the settings that `server` negotiates with the facsimile of `job`.
     pub(super) fn capabilities_for(&self, server: ServerId, job: JobId) -> Capabilities {
-        let spec = &self.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
-        let best =
-            negotiate(self.sites[server.index()].capabilities, site::facsimile_capabilities(spec));
+        let spec = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
+        let best = negotiate(self.servers[server].capabilities, site::facsimile_capabilities(spec));
         self.retry_modem(server, job)
             .map_or(best, |modem| negotiate(best, Capabilities { modem, ..best }))
     }
@@ -334,11 +300,16 @@ impl Core<'_, '_> {
         self.record_dial(server, job);
         let fax = self.faxes.get(job);
         let (to, dial_count) = (fax.facsimile, fax.dials);
-        let spec = &self.scenario.facsimiles[to.index()];
+        let spec = &self.context.scenario.facsimiles[to.index()];
         let remote = match route {
             TrunkRoute::Rejected(end) => RemoteEnd::Rejected(end),
             _ if self.telephony.facsimile(to).is_off => RemoteEnd::Absent,
-            _ => match self.sample_far_end_response(job, dial_count, spec) {
+            _ => match self.faxes.sample_far_end_response(
+                &mut self.context.digest,
+                job,
+                dial_count,
+                spec,
+            ) {
                 FarEndResponse::Answer if self.has_wrong_number(job) => RemoteEnd::Person,
                 FarEndResponse::Answer => {
                     // The flag tells whether the call got one of the facsimile's lines.
@@ -367,13 +338,13 @@ impl Core<'_, '_> {
                 let job = call.job();
                 let (server, terminal) = (call.server, self.faxes.get(job).terminal);
                 call.stage = CallStage::Ringing;
-                self.enqueue_input(server, Input::Ringing { job, terminal });
+                self.context.enqueue_input(server, Input::Ringing { job, terminal });
             }
             CallKind::Outgoing => {
                 let facsimile = self.faxes.get(call.job()).facsimile;
                 // The server learns the capabilities of a facsimile that is not in its phone book.
-                if !self.scenario.facsimiles[facsimile.index()].in_directory {
-                    self.sites[call.server.index()].known_facsimiles.insert(facsimile);
+                if !self.context.scenario.facsimiles[facsimile.index()].in_directory {
+                    self.servers[call.server].known_facsimiles.insert(facsimile);
                 }
                 self.start_negotiation(call_id);
             }
@@ -382,7 +353,7 @@ impl Core<'_, '_> {
             CallKind::Control(_) | CallKind::Heartbeat => {
                 let setup_time = CallTimes::setup_only();
                 call.stage = CallStage::Closing { confirmed_at: Time::MAX };
-                self.schedule_call_step(call_id, setup_time);
+                self.telephony.schedule_call_step(&mut self.context, call_id, setup_time);
             }
         }
     }
@@ -391,11 +362,11 @@ impl Core<'_, '_> {
     pub(super) fn start_negotiation(&mut self, call_id: u32) {
         self.plan_call_errors(call_id);
         let call = &mut self.telephony[call_id];
-        call.answered_at = Some(self.now);
+        call.answered_at = Some(self.context.now);
         let page_count = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
         let (span, will_drop) = call.negotiation_time(page_count);
         call.stage = if will_drop { CallStage::Dropping } else { CallStage::Negotiating };
-        self.schedule_call_step(call_id, span);
+        self.telephony.schedule_call_step(&mut self.context, call_id, span);
     }
 }
 
@@ -408,32 +379,18 @@ impl Core<'_, '_> {
         let job = call.job();
         match call.kind {
             CallKind::Incoming | CallKind::Outgoing => {
-                let Departure { from, to, way: medium, message, .. } = self.fax_departure(call);
+                let Departure { from, to, way: medium, message, .. } =
+                    self.faxes.fax_departure(call);
                 self.record_message_sent(from, to, medium, message);
             }
             CallKind::Handover(_) => {
                 if let RemoteEnd::Server(to, _) = call.remote {
-                    self.on_handover_arriving(call.server, to, job);
+                    self.faxes.on_handover_arriving(&mut self.context, call.server, to, job);
                 }
             }
             CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => {}
         }
         self.start_page_if_available(call_id, Span::ZERO);
-    }
-
-    /// Returns the `Departure` that represents, in the trace, the fax that `call` carries between a
-    /// server and a facsimile.
-    pub(super) fn fax_departure(&self, call: &Call) -> Departure {
-        let (job, server) = (call.job(), Node::Server(call.server));
-        let (terminal, facsimile) = (self.faxes.get(job).terminal, self.faxes.get(job).facsimile);
-        let header = Header::of_client(terminal);
-        let (from, to, message) = if call.kind == CallKind::Incoming {
-            let request = Request::Keep(terminal);
-            (Node::Facsimile(facsimile), server, Message::Image { job, request, header })
-        } else {
-            (server, Node::Facsimile(facsimile), Message::CodedData { job, to: facsimile, header })
-        };
-        Departure { from, to, way: Medium::Pstn, message, header_only: false }
     }
 
     /// Starts the next page after `delay`. A handover call, which transfers a fax between servers,
@@ -454,8 +411,8 @@ impl Core<'_, '_> {
     /// Starts the next page after `delay`, without checking that the sender has it.
     pub(super) fn transmit_page(&mut self, call_id: u32, delay: Span) {
         let call = &self.telephony[call_id];
-        let mut span =
-            call.times.page(self.page_size(call)) + call.timing.extra_per_page(call.times);
+        let mut span = call.times.page(self.faxes.page_size(self.context.scenario, call))
+            + call.timing.extra_per_page(call.times);
         // A fixed duration already includes the trunk's time.
         if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
             && !call.times.has_fixed_duration()
@@ -466,7 +423,7 @@ impl Core<'_, '_> {
         let (span, will_drop) = call.page_time(span);
         self.telephony[call_id].stage =
             if will_drop { CallStage::Dropping } else { CallStage::SendingPage };
-        self.schedule_call_step(call_id, delay + span);
+        self.telephony.schedule_call_step(&mut self.context, call_id, delay + span);
     }
 
     /// Handles the arrival of a page at the receiving end of a call.
@@ -486,15 +443,15 @@ impl Core<'_, '_> {
                 // already been notified of that fax.
                 self.telephony[call_id].is_duplicate =
                     is_last && call.pages_from_earlier_calls == 0 && self.faxes.get(job).has_result;
-                self.await_confirmation(call_id);
-                let octets = self.page_size(&self.telephony[call_id]);
+                self.telephony.await_confirmation(&mut self.context, call_id);
+                let octets = self.faxes.page_size(self.context.scenario, &self.telephony[call_id]);
                 self.dispatch_event(
                     server,
                     station::Event::PageReceived { job, octets, last: is_last },
                 );
             }
             CallKind::Handover(_) => {
-                self.await_confirmation(call_id);
+                self.telephony.await_confirmation(&mut self.context, call_id);
                 self.try_store_handover_page(call_id);
             }
             CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => {
@@ -535,8 +492,12 @@ impl Core<'_, '_> {
             self.mark_accepted(server, job);
         }
         self.telephony[call_id].stage =
-            CallStage::Closing { confirmed_at: self.now + confirmation_time };
-        self.schedule_call_step(call_id, confirmation_time + disconnect_time);
+            CallStage::Closing { confirmed_at: self.context.now + confirmation_time };
+        self.telephony.schedule_call_step(
+            &mut self.context,
+            call_id,
+            confirmation_time + disconnect_time,
+        );
         self.refill_batch(call_id);
     }
 }
@@ -545,7 +506,7 @@ impl Core<'_, '_> {
 impl Core<'_, '_> {
     /// Records that the document has reached its recipient, possibly as a duplicate.
     pub(super) fn record_delivery(&mut self, id: JobId) {
-        let now = self.now;
+        let now = self.context.now;
         let job = self.faxes.get_mut(id);
         job.deliveries += 1;
         let (counted, direction, is_duplicate) = (job.counted, job.direction, job.deliveries > 1);
@@ -576,7 +537,7 @@ impl Core<'_, '_> {
         match (kind, call.try_job(), remote) {
             (CallKind::Outgoing, Some(job), _) => {
                 self.emit_call_record(&call, end);
-                self.detach_call(call_id, job);
+                self.faxes.detach_call(call_id, job);
                 self.record_call_failure_cause(&call, end);
                 if end == CallEnd::Complete {
                     self.emit_call_complete(server, job);
@@ -584,9 +545,9 @@ impl Core<'_, '_> {
                     self.emit_for_job(job, TraceEvent::CallBroken { server, job, end });
                 }
                 let end = self.apply_retry_rules(&call, end);
-                self.enqueue_input(server, Input::CallEnded { job, end });
-                if self.sites[server.index()].reorders_dials && !call.is_continued {
-                    self.follow_ups.push_back(FollowUp::DialAfterCall(server, job));
+                self.context.enqueue_input(server, Input::CallEnded { job, end });
+                if self.servers[server].reorders_dials && !call.is_continued {
+                    self.context.follow_ups.push_back(FollowUp::DialAfterCall(server, job));
                 }
             }
             (CallKind::Incoming, Some(job), _) => {
@@ -608,10 +569,11 @@ impl Core<'_, '_> {
             }
             (CallKind::Held, Some(job), _) => {
                 self.record_line_wait(server, job);
-                self.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
+                self.context
+                    .enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
             }
             (CallKind::Heartbeat, _, RemoteEnd::Server(to, _)) => {
-                self.on_heartbeat_call_ended(server, to, end);
+                self.servers.on_heartbeat_call_ended(&mut self.context, server, to, end);
             }
             _ => {}
         }
@@ -626,7 +588,7 @@ impl Core<'_, '_> {
     /// Handles the arrival of a send result (message **m** in the patent) at the terminal. A client
     /// that tracks jobs ignores a repeat of the same result, from any server.
     pub(super) fn on_result_reported(&mut self, id: JobId, result: CallResult) {
-        let deduplicates = self.clients_know_jobs();
+        let deduplicates = self.context.clients_know_jobs();
         let job = self.faxes.get_mut(id);
         if deduplicates && job.reports.contains(&result) {
             return;
@@ -649,15 +611,16 @@ impl Core<'_, '_> {
             } else {
                 failure_reason_for(result)
             };
-            let given_up = self.logged_failure_reason(id).or(self.faxes.get(id).calls.given_up);
-            self.set_failure_reason(id, given_up.unwrap_or(reason));
+            let given_up =
+                self.faxes.logged_failure_reason(id).or(self.faxes.get(id).calls.given_up);
+            self.faxes.set_failure_reason(id, given_up.unwrap_or(reason));
             self.settle(id, Outcome::Abandoned);
         }
         let sender = self.faxes.get(id).sender;
         // If the document circulates from one recipient to the next, forward it.
         self.advance_circulation(id, sender, result == CallResult::Sent);
-        self.release_client_copy(id);
-        if self.assumptions.result_ends_upload {
+        self.faxes.release_client_copy(id);
+        if self.context.assumptions.result_ends_upload {
             self.abort_upload(id);
         }
     }
@@ -665,7 +628,7 @@ impl Core<'_, '_> {
     /// Records that the client has been notified, either of the result of its outgoing fax or of
     /// the arrival of a fax for it.
     pub(super) fn mark_client_notified(&mut self, id: JobId) {
-        let now = self.now;
+        let now = self.context.now;
         let job = self.faxes.get_mut(id);
         if std::mem::replace(&mut job.has_result, true) {
             return;

@@ -23,27 +23,31 @@ pub(crate) struct StateSummary {
 impl StateSummary {
     /// Returns `None` during an outage and the recovery from it.
     pub(super) fn of(run: &mut Core<'_, '_>) -> Option<Self> {
-        let normal_backlog = run.service.normal_backlog(run.now)?;
+        let normal_backlog = run.service.normal_backlog(run.context.now)?;
         let mut hasher = FingerprintHasher::new();
         run.faxes.iter().for_each(|job| hash_job(job, &mut hasher));
-        for site in &run.sites {
+        for site in run.servers.iter() {
             (site.station.held_node(), site.station.storage.used(), site.active_drains)
                 .hash(&mut hasher);
             (&site.known_facsimiles, &site.unreachable_peers).hash(&mut hasher);
             // A restart shifts the phase of a server's heartbeats for good.
-            run.assumptions.heartbeat.map(|_| site.incarnation).hash(&mut hasher);
+            run.context.assumptions.heartbeat.map(|_| site.incarnation).hash(&mut hasher);
         }
-        run.telephony.hash_state(run.now, &mut hasher);
+        run.telephony.hash_state(run.context.now, &mut hasher);
         let mut draws = Digest::default();
         run.step_state.used_streams().for_each(|stream| stream.fold_into(&mut draws));
         draws.get(DigestLevel::Draws).hash(&mut hasher);
         // The runs differ in their faults. A sum does not depend on the order of the events.
-        let events =
-            run.queue.pending().filter(|(_, event)| !matches!(event, SimEvent::Fault { .. }));
+        let events = run
+            .context
+            .queue
+            .pending()
+            .filter(|(_, event)| !matches!(event, SimEvent::Fault { .. }));
         let events =
             events.map(|(at, event)| FingerprintHasher::fingerprint(&(at, discriminant(event))));
         events.fold(0, u64::wrapping_add).hash(&mut hasher);
-        let oldest_arrival = run.faxes.iter().map(|job| job.arrived).min().unwrap_or(run.now);
+        let oldest_arrival =
+            run.faxes.iter().map(|job| job.arrived).min().unwrap_or(run.context.now);
         Some(Self { fingerprint: hasher.finish(), oldest_arrival, normal_backlog })
     }
 }

@@ -15,6 +15,7 @@
 use super::jobs::Direction;
 use crate::ids::{JobId, Part, ServerId};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
+use crate::scenario::Scenario;
 use crate::simulation::Core;
 use crate::units::{Span, Time};
 
@@ -44,60 +45,44 @@ impl Core<'_, '_> {
         else {
             return;
         };
-        let (spent, outage) = job.time_account.totals_at(self.now);
+        let (spent, outage) = job.time_account.totals_at(self.context.now);
         // The time for which an outage blocked the fax directly, as opposed to through a backlog.
         let postponed_for =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
         if !is_saturated && postponed_for < MIN_NOTICEABLE_DELAY {
             return;
         }
-        let [downtime, latest_outage_duration] = self.outages.downtime(part, self.now);
+        let [downtime, latest_outage_duration] = self.outages.downtime(part, self.context.now);
         let backlog_of_same_part = site.backlog.filter(|backlog| backlog.part == part);
         let earlier_downtime = backlog_of_same_part
             .map_or(downtime.saturating_sub(latest_outage_duration), |it| it.earlier_downtime);
         let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
-            * self.relative_capacity(part, server);
+            * relative_capacity(self.context.scenario, part, server);
         let added_seconds =
             holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
         let old_delay = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
         let max_delay = Span::from_secs_f64(lost_work_seconds).max(postponed_for).max(old_delay);
         let delay = (old_delay + Span::from_secs_f64(added_seconds)).min(max_delay);
-        self.sites[server.index()].backlog = Some(Backlog { part, delay, earlier_downtime });
-    }
-
-    /// Returns an upper bound on the seconds that `server` must work to make up for one second of
-    /// downtime of `part`.
-    fn relative_capacity(&self, part: Part, server: ServerId) -> f64 {
-        let line_count = |it: ServerId| {
-            f64::from(self.scenario.servers.get(it.index()).map_or(1, |it| it.lines.max(1)))
-        };
-        match part {
-            Part::Server(affected_server)
-            | Part::Unit(affected_server)
-            | Part::Line(affected_server) => {
-                (line_count(affected_server) / line_count(server)).max(1.0)
-            }
-            _ => 1.0,
-        }
+        self.servers[server].backlog = Some(Backlog { part, delay, earlier_downtime });
     }
 
     /// Attributes the queueing time of the fax that `server` is dialling to the server's backlog,
     /// if it has one. The backlog is cleared first if it has evidently gone: no capacity is lost,
     /// and the fax has neither queued for a second or more nor been affected by an outage.
     pub(crate) fn update_backlog_on_dial(&mut self, server: ServerId, id: JobId) {
-        if self.sites[server.index()].backlog.is_none() {
+        if self.servers[server].backlog.is_none() {
             return;
         }
         let job = self.faxes.get(id);
-        let (spent, outage) = job.time_account.totals_at(self.now);
+        let (spent, outage) = job.time_account.totals_at(self.context.now);
         let is_undelayed = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
         if is_undelayed
             && job.attribution.affected_by.is_none()
             && self.largest_capacity_loss(server).is_none()
         {
-            self.sites[server.index()].backlog = None;
+            self.servers[server].backlog = None;
         }
         self.faxes.get_mut(id).attribution.server = server;
         self.charge_backlog(id);
@@ -109,12 +94,11 @@ impl Core<'_, '_> {
         let job = self.faxes.get_mut(id);
         // The shared queue has no lines and so no backlog. For a fax in the queue, use its home
         // server, the one that received it first.
-        let server =
-            Some(job.attribution.server).filter(|it| it.index() < self.scenario.servers.len());
-        if let Some(Backlog { part, delay, .. }) =
-            self.sites[server.unwrap_or(job.home).index()].backlog
+        let server = Some(job.attribution.server)
+            .filter(|it| it.index() < self.context.scenario.servers.len());
+        if let Some(Backlog { part, delay, .. }) = self.servers[server.unwrap_or(job.home)].backlog
         {
-            job.time_account.charge_backlog(self.now, part, delay);
+            job.time_account.charge_backlog(self.context.now, part, delay);
         }
     }
 
@@ -135,9 +119,9 @@ impl Core<'_, '_> {
     /// of `part` removes.
     fn lost_capacity_fraction(&self, part: Part, server: ServerId) -> f64 {
         let line_count =
-            |it: ServerId| self.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
+            |it: ServerId| self.context.scenario.servers.get(it.index()).map_or(0, |it| it.lines);
         let working_lines = |it: ServerId| {
-            let lines = &self.sites[it.index()].lines;
+            let lines = &self.servers[it].lines;
             lines.in_service().min(lines.idle() + lines.busy())
         };
         let (affected_server, lost_lines) = match part {
@@ -152,26 +136,13 @@ impl Core<'_, '_> {
         };
         // Another server's loss matters only if the two share load. It is then measured against all
         // servers that do, as if each had as many lines as `server`.
-        let Some(group_size) = self.load_sharing_group_size(affected_server, server) else {
+        let Some(group_size) =
+            self.servers.load_sharing_group_size(&self.context, affected_server, server)
+        else {
             return 0.0;
         };
         let total_lines = line_count(server) * group_size as u32;
         (f64::from(lost_lines) / f64::from(total_lines.max(1))).min(1.0)
-    }
-
-    /// Returns the number of servers that bear a loss of lines at `affected`, if `server` is one of
-    /// them. It is if either of the two could hand faxes to the other.
-    fn load_sharing_group_size(&self, affected: ServerId, server: ServerId) -> Option<usize> {
-        if affected == server {
-            Some(1)
-        } else if self.assumptions.has_queue || self.assumptions.one_dispatcher {
-            Some(self.scenario.servers.len())
-        } else if self.assumptions.knows_peers {
-            let of_affected = self.peers.group_size_with(affected, server);
-            of_affected.or_else(|| self.peers.group_size_with(server, affected))
-        } else {
-            None
-        }
     }
 
     /// Returns the failed part to blame for a working server's lack of lines.
@@ -181,7 +152,7 @@ impl Core<'_, '_> {
     /// such fax is blamed if these faxes make up at least half of the calls, or if the part is
     /// still down.
     pub(crate) fn part_causing_line_shortage(&self, server: ServerId) -> Option<Part> {
-        let local_failure = self.failed_lines(server);
+        let local_failure = self.outages.failed_lines(server);
         let local_failure =
             local_failure.or_else(|| self.telephony.trunks().first_down(server).map(Part::Trunk));
         if local_failure.is_some() || self.outages.any_down_since(Time::ZERO).is_none() {
@@ -189,7 +160,7 @@ impl Core<'_, '_> {
         }
         let (mut call_count, mut displaced_count, mut first_cause) = (0, 0, None);
         for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
-            let (spent, outage) = job.time_account.totals_at(self.now);
+            let (spent, outage) = job.time_account.totals_at(self.context.now);
             let is_delayed_by_outage =
                 spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY.max(spent.queueing_time());
             let cause = job
@@ -209,7 +180,24 @@ impl Core<'_, '_> {
         }
         // While the part is still down, one diverted call is enough, since that call takes a line
         // from other faxes.
-        first_cause
-            .filter(|&part| 2 * displaced_count >= call_count || self.part_if_down(part).is_some())
+        first_cause.filter(|&part| {
+            2 * displaced_count >= call_count || self.outages.part_if_down(part).is_some()
+        })
+    }
+}
+
+/// Returns an upper bound on the seconds that `server` must work to make up for one second of
+/// downtime of `part`.
+fn relative_capacity(scenario: &Scenario, part: Part, server: ServerId) -> f64 {
+    let line_count = |id: ServerId| {
+        f64::from(scenario.servers.get(id.index()).map_or(1, |spec| spec.lines.max(1)))
+    };
+    match part {
+        Part::Server(affected_server)
+        | Part::Unit(affected_server)
+        | Part::Line(affected_server) => {
+            (line_count(affected_server) / line_count(server)).max(1.0)
+        }
+        _ => 1.0,
     }
 }

@@ -1,6 +1,7 @@
 //! Attributes every moment of a fax's lifetime to exactly one [`Cause`]. Code that advances a fax
 //! or makes it wait records the new cause here.
 
+use super::Faxes;
 use super::jobs::Direction;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
@@ -20,7 +21,7 @@ impl Core<'_, '_> {
             && job.attribution.failed.is_none()
             && job.time_account.blocked_by().is_none()
         {
-            job.time_account.switch_cause(self.now, cause, None);
+            job.time_account.switch_cause(self.context.now, cause, None);
             if let Some(is_waiting) = job.update_backlog_flag() {
                 self.change_backlog(is_waiting);
             }
@@ -40,13 +41,13 @@ impl Core<'_, '_> {
         // peer to store its second copy. Such a fax counts as affected only once it has been
         // blocked for a noticeable time.
         let immediate_blocker =
-            blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.now);
+            blocker.filter(|_| cause != Cause::SecondCopy && job.due <= self.context.now);
         if let Some(part) =
-            immediate_blocker.or_else(|| job.time_account.noticeably_blocked_by(self.now))
+            immediate_blocker.or_else(|| job.time_account.noticeably_blocked_by(self.context.now))
         {
             job.attribution.affected_by = Some(part);
         }
-        job.time_account.switch_cause(self.now, cause, blocker);
+        job.time_account.switch_cause(self.context.now, cause, blocker);
         self.update_backlog(id);
     }
 
@@ -61,12 +62,12 @@ impl Core<'_, '_> {
     /// lacking.
     pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get(id);
-        let calling_server = if self.is_shared_queue(server) { job.home } else { server };
-        let channels = self.scenario.traffic[job.flow as usize].channels;
-        let lacks_channel = self.sites[calling_server.index()].lines.spare() > 0
+        let calling_server = if self.context.is_shared_queue(server) { job.home } else { server };
+        let channels = self.context.scenario.traffic[job.flow as usize].channels;
+        let lacks_channel = self.servers[calling_server].lines.spare() > 0
             && self.telephony.trunks_are_full(calling_server, channels);
         // A central dispatcher knows better than to try the call.
-        if lacks_channel && self.assumptions.one_dispatcher {
+        if lacks_channel && self.context.assumptions.one_dispatcher {
             self.record_blocked_call(calling_server, id, true);
         }
         self.set_time_cause_at(
@@ -125,13 +126,8 @@ impl Core<'_, '_> {
         }
         let blocker = self.outages.failing.or_else(|| self.failure_to_reach(from, to));
         let job = self.faxes.get_mut(id);
-        job.time_account.switch_cause(self.now, Cause::Peers, blocker);
+        job.time_account.switch_cause(self.context.now, Cause::Peers, blocker);
         job.attribution.affected_by = blocker.or(job.attribution.affected_by);
-    }
-
-    /// Sets the reason to report if the job ends undelivered.
-    pub(crate) fn set_failure_reason(&mut self, id: JobId, reason: FailureReason) {
-        self.faxes.get_mut(id).failure_reason = Some(reason);
     }
 }
 
@@ -155,5 +151,12 @@ pub(crate) const fn initial_cause(direction: Direction) -> Cause {
     match direction {
         Direction::Incoming => Cause::Caller,
         Direction::Outgoing | Direction::Internal => Cause::Transfer,
+    }
+}
+
+impl Faxes {
+    /// Sets the reason to report if the job ends undelivered.
+    pub(crate) fn set_failure_reason(&mut self, id: JobId, reason: FailureReason) {
+        self.get_mut(id).failure_reason = Some(reason);
     }
 }

@@ -198,19 +198,21 @@ impl Core<'_, '_> {
 
     #[inline(never)]
     fn record_outcome(&mut self, id: JobId, outcome: Outcome) {
-        self.end_dial_wait(id);
+        self.faxes.end_dial_wait(self.context.now, id);
         if outcome != Outcome::Delivered {
             self.attribute_failure(id, outcome);
         }
         let &Job { counted, flow, .. } = self.faxes.get(id);
-        self.faxes.stats.record(self.now, counted, Some(outcome));
-        self.schedule_after_think_time(flow);
+        self.faxes.stats.record(self.context.now, counted, Some(outcome));
+        self.faxes.schedule_after_think_time(&mut self.context, flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
-        let (settlement, breakdown) =
-            (settlement(job), latency_breakdown(job, self.now, self.scenario.late_after));
+        let (settlement, breakdown) = (
+            settlement(job),
+            latency_breakdown(job, self.context.now, self.context.scenario.late_after),
+        );
         self.update_backlog(id);
-        self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
+        self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
             self.emit_latency(&settlement, &breakdown);
@@ -222,10 +224,10 @@ impl Core<'_, '_> {
     pub(crate) fn record_duplicate(&mut self, id: JobId, is_result_only: bool) {
         // The digest is a hash of the run's events. `settle` puts the outcome in the low byte, and
         // 0xff there marks a duplicate.
-        self.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
+        self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
-        let (direction, failed_part) = (job.direction, self.suspected_part(job));
+        let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
         self.annotate(id, AnnotationKind::Duplicate { direction, is_result_only, failed_part });
     }
 
@@ -274,8 +276,7 @@ impl Core<'_, '_> {
     /// copies on servers that will never restart. Such jobs can still be referenced, for example by
     /// a terminal that keeps requesting the image.
     pub(crate) fn settle_lost_jobs(&mut self) {
-        let is_permanently_down =
-            |server: &ServerId| self.sites[server.index()].is_permanently_down;
+        let is_permanently_down = |&server: &ServerId| self.servers[server].is_permanently_down;
         // A fax that has failed is deleted before its result arrives.
         let mut is_being_reported = BTreeSet::new();
         for transfer in self.lans.sessions().iter() {
@@ -308,7 +309,7 @@ impl Core<'_, '_> {
         // each enters the system only when the document is forwarded to its recipient.
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         let &mut Job { counted, direction, flow: source, .. } = job;
-        self.faxes.stats.record(self.now, counted, None);
+        self.faxes.stats.record(self.context.now, counted, None);
         self.emit(&TraceEvent::Offered { job: id, direction, source, counted });
         self.update_backlog(id);
     }

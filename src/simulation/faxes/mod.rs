@@ -11,14 +11,18 @@
 
 pub(crate) mod attribution;
 pub(crate) mod backlog;
+mod calls;
 pub(crate) mod causes;
+mod copies;
 mod day_volumes;
+mod dial_waits;
 pub(crate) mod jobs;
 pub(crate) mod ledger;
+mod logged_outcomes;
 pub(crate) mod multi_recipient;
 pub(crate) mod reading;
 pub(crate) mod references;
-mod referrals;
+pub(crate) mod referrals;
 mod replay;
 pub(crate) mod root_causes;
 pub(crate) mod submissions;

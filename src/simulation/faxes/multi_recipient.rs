@@ -9,11 +9,11 @@ use super::traffic::expires_after;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
-use crate::scenario::{Endpoint, Service};
-use crate::simulation::Core;
+use crate::scenario::{Endpoint, Scenario, Service};
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Context, Core};
 use crate::units::Time;
 
 impl Core<'_, '_> {
@@ -31,12 +31,16 @@ impl Core<'_, '_> {
         let jobs: Vec<JobId> = recipients
             .iter()
             .map(|&recipient| match recipient {
-                Endpoint::Terminal(to) => self.new_internal_job(flow, sender, to, document),
-                Endpoint::Facsimile(to) => self.new_outgoing_job(flow, sender, to, document),
+                Endpoint::Terminal(to) => {
+                    self.faxes.new_internal_job(&self.context, flow, sender, to, document)
+                }
+                Endpoint::Facsimile(to) => {
+                    self.faxes.new_outgoing_job(&self.context, flow, sender, to, document)
+                }
             })
             .collect();
         let first = jobs[0];
-        self.sample_pages(first, document, None);
+        self.faxes.sample_pages(&mut self.context, first, document, None);
         let pages = self.faxes.get(first).pages.clone();
         for (index, &id) in jobs.iter().enumerate() {
             let job = self.faxes.get_mut(id);
@@ -81,8 +85,9 @@ impl Core<'_, '_> {
         }
         let Some(next) = next else { return };
         let job = self.faxes.get(next);
-        let (due, expires) = self.due_and_expiry(job.flow, job.direction, self.now);
-        let (now, counted) = (self.now, self.is_warm_up_over());
+        let (due, expires) =
+            due_and_expiry(self.context.scenario, job.flow, job.direction, self.context.now);
+        let (now, counted) = (self.context.now, self.context.is_warm_up_over());
         let job = self.faxes.get_mut(next);
         job.sender = holder;
         (job.arrived, job.counted, job.due) = (now, counted, due);
@@ -107,7 +112,7 @@ impl Core<'_, '_> {
         // The shared queue sends a fax even if its server failed before it could accept it.
         let is_on_no_server = !job.accepted
             && !matches!(job.submission(), SubmissionState::ReceivedBy(_))
-            && !job.holders.iter().any(|&holder| self.is_shared_queue(holder));
+            && !job.holders.iter().any(|&holder| self.context.is_shared_queue(holder));
         if is_on_no_server && job.outcome.is_none() {
             let from = Node::Terminal(sender);
             let upload_transfers = self
@@ -117,9 +122,9 @@ impl Core<'_, '_> {
                 .filter(|(_, transfer)| transfer.from == from);
             let upload_tokens = upload_transfers.map(|(token, _)| token).collect();
             self.drop_transfers(upload_tokens);
-            self.set_failure_reason(id, FailureReason::Expired);
+            self.faxes.set_failure_reason(id, FailureReason::Expired);
             self.settle_as_refused(id);
-            self.release_client_copy(id);
+            self.faxes.release_client_copy(id);
         }
         self.advance_circulation(id, sender, false);
         let job = self.faxes.get_mut(id);
@@ -129,7 +134,7 @@ impl Core<'_, '_> {
             ReadState::Expired | ReadState::Done => false,
         };
         if job.direction == Direction::Internal && is_unrequested {
-            self.cancel_image_request(id);
+            self.faxes.cancel_image_request(&mut self.context, id);
         }
     }
 
@@ -139,39 +144,38 @@ impl Core<'_, '_> {
     /// job is settled as lost.
     pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {
         self.emit_for_job(id, TraceEvent::Expired { server, job: id });
-        let is_permanently_down =
-            |holder: &ServerId| self.sites[holder.index()].is_permanently_down;
+        let is_permanently_down = |&holder: &ServerId| self.servers[holder].is_permanently_down;
         let is_lost = self.faxes.get(id).holders.iter().all(is_permanently_down);
-        self.set_failure_reason(id, FailureReason::Expired);
+        self.faxes.set_failure_reason(id, FailureReason::Expired);
         self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Abandoned });
-        self.cancel_image_request(id);
-        self.release_client_copy(id);
+        self.faxes.cancel_image_request(&mut self.context, id);
+        self.faxes.release_client_copy(id);
     }
+}
 
-    /// Returns the next `send-at` time of traffic source `flow`, or the current time if it has
-    /// none.
-    pub(crate) fn requested_send_time(&self, flow: u32) -> Time {
-        let send_at = self.scenario.traffic[flow as usize].send_at;
-        send_at.map_or(self.now, |moment| moment.next(self.scenario.start, self.now))
-    }
+/// Returns the next `send-at` time of traffic source `flow`, or the current time if it has
+/// none.
+pub(super) fn requested_send_time(context: &Context<'_>, flow: u32) -> Time {
+    let send_at = context.scenario.traffic[flow as usize].send_at;
+    send_at.map_or(context.now, |moment| moment.next(context.scenario.start, context.now))
+}
 
-    /// Returns the first time from `earliest` on at which a job of traffic source `flow` may be
-    /// sent, and the time at which the job expires. If the source has a send window, only the time
-    /// inside it counts towards the expiry.
-    pub(crate) fn due_and_expiry(
-        &self,
-        flow: u32,
-        direction: Direction,
-        earliest: Time,
-    ) -> (Time, Option<Time>) {
-        let spec = &self.scenario.traffic[flow as usize];
-        let lifetime = expires_after(spec, direction);
-        match spec.hours.as_ref().filter(|_| direction == Direction::Outgoing) {
-            None => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
-            Some(hours) => {
-                let due = hours.next(self.scenario.start, earliest);
-                (due, lifetime.map(|lifetime| hours.after(self.scenario.start, due, lifetime)))
-            }
+/// Returns the first time from `earliest` on at which a job of traffic source `flow` may be
+/// sent, and the time at which the job expires. If the source has a send window, only the time
+/// inside it counts towards the expiry.
+pub(super) fn due_and_expiry(
+    scenario: &Scenario,
+    flow: u32,
+    direction: Direction,
+    earliest: Time,
+) -> (Time, Option<Time>) {
+    let spec = &scenario.traffic[flow as usize];
+    let lifetime = expires_after(spec, direction);
+    match spec.hours.as_ref().filter(|_| direction == Direction::Outgoing) {
+        None => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
+        Some(hours) => {
+            let due = hours.next(scenario.start, earliest);
+            (due, lifetime.map(|lifetime| hours.after(scenario.start, due, lifetime)))
         }
     }
 }

@@ -4,6 +4,7 @@
 //!
 //! Bold letters such as **e** are the short names of protocol messages; see [`Message`].
 
+use super::Faxes;
 use super::jobs::ReadState;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
@@ -11,7 +12,7 @@ use crate::record::causes::Cause;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::{Context, Core, SimEvent};
 use crate::units::Span;
 
 impl Core<'_, '_> {
@@ -22,19 +23,14 @@ impl Core<'_, '_> {
     pub(crate) fn on_document_received(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
         // `search_every` is the polling interval.
-        let terminal_polls = self.scenario.terminals[terminal.index()].search_every.is_some();
+        let terminal_polls =
+            self.context.scenario.terminals[terminal.index()].search_every.is_some();
         // `clients_look` means that the protocol does not notify clients. `Cause::Reader`
         // attributes the fax's time to the wait for its recipient's request.
-        match (self.assumptions.clients_look, terminal_polls) {
+        match (self.context.assumptions.clients_look, terminal_polls) {
             (true, false) => self.notify_terminal(id, None),
             (true, true) => self.charge_time_to(id, Cause::Reader),
             (false, _) => {}
-        }
-    }
-
-    pub(crate) fn schedule_poll(&mut self, terminal: TerminalId) {
-        if let Some(interval) = self.scenario.terminals[terminal.index()].search_every {
-            self.queue.push(self.now + interval, SimEvent::Poll { terminal });
         }
     }
 
@@ -43,11 +39,12 @@ impl Core<'_, '_> {
     /// in transit. Then schedules the next poll.
     pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
         let current_server = self.server_for_terminal(terminal);
-        let answering_servers = &self.scenario.terminals[terminal.index()].number.servers;
+        let answering_servers = &self.context.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
         // A standby keeps the faxes that it received in its primary's place.
-        let standbys = answering_servers.iter().flat_map(|&it| self.scenario.standbys_for(it));
+        let standbys =
+            answering_servers.iter().flat_map(|&it| self.context.scenario.standbys_for(it));
         for server in
             std::iter::once(current_server).chain(others).chain(standbys).collect::<Vec<_>>()
         {
@@ -56,7 +53,7 @@ impl Core<'_, '_> {
                 self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
             }
         }
-        self.schedule_poll(terminal);
+        schedule_poll(&mut self.context, terminal);
     }
 
     /// Notifies a terminal of a received document. The first notification schedules the terminal's
@@ -75,18 +72,18 @@ impl Core<'_, '_> {
             ReadState::Requesting { event: (event, _), first_request: Some(_) }
                 if has_server_changed =>
             {
-                self.queue.cancel(*event);
+                self.context.queue.cancel(*event);
                 return self.request_image(id);
             }
             _ => return,
         }
         self.charge_time_to(id, Cause::Reader);
         let terminal = self.faxes.get(id).terminal;
-        let read_delay = &self.scenario.terminals[terminal.index()].read_after;
+        let read_delay = &self.context.scenario.terminals[terminal.index()].read_after;
         let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);
-        let at = self.now + Span::from_secs_f64(read_delay.sample(&mut stream));
-        stream.fold_into(&mut self.digest);
-        let event_key = self.queue.push_cancellable(at, SimEvent::Read { job: id });
+        let at = self.context.now + Span::from_secs_f64(read_delay.sample(&mut stream));
+        stream.fold_into(&mut self.context.digest);
+        let event_key = self.context.queue.push_cancellable(at, SimEvent::Read { job: id });
         let event = (event_key, self.faxes.reference(id));
         self.faxes.get_mut(id).read_state = ReadState::Requesting { event, first_request: None };
     }
@@ -98,13 +95,14 @@ impl Core<'_, '_> {
         if !matches!(job.read_state, ReadState::Requesting { .. }) {
             return;
         }
-        let retry_at = self.now + self.scenario.terminals[terminal.index()].ask_again_after;
-        let retry_event = self.queue.push_cancellable(retry_at, SimEvent::Read { job: id });
+        let retry_at =
+            self.context.now + self.context.scenario.terminals[terminal.index()].ask_again_after;
+        let retry_event = self.context.queue.push_cancellable(retry_at, SimEvent::Read { job: id });
         if let ReadState::Requesting { event: (event, _), first_request } =
             &mut self.faxes.get_mut(id).read_state
         {
             *event = retry_event;
-            first_request.get_or_insert(self.now);
+            first_request.get_or_insert(self.context.now);
         }
         self.set_time_cause_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
@@ -112,24 +110,9 @@ impl Core<'_, '_> {
         self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
     }
 
-    /// Stops the terminal from requesting the image of an expired document.
-    pub(crate) fn cancel_image_request(&mut self, id: JobId) {
-        let state = &mut self.faxes.get_mut(id).read_state;
-        if let ReadState::Requesting { event: (event, _), .. } =
-            std::mem::replace(state, ReadState::Expired)
-        {
-            self.queue.cancel(event);
-        }
-    }
-
-    /// Returns whether the recipient terminal already has the image.
-    pub(crate) fn is_image_delivered(&self, id: JobId) -> bool {
-        matches!(self.faxes.get(id).read_state, ReadState::Done)
-    }
-
     /// Handles the arrival of the image at the recipient terminal.
     pub(crate) fn on_image_delivered(&mut self, id: JobId) {
-        if self.clients_know_jobs() && self.is_image_delivered(id) {
+        if self.context.clients_know_jobs() && self.faxes.is_image_delivered(id) {
             // The client recognizes the duplicate by its job ID and ignores it.
             return;
         }
@@ -143,11 +126,34 @@ impl Core<'_, '_> {
             std::mem::replace(&mut job.read_state, ReadState::Done)
         {
             let counted = job.counted;
-            self.queue.cancel(event);
+            self.context.queue.cancel(event);
             if let Some(requested_at) = first_request {
-                let fetch_time = self.now.since(requested_at);
+                let fetch_time = self.context.now.since(requested_at);
                 self.emit_if_counted(counted, TraceEvent::Shown(fetch_time));
             }
         }
+    }
+}
+
+pub(crate) fn schedule_poll(context: &mut Context<'_>, terminal: TerminalId) {
+    if let Some(interval) = context.scenario.terminals[terminal.index()].search_every {
+        context.queue.push(context.now + interval, SimEvent::Poll { terminal });
+    }
+}
+
+impl Faxes {
+    /// Stops the terminal from requesting the image of an expired document.
+    pub(super) fn cancel_image_request(&mut self, context: &mut Context<'_>, id: JobId) {
+        let state = &mut self.get_mut(id).read_state;
+        if let ReadState::Requesting { event: (event, _), .. } =
+            std::mem::replace(state, ReadState::Expired)
+        {
+            context.queue.cancel(event);
+        }
+    }
+
+    /// Returns whether the recipient terminal already has the image.
+    pub(crate) fn is_image_delivered(&self, id: JobId) -> bool {
+        matches!(self.get(id).read_state, ReadState::Done)
     }
 }

@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use crate::ids::{JobId, ServerId};
 use crate::record::events::AnnotationKind;
 use crate::simulation::lans::sessions::Transfer;
-use crate::simulation::{Core, SimEvent};
-use crate::station::SpaceLevel;
+use crate::simulation::servers::Servers;
+use crate::simulation::{Context, Core, SimEvent};
 use crate::units::{Octets, Span};
 
 /// How often a server tries to refer waiting clients. Referral is not immediate, because the server
@@ -16,34 +16,21 @@ use crate::units::{Octets, Span};
 const REFERRAL_INTERVAL: Span = Span::from_secs(30);
 
 impl Core<'_, '_> {
-    /// Schedules a referral attempt if there is none pending, the protocol supports referrals and
-    /// there are other servers. Called when a client has to wait at `server`.
-    pub(crate) fn schedule_referrals(&mut self, server: ServerId) {
-        let site = &mut self.sites[server.index()];
-        if self.assumptions.refers_clients
-            && !site.is_referral_scheduled
-            && self.scenario.servers.len() > 1
-        {
-            site.is_referral_scheduled = true;
-            self.queue.push(self.now + REFERRAL_INTERVAL, SimEvent::ReferClients { server });
-        }
-    }
-
     /// Refers the faxes waiting at `server` to peers that have space. A fax that fits on no peer
     /// does not hold up the faxes queued behind it. Schedules another attempt if any are left.
     pub(crate) fn refer_clients(&mut self, server: ServerId) {
-        self.sites[server.index()].is_referral_scheduled = false;
-        let mut peers = self.peers.peers_of(server);
+        self.servers[server].is_referral_scheduled = false;
+        let mut peers = self.servers.peers_of(server);
         // Keep the peers that are available, have space and can make calls. A peer that cannot make
         // calls would fill its disk with faxes that it must pass on. That would leave it no space
         // for second copies (replicas of other servers' faxes).
         peers.retain(|&peer| {
-            self.is_peer_available(server, peer)
-                && self.has_space(peer, Octets::ZERO)
-                && self.sites[peer.index()].can_call()
+            self.servers.is_peer_available(server, peer)
+                && self.servers.has_space(peer, Octets::ZERO)
+                && self.servers[peer].can_call()
         });
-        if self.sites[server.index()].accepts_jobs() && !peers.is_empty() {
-            for job in self.sites[server.index()]
+        if self.servers[server].accepts_jobs() && !peers.is_empty() {
+            for job in self.servers[server]
                 .admission_queue
                 .submissions()
                 .map(|it| self.lans.sessions().get(it).payload.job())
@@ -52,27 +39,28 @@ impl Core<'_, '_> {
                 self.refer_to_peer(server, job, &peers);
             }
         }
-        if self.sites[server.index()].admission_queue.has_submissions() {
-            self.schedule_referrals(server);
+        if self.servers[server].admission_queue.has_submissions() {
+            schedule_referrals(&mut self.servers, &mut self.context, server);
         }
     }
 
     /// Redirects a fax's client to the peer with the most free space, if any has enough.
     fn refer_to_peer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
-        let client = &self.scenario.terminals[self.faxes.get(job).sender.index()];
-        if self.lans.model().failed_hop(self.sites[server.index()].lan, client.lan.id()).is_some() {
+        let client = &self.context.scenario.terminals[self.faxes.get(job).sender.index()];
+        if self.lans.model().failed_hop(self.servers[server].lan, client.lan.id()).is_some() {
             // The client cannot be told.
             return;
         }
-        let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
+        let octets = self.faxes.get(job).raw_size(&self.context.scenario.documents);
         let can_store_fax = |&peer: &ServerId| {
-            self.has_space(peer, octets) && octets <= self.max_document_size(peer)
+            self.servers.has_space(peer, octets)
+                && octets <= self.servers.max_document_size(&self.context, peer)
         };
         let best = peers
             .iter()
             .copied()
             .filter(can_store_fax)
-            .min_by_key(|&peer| Reverse(self.storage(peer).free()));
+            .min_by_key(|&peer| Reverse(self.servers.storage(peer).free()));
         let Some(peer) = best else { return };
         let is_waiting = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_admitted();
         let Some((token, _)) = self.lans.sessions().document_transfers(job).find(is_waiting) else {
@@ -88,34 +76,45 @@ impl Core<'_, '_> {
         self.notify_space_freed(server);
     }
 
-    /// Returns whether the disk of `server` is up, and its free space would stay above the
-    /// low-water mark after storing `octets` more.
-    fn has_space(&self, server: ServerId, octets: Octets) -> bool {
-        self.storage(server).is_up()
-            && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
-    }
-
-    /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.
-    fn is_peer_available(&self, server: ServerId, peer: ServerId) -> bool {
-        self.sites[peer.index()].accepts_jobs()
-            && !self.sites[server.index()].unreachable_peers.contains(&peer)
-    }
-
     /// Returns the server to which `job` should be submitted in place of `server`, if the fax can
     /// never fit there: a peer with a large enough disk, preferably one that accepts jobs.
     ///
     /// Returns `server` itself if the fax can fit there or on no peer, if `server` accepts no jobs,
     /// or if the protocol has no referrals.
     pub(crate) fn server_with_capacity(&self, server: ServerId, job: JobId) -> ServerId {
-        if !self.assumptions.refers_clients {
+        if !self.context.assumptions.refers_clients {
             return server;
         }
-        let octets = self.faxes.get(job).raw_size(&self.scenario.documents);
-        if octets <= self.max_document_size(server) || !self.sites[server.index()].accepts_jobs() {
+        let octets = self.faxes.get(job).raw_size(&self.context.scenario.documents);
+        if octets <= self.servers.max_document_size(&self.context, server)
+            || !self.servers[server].accepts_jobs()
+        {
             return server;
         }
-        let peers = self.peers.peers_of(server).into_iter().filter(|&it| !self.is_idle_standby(it));
-        let large_peers = peers.filter(|&peer| octets <= self.max_document_size(peer));
-        large_peers.min_by_key(|&peer| !self.sites[peer.index()].accepts_jobs()).unwrap_or(server)
+        let peers = self
+            .servers
+            .peers_of(server)
+            .into_iter()
+            .filter(|&it| !self.servers.is_idle_standby(it));
+        let large_peers =
+            peers.filter(|&peer| octets <= self.servers.max_document_size(&self.context, peer));
+        large_peers.min_by_key(|&peer| !self.servers[peer].accepts_jobs()).unwrap_or(server)
+    }
+}
+
+/// Schedules a referral attempt if there is none pending, the protocol supports referrals and
+/// there are other servers. Called when a client has to wait at `server`.
+pub(crate) fn schedule_referrals(
+    servers: &mut Servers<'_>,
+    context: &mut Context<'_>,
+    server: ServerId,
+) {
+    let site = &mut servers[server];
+    if context.assumptions.refers_clients
+        && !site.is_referral_scheduled
+        && context.scenario.servers.len() > 1
+    {
+        site.is_referral_scheduled = true;
+        context.queue.push(context.now + REFERRAL_INTERVAL, SimEvent::ReferClients { server });
     }
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::Faxes;
 use super::jobs::Direction;
 use crate::ids::JobId;
 use crate::scenario::{self, Arrivals, CallsByRow, LoggedCalls, Scenario, Traffic};
@@ -42,26 +43,33 @@ impl Core<'_, '_> {
 
     /// Creates the job of `row` and records its arrival.
     fn offer_row(&mut self, flow: u32, index: usize) -> Option<JobId> {
-        let Arrivals::Log(replay) = &self.scenario.traffic[flow as usize].arrivals else {
+        let Arrivals::Log(replay) = &self.context.scenario.traffic[flow as usize].arrivals else {
             return None;
         };
         let row = *replay.rows.get(index)?;
         let calls = self.faxes.flows[flow as usize].replay.calls.get(&index);
         let call_time = calls.and_then(|calls| calls.call_time).or(row.call_time);
         // One call has one remote machine, although the rows may have got different stand-ins.
-        let preceding = calls.and_then(|calls| self.job_of_row(flow, calls.preceding?));
+        let preceding = calls.and_then(|calls| self.faxes.job_of_row(flow, calls.preceding?));
         let preceding = preceding.map(|job| self.faxes.get(job));
         let (terminal, facsimile) =
             preceding.map_or((row.terminal, row.facsimile), |job| (job.terminal, job.facsimile));
         let (has_calls, is_first) = (calls.is_some(), preceding.is_none());
         let (job, setup_time) = match row.direction {
-            scenario::Direction::Outgoing => {
-                (self.new_outgoing_job(flow, row.terminal, facsimile, row.document), Span::ZERO)
-            }
+            scenario::Direction::Outgoing => (
+                self.faxes.new_outgoing_job(
+                    &self.context,
+                    flow,
+                    row.terminal,
+                    facsimile,
+                    row.document,
+                ),
+                Span::ZERO,
+            ),
             // A server's log measures an incoming call from the answer.
             scenario::Direction::Incoming => (
-                self.new_incoming_job(flow, facsimile, terminal, row.document),
-                if is_first { self.scenario.setup_time } else { Span::ZERO },
+                self.faxes.new_incoming_job(&self.context, flow, facsimile, terminal, row.document),
+                if is_first { self.context.scenario.setup_time } else { Span::ZERO },
             ),
         };
         self.faxes.get_mut(job).call_time = call_time.map(|time| time + setup_time);
@@ -73,23 +81,9 @@ impl Core<'_, '_> {
         Some(job)
     }
 
-    /// Returns the calls that the log has for `job`, if its row leaves any of them out.
-    #[inline]
-    pub(crate) fn logged_calls(&self, job: JobId) -> Option<&LoggedCalls> {
-        let job = self.faxes.get(job);
-        let row = job.log_row? as usize;
-        self.faxes.flows[job.flow as usize].replay.calls.get(&row)
-    }
-
-    /// Returns the job of `row`, if it has been offered and is still in memory.
-    pub(crate) fn job_of_row(&self, flow: u32, row: usize) -> Option<JobId> {
-        let job = self.faxes.flows[flow as usize].replay.jobs.get(&row);
-        job.copied().filter(|job| self.faxes.is_alive(*job))
-    }
-
     /// Offers the fax that arrives with `job`, if there is one that has not been offered yet.
     pub(crate) fn offer_following_fax(&mut self, job: JobId) -> Option<JobId> {
-        let (flow, row) = (self.faxes.get(job).flow, self.logged_calls(job)?.following?);
+        let (flow, row) = (self.faxes.get(job).flow, self.faxes.logged_calls(job)?.following?);
         let ReplayState { calls, jobs } = &self.faxes.flows[flow as usize].replay;
         let is_due = calls[&row].arrives_with_preceding && !jobs.contains_key(&row);
         if is_due { self.offer_row(flow, row) } else { None }
@@ -97,10 +91,10 @@ impl Core<'_, '_> {
 
     /// Lets the caller of `job`, whose call is over, dial again if it has another fax.
     pub(crate) fn dial_for_following_fax(&mut self, job: JobId) {
-        if self.logged_calls(job).is_some()
+        if self.faxes.logged_calls(job).is_some()
             && let Some(job) = self.offer_following_fax(job)
         {
-            self.queue.push(self.now, SimEvent::Redial { job });
+            self.context.queue.push(self.context.now, SimEvent::Redial { job });
         }
     }
 
@@ -116,5 +110,21 @@ impl Core<'_, '_> {
             self.faxes.get_mut(next).origin_ref = None;
             last = next;
         }
+    }
+}
+
+impl Faxes {
+    /// Returns the calls that the log has for `job`, if its row leaves any of them out.
+    #[inline]
+    pub(crate) fn logged_calls(&self, job: JobId) -> Option<&LoggedCalls> {
+        let job = self.get(job);
+        let row = job.log_row? as usize;
+        self.flows[job.flow as usize].replay.calls.get(&row)
+    }
+
+    /// Returns the job of `row`, if it has been offered and is still in memory.
+    pub(crate) fn job_of_row(&self, flow: u32, row: usize) -> Option<JobId> {
+        let job = self.flows[flow as usize].replay.jobs.get(&row);
+        job.copied().filter(|job| self.is_alive(*job))
     }
 }

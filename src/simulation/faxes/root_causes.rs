@@ -12,12 +12,12 @@
 
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
-use crate::ids::{JobId, LanId, Part, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
 use crate::simulation::Core;
-use crate::units::Octets;
+use crate::units::{Octets, Time};
 
 impl Core<'_, '_> {
     /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
@@ -28,12 +28,12 @@ impl Core<'_, '_> {
         state: PartState,
         apply_failure: &mut dyn FnMut(&mut Self),
     ) {
-        self.outages.begin(self.now, part, state);
+        self.outages.begin(self.context.now, part, state);
         self.record_service_failure();
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
         self.outages.failing = previous;
-        self.request_redundancy_review();
+        self.servers.request_redundancy_review(&mut self.context);
         // A facsimile (a remote fax machine) affects only calls, so its failure cannot block any
         // other wait.
         if !matches!(part, Part::Facsimile(_)) {
@@ -44,8 +44,8 @@ impl Core<'_, '_> {
     /// Records that `part` works again, and stops blaming it for the waits that do not outlast a
     /// repair.
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
-        self.outages.end(self.now, part, state);
-        self.request_redundancy_review();
+        self.outages.end(self.context.now, part, state);
+        self.servers.request_redundancy_review(&mut self.context);
         self.record_service_repair();
         let is_no_longer_blocked = |job: &Job| {
             // `Cause::Pause` is the interval between call attempts, and `Cause::Caller` is a remote
@@ -88,7 +88,7 @@ impl Core<'_, '_> {
                 Some(call) => self.telephony.call(call).and_then(|call| call.failed_part),
                 None => failed.or_else(stuck_on_server),
             },
-            Cause::Caller => self.part_if_down(Part::Facsimile(job.facsimile)).or(failed),
+            Cause::Caller => self.outages.part_if_down(Part::Facsimile(job.facsimile)).or(failed),
             // The interval between two call attempts.
             Cause::Pause => failed.or_else(stuck_on_server),
             // The recipient has not requested the fax. A stopped server is to blame only if the
@@ -102,7 +102,9 @@ impl Core<'_, '_> {
             Cause::Line | Cause::Channel | Cause::Number => {
                 stuck_on_server().or_else(|| self.failure_to_dial(server))
             }
-            Cause::Coding => stuck_on_server().or_else(|| self.part_if_down(Part::Imaging(server))),
+            Cause::Coding => {
+                stuck_on_server().or_else(|| self.outages.part_if_down(Part::Imaging(server)))
+            }
             Cause::Storage => {
                 self.failure_to_transfer(job).or_else(|| self.failure_to_clear_disk(server))
             }
@@ -116,52 +118,42 @@ impl Core<'_, '_> {
         }
     }
 
-    pub(crate) fn part_if_down(&self, part: Part) -> Option<Part> {
-        self.outages.down().contains(&part).then_some(part)
-    }
-
     /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy
     /// are unresponsive, this is the first of them. Otherwise it is the server responsible for the
     /// next step, if that one is unresponsive and there is no central dispatcher.
     fn blocking_server(&self, job: &Job) -> Option<Part> {
-        let is_unresponsive = |server: &ServerId| !self.sites[server.index()].is_responsive();
+        let is_unresponsive = |&server: &ServerId| !self.servers[server].is_responsive();
         let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
         let down_responsible_server = Some(&job.attribution.server)
-            .filter(|it| !self.assumptions.one_dispatcher && is_unresponsive(it));
+            .filter(|it| !self.context.assumptions.one_dispatcher && is_unresponsive(it));
         down_holder.or(down_responsible_server).map(|&server| Part::Server(server))
     }
 
     /// Returns the failed part that prevents `server` from making or receiving any call.
     pub(crate) fn failure_to_call(&self, server: ServerId) -> Option<Part> {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         if !site.is_responsive() {
             Some(Part::Server(server))
         } else if !site.can_call() {
             // The server's fax board.
             Some(Part::Unit(server))
         } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
-            self.failed_lines(server)
+            self.outages.failed_lines(server)
         } else {
             self.telephony.trunks().first_if_all_down(server).map(Part::Trunk)
         }
-    }
-
-    /// Returns `Part::Line` if some lines of `server` have failed, or else `Part::Hook` if some are
-    /// stuck off-hook.
-    pub(crate) fn failed_lines(&self, server: ServerId) -> Option<Part> {
-        self.part_if_down(Part::Line(server)).or_else(|| self.part_if_down(Part::Hook(server)))
     }
 
     /// Returns the failed part that prevents every eligible server from dialling a fax that waits
     /// at `server`. Normally only `server` is eligible. With a central dispatcher, or if `server`
     /// is the shared queue, all servers are.
     fn failure_to_dial(&self, server: ServerId) -> Option<Part> {
-        if !self.assumptions.one_dispatcher && !self.is_shared_queue(server) {
+        if !self.context.assumptions.one_dispatcher && !self.context.is_shared_queue(server) {
             return self.failure_to_call(server);
         }
         let mut first_failure = None;
-        let servers = (0..self.scenario.servers.len()).map(ServerId::from);
-        for other in servers.filter(|&it| !self.is_idle_standby(it)) {
+        let servers = (0..self.context.scenario.servers.len()).map(ServerId::from);
+        for other in servers.filter(|&it| !self.servers.is_idle_standby(it)) {
             let failure =
                 self.failure_to_call(other).or_else(|| self.failed_link(server, other))?;
             first_failure.get_or_insert(failure);
@@ -175,17 +167,21 @@ impl Core<'_, '_> {
         let server = job.attribution.server;
         let is_uploading = job.direction != Direction::Incoming && job.holders.is_empty();
         let client = if is_uploading { job.sender } else { job.terminal };
-        let client_lan = self.scenario.terminals[client.index()].lan.id();
-        let down_server = || self.part_if_down(Part::Server(server)).filter(|_| is_uploading);
-        let queue = self.assumptions.has_queue.then(|| self.scenario.queue_id());
+        let client_lan = self.context.scenario.terminals[client.index()].lan.id();
+        let down_server =
+            || self.outages.part_if_down(Part::Server(server)).filter(|_| is_uploading);
+        let queue = self.context.assumptions.has_queue.then(|| self.context.scenario.queue_id());
         self.blocking_server(job)
             .or_else(down_server)
-            .or_else(|| self.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty()))
+            .or_else(|| {
+                self.outages.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty())
+            })
             .or_else(|| self.failure_to_hand_over(job))
             .or_else(|| self.failure_to_reach(server, queue?))
             .or_else(|| {
                 let involves_client = job.handovers().is_empty() && job.call.is_none();
-                self.failed_hop(client_lan, self.sites[server.index()].lan)
+                self.lans
+                    .failed_hop(client_lan, self.servers[server].lan)
                     .filter(|_| involves_client)
             })
     }
@@ -202,28 +198,28 @@ impl Core<'_, '_> {
     /// Returns the failed part that prevents a document on server `from` from being stored on
     /// server `to`.
     pub(crate) fn failure_to_reach(&self, from: ServerId, to: ServerId) -> Option<Part> {
-        self.part_if_down(Part::Server(to))
-            .or_else(|| self.part_if_down(Part::Storage(to)))
+        self.outages
+            .part_if_down(Part::Server(to))
+            .or_else(|| self.outages.part_if_down(Part::Storage(to)))
             .or_else(|| self.failed_link(from, to))
     }
 
     /// Returns the failed LAN or bridge between two servers, if any.
     pub(crate) fn failed_link(&self, from: ServerId, to: ServerId) -> Option<Part> {
-        self.failed_hop(self.sites[from.index()].lan, self.sites[to.index()].lan)
-    }
-
-    /// Returns the failed LAN or bridge on the path between two LANs, if any.
-    fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
-        self.lans.model().failed_hop(from, to)
+        self.lans.failed_hop(self.servers[from].lan, self.servers[to].lan)
     }
 
     /// Returns a failed part if failures prevent all peers of `server` from storing a second copy.
     pub(crate) fn failure_to_copy(&self, server: ServerId) -> Option<Part> {
-        if self.assumptions.copies < 2 || self.is_shared_queue(server) {
+        if self.context.assumptions.copies < 2 || self.context.is_shared_queue(server) {
             return None;
         }
         let mut first_failure = None;
-        for peer in self.peers.peers_of(server).into_iter().filter(|&it| !self.is_idle_standby(it))
+        for peer in self
+            .servers
+            .peers_of(server)
+            .into_iter()
+            .filter(|&it| !self.servers.is_idle_standby(it))
         {
             let failure = self.failure_to_reach(server, peer)?;
             first_failure.get_or_insert(failure);
@@ -234,20 +230,23 @@ impl Core<'_, '_> {
     /// Returns a failed part that prevents at least one peer from storing a second copy. That peer
     /// may be the one that `server` is waiting for.
     pub(crate) fn failure_to_reach_some_peer(&self, server: ServerId) -> Option<Part> {
-        if self.assumptions.copies < 2 || self.is_shared_queue(server) {
+        if self.context.assumptions.copies < 2 || self.context.is_shared_queue(server) {
             return None;
         }
-        self.peers.peers_of(server).into_iter().find_map(|peer| self.failure_to_reach(server, peer))
+        self.servers
+            .peers_of(server)
+            .into_iter()
+            .find_map(|peer| self.failure_to_reach(server, peer))
     }
 
     /// Returns the failed part that keeps the faxes on a server's full disk from leaving it.
     fn failure_to_clear_disk(&self, server: ServerId) -> Option<Part> {
-        let lan = self.sites[server.index()].lan;
+        let lan = self.servers[server].lan;
         self.failure_to_copy(server)
             .or_else(|| self.failure_to_dial(server))
-            .or_else(|| self.part_if_down(Part::Imaging(server)))
+            .or_else(|| self.outages.part_if_down(Part::Imaging(server)))
             // A path from the LAN to itself fails only if that LAN is down.
-            .or_else(|| self.failed_hop(lan, lan))
+            .or_else(|| self.lans.failed_hop(lan, lan))
     }
 
     /// Returns whether no holder of the fax has it on disk. A server that is down stays a holder
@@ -257,11 +256,6 @@ impl Core<'_, '_> {
         holders.iter().all(|&holder| self.full_stored_size(holder, id) == Octets::ZERO)
     }
 
-    /// Returns a part whose failure may have caused the protocol to lose or duplicate this fax.
-    pub(super) fn suspected_part(&self, job: &Job) -> Option<Part> {
-        job.attribution.affected_by.or_else(|| self.outages.any_down_since(job.arrived))
-    }
-
     /// Determines the failure reason of an undelivered fax, and the failed part responsible, if
     /// any.
     #[cold]
@@ -269,7 +263,7 @@ impl Core<'_, '_> {
         self.charge_backlog(id);
         let job = self.faxes.get(id);
         let Attribution { server, failed: failed_part, saturated, .. } = job.attribution;
-        let delaying_part = self.part_causing_delay(job);
+        let delaying_part = part_causing_delay(self.context.now, job);
         // `FailureReason::Broken` means dropped calls, and `FailureReason::Outage` that an outage
         // used up the call attempts.
         let dropping_trunk = job.calls.dropping_trunk();
@@ -279,7 +273,7 @@ impl Core<'_, '_> {
                     (Some(FailureReason::StorageFailed), failed_part)
                 }
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
-                (None, _) => (None, self.suspected_part(job)),
+                (None, _) => (None, self.outages.suspected_part(job)),
             },
             (_, Some(FailureReason::Broken | FailureReason::CallerBroken))
                 if let Some((trunk, reason)) = dropping_trunk =>
@@ -303,7 +297,7 @@ impl Core<'_, '_> {
                 job.time_account.blocked_by().or_else(|| self.part_causing_line_shortage(server)),
             ),
             (_, reason @ Some(FailureReason::StorageFailed | FailureReason::Unknown)) => {
-                (reason, failed_part.or_else(|| self.suspected_part(job)))
+                (reason, failed_part.or_else(|| self.outages.suspected_part(job)))
             }
             (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),
             (_, reason @ Some(FailureReason::TooLarge | FailureReason::WrongNumber)) => {
@@ -314,9 +308,9 @@ impl Core<'_, '_> {
         let job = self.faxes.get_mut(id);
         (job.failure_reason, job.attribution.failed) = (reason, responsible_part);
     }
+}
 
-    fn part_causing_delay(&self, job: &Job) -> Option<Part> {
-        let (spent, outage) = job.time_account.totals_at(self.now);
-        job.part_causing_delay(&spent, outage.map(|outage| outage.part))
-    }
+fn part_causing_delay(now: Time, job: &Job) -> Option<Part> {
+    let (spent, outage) = job.time_account.totals_at(now);
+    job.part_causing_delay(&spent, outage.map(|outage| outage.part))
 }

@@ -1,8 +1,10 @@
 //! Generates jobs from the scenario's traffic sources, called flows here, and schedules the redials
 //! of calling facsimiles (remote fax machines).
 
+use super::Faxes;
 use super::day_volumes::DayVolumes;
 use super::jobs::{Direction, NewJob};
+use super::multi_recipient::{due_and_expiry, requested_send_time};
 use super::replay::ReplayState;
 use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
@@ -10,7 +12,7 @@ use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
     Arrivals, DocumentSpec, Endpoint, RateStage, Route, Scenario, Service, Traffic, TrafficMix,
 };
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::{Context, Core, SimEvent};
 use crate::units::{Span, Time};
 
 /// The state of one traffic source.
@@ -158,73 +160,16 @@ pub(crate) fn sample_page_types(
 }
 
 impl Core<'_, '_> {
-    pub(crate) fn schedule_arrival(&mut self, flow_index: u32) {
-        let flow = &mut self.faxes.flows[flow_index as usize];
-        let at = match &self.scenario.traffic[flow_index as usize].arrivals {
-            Arrivals::At { instants, .. } => instants.get(flow.arrival_count).copied(),
-            Arrivals::Log(replay) => replay.rows.get(flow.arrival_count).map(|row| row.at),
-            Arrivals::Poisson { stages, period, .. } => {
-                let (scenario, stream) = (self.scenario, &mut flow.stream);
-                match &mut flow.day_volumes {
-                    Some(days) => days.next_arrival(scenario, self.now, (stages, *period), stream),
-                    None => next_poisson_arrival(self.now, scenario.load, stages, *period, stream),
-                }
-            }
-            Arrivals::Renewal { interval, .. } => {
-                Some(self.now + Span::from_secs_f64(interval.sample(&mut flow.stream)))
-            }
-            // The population of senders is finite, so `schedule_after_think_time` schedules each
-            // arrival once the sender's previous job is settled.
-            Arrivals::Sources { .. } => None,
-        };
-        let excerpt_end = self.scenario.excerpt().last().map(|window| window.until);
-        if let Some(at) = at.filter(|at| excerpt_end.is_none_or(|end| *at < end)) {
-            self.queue.push(at, SimEvent::Arrival { flow: flow_index });
-        }
-    }
-
-    /// Schedules the first arrivals of all active traffic sources.
-    pub(crate) fn start_traffic(&mut self) {
-        for (flow, spec) in self.scenario.traffic.iter().enumerate() {
-            if spec.active {
-                self.start_flow(flow as u32);
-            }
-        }
-    }
-
-    fn start_flow(&mut self, flow_index: u32) {
-        if let Arrivals::Sources { sources, .. } =
-            &self.scenario.traffic[flow_index as usize].arrivals
-        {
-            (0..*sources).for_each(|_| self.schedule_after_think_time(flow_index));
-        } else {
-            self.schedule_arrival(flow_index);
-        }
-    }
-
-    /// If the flow has a finite population of senders, schedules an idle sender's next document
-    /// after a think time.
-    pub(crate) fn schedule_after_think_time(&mut self, flow_index: u32) {
-        let spec = &self.scenario.traffic[flow_index as usize];
-        if let Arrivals::Sources { think_time, .. } = &spec.arrivals {
-            let seconds = think_time.sample(&mut self.faxes.flows[flow_index as usize].stream);
-            self.queue.push(
-                self.now + Span::from_secs_f64(seconds),
-                SimEvent::Arrival { flow: flow_index },
-            );
-        }
-    }
-
     /// Generates the flow's next batch of documents and schedules the following arrival.
     pub(crate) fn on_flow_arrival(&mut self, flow_index: u32) {
-        let spec = &self.scenario.traffic[flow_index as usize];
+        let spec = &self.context.scenario.traffic[flow_index as usize];
         let flow = &mut self.faxes.flows[flow_index as usize];
         let remaining_quota = spec.at_most.map_or(u64::MAX, |limit| limit - flow.document_count);
         let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
         let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
         self.check_room_for_documents(spec, batch_size);
-        let (spacing, mut at) = (self.scenario.batch_spacing(spec), self.now);
+        let (spacing, mut at) = (self.context.scenario.batch_spacing(spec), self.context.now);
         for index in 0..batch_size {
             if self.limits.is_exceeded() {
                 return;
@@ -232,40 +177,43 @@ impl Core<'_, '_> {
             if let Some(spacing) = spacing.filter(|_| index > 0) {
                 let stream = &mut self.faxes.flows[flow_index as usize].stream;
                 at = at + Span::from_secs_f64(spacing.sample(stream));
-                self.queue.push(at, SimEvent::SpacedArrival { flow: flow_index });
+                self.context.queue.push(at, SimEvent::SpacedArrival { flow: flow_index });
             } else {
                 self.generate_document(flow_index);
             }
         }
         self.faxes.flows[flow_index as usize].arrival_count += 1;
         if batch_size < remaining_quota {
-            self.schedule_arrival(flow_index);
+            self.faxes.schedule_arrival(&mut self.context, flow_index);
         }
     }
 
     pub(crate) fn generate_document(&mut self, flow_index: u32) {
         let flow = &mut self.faxes.flows[flow_index as usize];
-        let Some(mix) = self.scenario.traffic[flow_index as usize].mix() else {
+        let Some(mix) = self.context.scenario.traffic[flow_index as usize].mix() else {
             let row = flow.arrival_count;
             return self.replay_row(flow_index, row);
         };
         let (endpoints, document_type) = sample_mix(mix, &mut flow.stream);
-        if !self.scenario.offers_traffic_at(self.now) {
+        if !self.context.scenario.offers_traffic_at(self.context.now) {
             return self.faxes.skip_id();
         }
         match endpoints {
             JobEndpoints::Outgoing(from, to) => {
-                let job = self.new_outgoing_job(flow_index, from, to, document_type);
+                let job =
+                    self.faxes.new_outgoing_job(&self.context, flow_index, from, to, document_type);
                 self.offer_job(job, document_type, None);
                 self.start_submission(job);
             }
             JobEndpoints::Incoming(from, to) => {
-                let job = self.new_incoming_job(flow_index, from, to, document_type);
+                let job =
+                    self.faxes.new_incoming_job(&self.context, flow_index, from, to, document_type);
                 self.offer_job(job, document_type, None);
                 self.dial_from_facsimile(job);
             }
             JobEndpoints::Internal(from, to) => {
-                let job = self.new_internal_job(flow_index, from, to, document_type);
+                let job =
+                    self.faxes.new_internal_job(&self.context, flow_index, from, to, document_type);
                 self.offer_job(job, document_type, None);
                 self.start_submission(job);
             }
@@ -277,49 +225,164 @@ impl Core<'_, '_> {
 
     /// Samples a new job's pages and records its arrival.
     pub(super) fn offer_job(&mut self, id: JobId, document_type: usize, page_count: Option<u32>) {
-        self.sample_pages(id, document_type, page_count);
+        self.faxes.sample_pages(&mut self.context, id, document_type, page_count);
         self.count_new_pages(id, 1);
         self.record_arrival(id);
     }
 
+    /// Handles a failed call from a facsimile: schedules a redial, or settles the job as refused if
+    /// the caller gives up.
+    pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
+        // Whether the caller's next call would continue at the page where this one dropped.
+        let caller_resumes = self.faxes.caller_can_resume(self.context.scenario, id);
+        let job = self.faxes.get_mut(id);
+        if !caller_resumes {
+            job.pages_received = 0;
+        }
+        if job.redials_left > 0 {
+            job.redials_left -= 1;
+            let (flow, dial_count) = (job.flow as usize, job.dials);
+            let spec = &self.context.scenario.traffic[flow];
+            let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
+            if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
+                // The caller gives up early. With no redials left, the recursive call refuses the
+                // job.
+                self.faxes.get_mut(id).redials_left = 0;
+                return self.redial_or_refuse(id);
+            }
+            let at = self.context.now + Span::from_secs_f64(spec.redial_after.sample(&mut stream));
+            if spec.redial_chance < 1.0 || !matches!(spec.redial_after, Distribution::Constant(_)) {
+                stream.fold_into(&mut self.context.digest);
+            }
+            self.context.queue.push(at, SimEvent::Redial { job: id });
+        } else {
+            self.settle_as_refused(id);
+            self.refuse_following_faxes(id);
+            let job = self.faxes.get(id);
+            let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
+            if let Some(server) = partial_holder
+                .filter(|_| caller_resumes && !self.context.reports_how_transfers_end())
+            {
+                // Discard the partial document, since the remaining pages will never arrive.
+                // Without session feedback, the server is not told how calls end, so it would not
+                // discard the document itself.
+                self.execute_output(server, Output::Discard(id));
+            }
+            self.faxes.get_mut(id).origin_ref = None;
+        }
+    }
+}
+
+impl Faxes {
+    fn schedule_arrival(&mut self, context: &mut Context<'_>, flow_index: u32) {
+        let flow = &mut self.flows[flow_index as usize];
+        let at = match &context.scenario.traffic[flow_index as usize].arrivals {
+            Arrivals::At { instants, .. } => instants.get(flow.arrival_count).copied(),
+            Arrivals::Log(replay) => replay.rows.get(flow.arrival_count).map(|row| row.at),
+            Arrivals::Poisson { stages, period, .. } => {
+                let (scenario, stream) = (context.scenario, &mut flow.stream);
+                match &mut flow.day_volumes {
+                    Some(days) => {
+                        days.next_arrival(scenario, context.now, (stages, *period), stream)
+                    }
+                    None => {
+                        next_poisson_arrival(context.now, scenario.load, stages, *period, stream)
+                    }
+                }
+            }
+            Arrivals::Renewal { interval, .. } => {
+                Some(context.now + Span::from_secs_f64(interval.sample(&mut flow.stream)))
+            }
+            // The population of senders is finite, so `schedule_after_think_time` schedules each
+            // arrival once the sender's previous job is settled.
+            Arrivals::Sources { .. } => None,
+        };
+        let excerpt_end = context.scenario.excerpt().last().map(|window| window.until);
+        if let Some(at) = at.filter(|at| excerpt_end.is_none_or(|end| *at < end)) {
+            context.queue.push(at, SimEvent::Arrival { flow: flow_index });
+        }
+    }
+
+    /// Schedules the first arrivals of all active traffic sources.
+    pub(crate) fn start_traffic(&mut self, context: &mut Context<'_>) {
+        for (flow, spec) in context.scenario.traffic.iter().enumerate() {
+            if spec.active {
+                self.start_flow(context, flow as u32);
+            }
+        }
+    }
+
+    fn start_flow(&mut self, context: &mut Context<'_>, flow_index: u32) {
+        if let Arrivals::Sources { sources, .. } =
+            &context.scenario.traffic[flow_index as usize].arrivals
+        {
+            (0..*sources).for_each(|_| self.schedule_after_think_time(context, flow_index));
+        } else {
+            self.schedule_arrival(context, flow_index);
+        }
+    }
+
+    /// If the flow has a finite population of senders, schedules an idle sender's next document
+    /// after a think time.
+    pub(super) fn schedule_after_think_time(&mut self, context: &mut Context<'_>, flow_index: u32) {
+        let spec = &context.scenario.traffic[flow_index as usize];
+        if let Arrivals::Sources { think_time, .. } = &spec.arrivals {
+            let seconds = think_time.sample(&mut self.flows[flow_index as usize].stream);
+            context.queue.push(
+                context.now + Span::from_secs_f64(seconds),
+                SimEvent::Arrival { flow: flow_index },
+            );
+        }
+    }
+
     /// Creates a job from a terminal to a facsimile. Its home server is the first in the sender's
     /// list.
-    pub(crate) fn new_outgoing_job(
+    pub(super) fn new_outgoing_job(
         &mut self,
+        context: &Context<'_>,
         flow: u32,
         from: TerminalId,
         to: FacsimileId,
         document_type: usize,
     ) -> JobId {
-        let home = self.scenario.terminals[from.index()].servers[0];
-        self.new_job(flow, Direction::Outgoing, (from, from, to), home, document_type)
+        let home = context.scenario.terminals[from.index()].servers[0];
+        self.new_job(context, flow, Direction::Outgoing, (from, from, to), home, document_type)
     }
 
     /// Creates a job from a facsimile to a terminal. Its home server is the first that answers the
     /// recipient's number.
     pub(super) fn new_incoming_job(
         &mut self,
+        context: &Context<'_>,
         flow: u32,
         from: FacsimileId,
         to: TerminalId,
         document_type: usize,
     ) -> JobId {
-        let home = self.scenario.terminals[to.index()].number.servers[0];
-        self.new_job(flow, Direction::Incoming, (to, to, from), home, document_type)
+        let home = context.scenario.terminals[to.index()].number.servers[0];
+        self.new_job(context, flow, Direction::Incoming, (to, to, from), home, document_type)
     }
 
     /// Creates a job from one terminal to another. Its home server is the first in the recipient's
     /// list.
-    pub(crate) fn new_internal_job(
+    pub(super) fn new_internal_job(
         &mut self,
+        context: &Context<'_>,
         flow: u32,
         from: TerminalId,
         to: TerminalId,
         document_type: usize,
     ) -> JobId {
-        let home = self.scenario.terminals[to.index()].servers[0];
+        let home = context.scenario.terminals[to.index()].servers[0];
         let no_facsimile = FacsimileId(u32::MAX);
-        self.new_job(flow, Direction::Internal, (from, to, no_facsimile), home, document_type)
+        self.new_job(
+            context,
+            flow,
+            Direction::Internal,
+            (from, to, no_facsimile),
+            home,
+            document_type,
+        )
     }
 
     /// Creates a job. `sender` is the terminal that submits it, and is unused for an incoming fax.
@@ -327,26 +390,27 @@ impl Core<'_, '_> {
     /// the server expected to receive the submission or answer the call.
     fn new_job(
         &mut self,
+        context: &Context<'_>,
         flow: u32,
         direction: Direction,
         (sender, terminal, facsimile): (TerminalId, TerminalId, FacsimileId),
         home: ServerId,
         document_type: usize,
     ) -> JobId {
-        let spec = &self.scenario.traffic[flow as usize];
+        let spec = &context.scenario.traffic[flow as usize];
         let earliest = if direction == Direction::Outgoing {
-            self.requested_send_time(flow)
+            requested_send_time(context, flow)
         } else {
-            self.now
+            context.now
         };
-        let (due, expires) = self.due_and_expiry(flow, direction, earliest);
+        let (due, expires) = due_and_expiry(context.scenario, flow, direction, earliest);
         let options = JobOptions {
             priority: spec.priority,
-            deferred: due > self.now,
+            deferred: due > context.now,
             expires: expires.is_some(),
         };
-        let counted = self.is_warm_up_over();
-        self.faxes.add(&NewJob {
+        let counted = context.is_warm_up_over();
+        self.add(&NewJob {
             flow,
             direction,
             terminal,
@@ -358,70 +422,25 @@ impl Core<'_, '_> {
             home,
             document: document_type as u32,
             redials: spec.redials,
-            arrived: self.now,
+            arrived: context.now,
             counted,
         })
-    }
-
-    pub(crate) fn is_warm_up_over(&self) -> bool {
-        self.now >= Time::ZERO + self.scenario.warm_up
     }
 
     /// Samples a job's pages from those of its document type. The page count is `known_count` if
     /// given, and is otherwise sampled from the type's distribution. If the type has no such
     /// distribution, the job gets each of the type's pages once.
-    pub(crate) fn sample_pages(
+    pub(super) fn sample_pages(
         &mut self,
+        context: &mut Context<'_>,
         id: JobId,
         document_type: usize,
         known_count: Option<u32>,
     ) {
-        let spec = &self.scenario.documents[document_type];
-        let mut stream = self.faxes.job_streams.document.at(u64::from(id.0), 0);
-        if sample_page_types(spec, known_count, &mut stream, &mut self.faxes.get_mut(id).pages) {
-            stream.fold_into(&mut self.digest);
-        }
-    }
-
-    /// Handles a failed call from a facsimile: schedules a redial, or settles the job as refused if
-    /// the caller gives up.
-    pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
-        // Whether the caller's next call would continue at the page where this one dropped.
-        let caller_resumes = self.caller_can_resume(id);
-        let job = self.faxes.get_mut(id);
-        if !caller_resumes {
-            job.pages_received = 0;
-        }
-        if job.redials_left > 0 {
-            job.redials_left -= 1;
-            let (flow, dial_count) = (job.flow as usize, job.dials);
-            let spec = &self.scenario.traffic[flow];
-            let mut stream = self.faxes.job_streams.redial.at(u64::from(id.0), dial_count);
-            if spec.redial_chance < 1.0 && stream.unit_open() >= spec.redial_chance {
-                // The caller gives up early. With no redials left, the recursive call refuses the
-                // job.
-                self.faxes.get_mut(id).redials_left = 0;
-                return self.redial_or_refuse(id);
-            }
-            let at = self.now + Span::from_secs_f64(spec.redial_after.sample(&mut stream));
-            if spec.redial_chance < 1.0 || !matches!(spec.redial_after, Distribution::Constant(_)) {
-                stream.fold_into(&mut self.digest);
-            }
-            self.queue.push(at, SimEvent::Redial { job: id });
-        } else {
-            self.settle_as_refused(id);
-            self.refuse_following_faxes(id);
-            let job = self.faxes.get(id);
-            let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));
-            if let Some(server) =
-                partial_holder.filter(|_| caller_resumes && !self.reports_how_transfers_end())
-            {
-                // Discard the partial document, since the remaining pages will never arrive.
-                // Without session feedback, the server is not told how calls end, so it would not
-                // discard the document itself.
-                self.execute_output(server, Output::Discard(id));
-            }
-            self.faxes.get_mut(id).origin_ref = None;
+        let spec = &context.scenario.documents[document_type];
+        let mut stream = self.job_streams.document.at(u64::from(id.0), 0);
+        if sample_page_types(spec, known_count, &mut stream, &mut self.get_mut(id).pages) {
+            stream.fold_into(&mut context.digest);
         }
     }
 }

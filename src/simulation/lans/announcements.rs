@@ -12,7 +12,8 @@ use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
 use crate::ids::ServerId;
 use crate::protocol::{DiagnosisReason, Medium, Message, Node, Timer};
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::servers::Servers;
+use crate::simulation::{Context, Core, SimEvent};
 use crate::units::Time;
 
 /// The batched state messages in transit.
@@ -54,21 +55,24 @@ impl Core<'_, '_> {
         to: ServerId,
         message: Message,
     ) -> bool {
-        let (now, sender, receiver) = (self.now, Node::Server(from), Node::Server(to));
+        let (now, sender, receiver) = (self.context.now, Node::Server(from), Node::Server(to));
         let previous_batch = self.lans.announcements.latest_batch.take();
         let is_same_announcement =
             |it: &AnnouncementBatch| (it.from, it.at, it.message) == (from, now, message);
         let mut batch = previous_batch.filter(is_same_announcement).unwrap_or_else(|| {
-            let quiet_until = self.next_interfering_event_time(from);
+            let quiet_until = next_interfering_event_time(&self.servers, &self.context, from);
             AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
-        let lans = [from, to].map(|server| self.sites[server.index()].lan);
+        let lans = [from, to].map(|server| self.servers[server].lan);
         let arrival = self.lans.model.short_message_arrival(now, lans, CONTROL_MESSAGE_SIZE);
         let arrival = arrival.filter(|&at| {
             at < batch.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)
         });
         if let Some(at) = arrival {
-            let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
+            let mut sink = LanSink {
+                queue: &mut self.context.queue,
+                follow_ups: &mut self.context.follow_ups,
+            };
             // Charge the LANs for one message.
             self.lans.model.transmit_batch(now, lans, CONTROL_MESSAGE_SIZE, 1, &mut sink);
             self.record_message_sent(sender, receiver, Medium::Lan, message);
@@ -78,36 +82,13 @@ impl Core<'_, '_> {
             } else {
                 let key = in_transit.insert(Announcement { from, message, peers: vec![to] });
                 batch.arrivals.push((at, key));
-                self.queue.push(at, SimEvent::AnnouncementReceived { announcement: key as u32 });
+                self.context
+                    .queue
+                    .push(at, SimEvent::AnnouncementReceived { announcement: key as u32 });
             }
         }
         self.lans.announcements.latest_batch = Some(batch);
         arrival.is_some()
-    }
-
-    /// Returns the time of the next event that could interact with an announcement by `from`. Any
-    /// event could, except new job arrivals, deliveries of announcements, and the timers and
-    /// diagnoses (checks of a server's own resources) that prepare other servers' announcements.
-    ///
-    /// Returns the current time, which rules out batching, if work is pending at this instant or
-    /// the scenario has disturbances (injected message faults).
-    fn next_interfering_event_time(&self, from: ServerId) -> Time {
-        let has_disturbances = !self.scenario.disturbances.is_empty();
-        if has_disturbances || !self.follow_ups.is_empty() {
-            return self.now;
-        }
-        let next = self.queue.next_time_matching(|event| match *event {
-            SimEvent::AnnouncementReceived { .. }
-            | SimEvent::Arrival { .. }
-            | SimEvent::SpacedArrival { .. } => false,
-            SimEvent::Timer { server, timer: Timer::State } => server == from,
-            SimEvent::DiagnosisDone { server, diagnosis } => {
-                let (request, ..) = &self.diagnoses[diagnosis as usize];
-                request.subject != DiagnosisReason::State || server == from
-            }
-            _ => true,
-        });
-        next.unwrap_or(Time::MAX)
     }
 
     /// Delivers a state message to each peer of the announcement in turn.
@@ -119,4 +100,33 @@ impl Core<'_, '_> {
             self.run_follow_ups();
         }
     }
+}
+
+/// Returns the time of the next event that could interact with an announcement by `from`. Any
+/// event could, except new job arrivals, deliveries of announcements, and the timers and
+/// diagnoses (checks of a server's own resources) that prepare other servers' announcements.
+///
+/// Returns the current time, which rules out batching, if work is pending at this instant or
+/// the scenario has disturbances (injected message faults).
+fn next_interfering_event_time(
+    servers: &Servers<'_>,
+    context: &Context<'_>,
+    from: ServerId,
+) -> Time {
+    let has_disturbances = !context.scenario.disturbances.is_empty();
+    if has_disturbances || !context.follow_ups.is_empty() {
+        return context.now;
+    }
+    let next = context.queue.next_time_matching(|event| match *event {
+        SimEvent::AnnouncementReceived { .. }
+        | SimEvent::Arrival { .. }
+        | SimEvent::SpacedArrival { .. } => false,
+        SimEvent::Timer { server, timer: Timer::State } => server == from,
+        SimEvent::DiagnosisDone { server, diagnosis } => {
+            let request = servers.diagnosis_request(diagnosis);
+            request.subject != DiagnosisReason::State || server == from
+        }
+        _ => true,
+    });
+    next.unwrap_or(Time::MAX)
 }

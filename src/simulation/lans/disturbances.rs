@@ -1,11 +1,12 @@
 //! Injects the scenario's disturbances, which are message faults on LANs that otherwise work: loss,
 //! duplication and delay. This module does not depend on how the protocol reacts.
 
+use super::Lans;
 use super::sessions::Transfer;
 use crate::protocol::{Message, Node};
 use crate::scenario::MessageFault;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::{Context, Core, SimEvent};
 use crate::units::Span;
 
 /// A delayed or duplicated message. It travels outside its session, so later messages may overtake
@@ -22,7 +23,9 @@ impl Core<'_, '_> {
     /// whether to deliver the transfer now.
     #[inline(never)]
     pub(crate) fn apply_disturbance(&mut self, transfer: &Transfer) -> bool {
-        let Some((effect, delay)) = self.match_disturbance(transfer) else { return true };
+        let Some((effect, delay)) = self.lans.match_disturbance(&self.context, transfer) else {
+            return true;
+        };
         let (from, to, message) = (transfer.from, transfer.to, transfer.message());
         self.emit(&TraceEvent::Disturbed { from, to, message, effect });
         match effect {
@@ -33,33 +36,6 @@ impl Core<'_, '_> {
         }
         // A duplicated message is delivered both now and after the delay.
         effect == MessageFault::Doubled
-    }
-
-    /// Finds the first disturbance that applies to `transfer` and has not reached its message
-    /// limit. Counts the transfer towards that limit, and returns the disturbance's effect and
-    /// delay.
-    ///
-    /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
-    /// Documents submitted by terminals are never disturbed.
-    fn match_disturbance(&mut self, transfer: &Transfer) -> Option<(MessageFault, Span)> {
-        let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
-        if is_submission {
-            return None;
-        }
-        let disturbances = self.scenario.disturbances.iter().zip(&mut self.lans.disturbance_counts);
-        for (disturbance, count) in disturbances {
-            let is_below_limit = disturbance.messages.is_none_or(|limit| *count < limit);
-            let is_applicable = disturbance.effect == MessageFault::Lost || !transfer.is_document();
-            if is_below_limit
-                && is_applicable
-                && disturbance.applies_to(self.now, transfer.from, transfer.to)
-            {
-                *count += 1;
-                // `by` is the delay.
-                return Some((disturbance.effect, disturbance.by));
-            }
-        }
-        None
     }
 
     /// If the lost transfer was a document between two servers, aborts that handover.
@@ -74,12 +50,47 @@ impl Core<'_, '_> {
     fn schedule_delayed_message(&mut self, delayed: DelayedMessage, delay: Span) {
         let job_ref = self.faxes.job_of(&delayed.message).map(|job| self.faxes.reference(job));
         let key = self.lans.delayed_messages.insert((delayed, job_ref)) as u32;
-        self.queue.push(self.now + delay, SimEvent::DelayedMessage { message: key });
+        self.context
+            .queue
+            .push(self.context.now + delay, SimEvent::DelayedMessage { message: key });
     }
 
     pub(crate) fn deliver_delayed_message(&mut self, key: u32) {
         let (DelayedMessage { from, to, message }, _) =
             self.lans.delayed_messages.remove(key as usize);
         self.deliver_message(from, to, message);
+    }
+}
+
+impl Lans {
+    /// Finds the first disturbance that applies to `transfer` and has not reached its message
+    /// limit. Counts the transfer towards that limit, and returns the disturbance's effect and
+    /// delay.
+    ///
+    /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
+    /// Documents submitted by terminals are never disturbed.
+    fn match_disturbance(
+        &mut self,
+        context: &Context<'_>,
+        transfer: &Transfer,
+    ) -> Option<(MessageFault, Span)> {
+        let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
+        if is_submission {
+            return None;
+        }
+        let disturbances = context.scenario.disturbances.iter().zip(&mut self.disturbance_counts);
+        for (disturbance, count) in disturbances {
+            let is_below_limit = disturbance.messages.is_none_or(|limit| *count < limit);
+            let is_applicable = disturbance.effect == MessageFault::Lost || !transfer.is_document();
+            if is_below_limit
+                && is_applicable
+                && disturbance.applies_to(context.now, transfer.from, transfer.to)
+            {
+                *count += 1;
+                // `by` is the delay.
+                return Some((disturbance.effect, disturbance.by));
+            }
+        }
+        None
     }
 }

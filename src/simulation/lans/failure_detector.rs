@@ -17,6 +17,7 @@ use std::ops::Range;
 
 use smallvec::{SmallVec, smallvec};
 
+use super::Lans;
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
 use crate::engine::EventKey;
@@ -25,7 +26,8 @@ use crate::ordering::StableSort as _;
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::servers::Servers;
+use crate::simulation::{Context, Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -256,16 +258,6 @@ pub(crate) fn adjust_for_clock(span: Span, clock_rate: f64) -> Span {
 }
 
 impl Core<'_, '_> {
-    /// If the heartbeats of `from` are batched, holds back `heartbeat` and returns `true`. The
-    /// batch is sent once the node has output the heartbeat for every peer.
-    pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
-        let is_batched = !self.lans.heartbeats.groups_of(from).is_empty();
-        if is_batched {
-            self.lans.heartbeats.pending = Some(heartbeat);
-        }
-        is_batched
-    }
-
     /// Sends the heartbeats of the earliest scheduled tick.
     pub(crate) fn on_heartbeats_due(&mut self) {
         let Some(tick) = self.lans.heartbeats.ticks.pop_front() else { return };
@@ -285,9 +277,9 @@ impl Core<'_, '_> {
                 self.lans.heartbeats.stop_sending(from);
                 for index in self.lans.heartbeats.groups_of(from) {
                     self.lans.heartbeats.refresh_group(index, at);
-                    self.schedule_group_timeout(index);
+                    self.lans.schedule_group_timeout(&mut self.context, index);
                 }
-                self.enqueue_input(from, Input::Elapsed(Timer::Heartbeat));
+                self.context.enqueue_input(from, Input::Elapsed(Timer::Heartbeat));
             }
             self.run_follow_ups();
         }
@@ -298,15 +290,13 @@ impl Core<'_, '_> {
     /// so that each repetition is identical.
     fn fast_forward_heartbeats(&mut self, tick: &HeartbeatTick) -> bool {
         let &HeartbeatTick { at, ref servers, event_count } = tick;
-        let interval = adjust_for_clock(
-            self.lans.heartbeats.interval,
-            self.sites[servers[0].index()].clock_rate,
-        );
-        let mut is_steady = |from: &ServerId| {
-            adjust_for_clock(self.lans.heartbeats.interval, self.sites[from.index()].clock_rate)
+        let interval =
+            adjust_for_clock(self.lans.heartbeats.interval, self.servers[servers[0]].clock_rate);
+        let mut is_steady = |&from: &ServerId| {
+            adjust_for_clock(self.lans.heartbeats.interval, self.servers[from].clock_rate)
                 == interval
                 && self.lans.heartbeats.next_send[from.index()] == Some(at)
-                && self.lans.heartbeats.groups_of(*from).all(|index| {
+                && self.lans.heartbeats.groups_of(from).all(|index| {
                     let group = self.lans.heartbeats.refresh_group(index, at);
                     group.in_flight.is_none()
                         && group.subscribers.is_empty()
@@ -320,8 +310,10 @@ impl Core<'_, '_> {
         {
             return false;
         }
-        let next_other_event =
-            self.queue.next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
+        let next_other_event = self
+            .context
+            .queue
+            .next_time_matching(|event| !matches!(event, SimEvent::HeartbeatsDue));
         let idle_time =
             next_other_event.map_or(self.time_limit, |next| next.min(self.time_limit)).since(at);
         let repeats = idle_time.as_nanos() / interval.as_nanos();
@@ -335,7 +327,7 @@ impl Core<'_, '_> {
                 let group = &mut self.lans.heartbeats.groups[index];
                 group.last_received =
                     (group.last_received.0 + skipped, self.lans.heartbeats.sent_count);
-                let lans = [self.sites[from.index()].lan, group.key.0];
+                let lans = [self.servers[from].lan, group.key.0];
                 self.lans.model.count_repeated_batch(
                     lans,
                     CONTROL_MESSAGE_SIZE,
@@ -349,20 +341,20 @@ impl Core<'_, '_> {
                     (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
                 }
             }
-            self.schedule_heartbeats(from, at + skipped, event_count);
+            self.lans.schedule_heartbeats(&mut self.context, from, at + skipped, event_count);
         }
         true
     }
 
     /// Sends a server's heartbeat to each of its groups and schedules the next one.
     pub(crate) fn send_batched_heartbeats(&mut self, from: ServerId, message: Message) {
-        let now = self.now;
+        let now = self.context.now;
         for index in self.lans.heartbeats.groups_of(from) {
             let group = self.lans.heartbeats.refresh_group(index, now);
             if group.in_flight.is_some() {
                 // The previous heartbeat is still in transit. Skip this one, so that they do not
                 // pile up on a blocked link.
-                self.schedule_group_timeout(index);
+                self.lans.schedule_group_timeout(&mut self.context, index);
                 continue;
             }
             if let Some(collector) = &mut self.collector {
@@ -371,9 +363,12 @@ impl Core<'_, '_> {
             if self.is_observed {
                 self.observer.heartbeats(now, from, &group.peers);
             }
-            let lans = [self.sites[from.index()].lan, group.key.0];
+            let lans = [self.servers[from].lan, group.key.0];
             let peer_count = group.peers.len() as u32;
-            let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
+            let mut sink = LanSink {
+                queue: &mut self.context.queue,
+                follow_ups: &mut self.context.follow_ups,
+            };
             let arrival = self.lans.model.transmit_batch(
                 now,
                 lans,
@@ -388,15 +383,15 @@ impl Core<'_, '_> {
                     HeartbeatArrival::Implicit(at)
                 }
                 Some(at) => {
-                    self.schedule_group_timeout(index);
-                    self.schedule_heartbeat_arrival(index, at)
+                    self.lans.schedule_group_timeout(&mut self.context, index);
+                    schedule_heartbeat_arrival(&mut self.context, index, at)
                 }
                 None => {
                     // The path is down. Queue the heartbeat in the LAN model, which will report its
                     // arrival.
-                    self.schedule_group_timeout(index);
+                    self.lans.schedule_group_timeout(&mut self.context, index);
                     let token = FIRST_GROUP_TOKEN + index as u32;
-                    self.with_lan_model(|model, now, sink| {
+                    self.lans.with_lan_model(&mut self.context, |model, now, sink| {
                         model.start_batch(now, token, lans, CONTROL_MESSAGE_SIZE, peer_count, sink);
                     });
                     HeartbeatArrival::ReportedByLan
@@ -407,36 +402,9 @@ impl Core<'_, '_> {
                 InFlightHeartbeat { message, sequence: self.lans.heartbeats.sent_count, arrival };
             self.lans.heartbeats.groups[index].in_flight = Some(in_flight);
         }
-        let at = now
-            + adjust_for_clock(self.lans.heartbeats.interval, self.sites[from.index()].clock_rate);
-        self.schedule_heartbeats(from, at, self.event_count);
-    }
-
-    fn schedule_heartbeats(&mut self, from: ServerId, at: Time, event_count: u64) {
-        if self.lans.heartbeats.schedule(from, at, event_count) {
-            self.queue.push(at, SimEvent::HeartbeatsDue);
-        }
-    }
-
-    fn schedule_heartbeat_arrival(&mut self, index: usize, at: Time) -> HeartbeatArrival {
-        let event = SimEvent::HeartbeatReceived { group: index as u32 };
-        HeartbeatArrival::Event(self.queue.push_cancellable(at, event))
-    }
-
-    /// Schedules a group's deferred timeout event, unless a heartbeat is about to arrive
-    /// implicitly. Called when the next heartbeat may be late, or when its arrival cannot be
-    /// implicit.
-    fn schedule_group_timeout(&mut self, index: usize) {
-        let group = &mut self.lans.heartbeats.groups[index];
-        if group.timeout_state == TimeoutState::Deferred && !group.has_implicit_arrival() {
-            let deadline = group.deadline();
-            // The timers that this event replaces would have been set when the last heartbeat
-            // arrived, ahead of events scheduled since. To mimic that order, the event runs before
-            // other events due at the same time.
-            group.timeout_state =
-                TimeoutState::Scheduled(self.queue.push_first(deadline, SimEvent::HeartbeatMissed));
-            self.lans.heartbeats.timeouts.insert((deadline, group.last_received.1, index));
-        }
+        let at =
+            now + adjust_for_clock(self.lans.heartbeats.interval, self.servers[from].clock_rate);
+        self.lans.schedule_heartbeats(&mut self.context, from, at, self.event_count);
     }
 
     /// Handles the arrival of a heartbeat at a group: cancels the timeout and delivers the
@@ -448,11 +416,11 @@ impl Core<'_, '_> {
         if let TimeoutState::Scheduled(key) =
             std::mem::replace(&mut group.timeout_state, TimeoutState::Deferred)
         {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
             let timeout_entry = (group.deadline(), group.last_received.1, index);
             self.lans.heartbeats.timeouts.remove(&timeout_entry);
         }
-        group.last_received = (self.now, sequence);
+        group.last_received = (self.context.now, sequence);
         let (from, peers) = (group.from, &group.peers);
         let subscribers = std::mem::take(&mut group.subscribers);
         let mut subscribers: Vec<_> = subscribers.into_iter().collect();
@@ -463,7 +431,7 @@ impl Core<'_, '_> {
         subscribers.retain(|&to| {
             // `heeds` tells whether the heartbeat would do more than restart the silence timer.
             let needs_heartbeat =
-                self.sites[to.index()].is_up() && self.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
+                self.servers[to].is_up() && self.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
             if needs_heartbeat {
                 self.deliver_message(Node::Server(from), Node::Server(to), message);
             } else {
@@ -482,10 +450,13 @@ impl Core<'_, '_> {
         *timeout_state = TimeoutState::PerPeer;
         let timer = Timer::Silence(*from);
         for server in peers.clone() {
-            let site = &self.sites[server.index()];
+            let site = &self.servers[server];
             if site.is_up() && !site.station.volatile.timers.contains_key(&timer) {
                 // Like the group's timeout event, the timer runs before other events due now.
-                let key = self.queue.push_first(self.now, SimEvent::Timer { server, timer });
+                let key = self
+                    .context
+                    .queue
+                    .push_first(self.context.now, SimEvent::Timer { server, timer });
                 self.dispatch_event(server, station::Event::TimerArmed(timer, key));
             }
         }
@@ -494,8 +465,10 @@ impl Core<'_, '_> {
     /// Arranges for future heartbeats of `from` to be delivered to `to`, whose state they may
     /// change.
     pub(crate) fn subscribe_to_heartbeats(&mut self, to: ServerId, from: ServerId) {
-        if let Some(index) = self.lans.heartbeats.find_group(self.heartbeat_group_key(to), from) {
-            let group = self.lans.heartbeats.refresh_group(index, self.now);
+        if let Some(index) =
+            self.lans.heartbeats.find_group(heartbeat_group_key(&self.servers, to), from)
+        {
+            let group = self.lans.heartbeats.refresh_group(index, self.context.now);
             group.subscribers.insert(to);
             if let Some(InFlightHeartbeat {
                 message,
@@ -503,7 +476,7 @@ impl Core<'_, '_> {
                 arrival: HeartbeatArrival::Implicit(at),
             }) = group.in_flight
             {
-                let arrival = self.schedule_heartbeat_arrival(index, at);
+                let arrival = schedule_heartbeat_arrival(&mut self.context, index, at);
                 let in_flight = InFlightHeartbeat { message, sequence, arrival };
                 self.lans.heartbeats.groups[index].in_flight = Some(in_flight);
             }
@@ -518,33 +491,85 @@ impl Core<'_, '_> {
         from: ServerId,
         until: Time,
     ) -> bool {
-        let index = self.lans.heartbeats.find_group(self.heartbeat_group_key(to), from);
+        let index = self.lans.heartbeats.find_group(heartbeat_group_key(&self.servers, to), from);
         index.is_some_and(|index| {
-            let group = self.lans.heartbeats.refresh_group(index, self.now);
+            let group = self.lans.heartbeats.refresh_group(index, self.context.now);
             group.timeout_state != TimeoutState::PerPeer && group.deadline() == until
         })
     }
+}
 
-    fn heartbeat_group_key(&self, server: ServerId) -> GroupKey {
-        let site = &self.sites[server.index()];
-        (site.lan, site.clock_rate.to_bits())
+impl Lans {
+    /// If the heartbeats of `from` are batched, holds back `heartbeat` and returns `true`. The
+    /// batch is sent once the node has output the heartbeat for every peer.
+    pub(crate) fn try_batch_heartbeat(&mut self, from: ServerId, heartbeat: Message) -> bool {
+        let is_batched = !self.heartbeats.groups_of(from).is_empty();
+        if is_batched {
+            self.heartbeats.pending = Some(heartbeat);
+        }
+        is_batched
+    }
+
+    fn schedule_heartbeats(
+        &mut self,
+        context: &mut Context<'_>,
+        from: ServerId,
+        at: Time,
+        event_count: u64,
+    ) {
+        if self.heartbeats.schedule(from, at, event_count) {
+            context.queue.push(at, SimEvent::HeartbeatsDue);
+        }
+    }
+
+    /// Schedules a group's deferred timeout event, unless a heartbeat is about to arrive
+    /// implicitly. Called when the next heartbeat may be late, or when its arrival cannot be
+    /// implicit.
+    fn schedule_group_timeout(&mut self, context: &mut Context<'_>, index: usize) {
+        let group = &mut self.heartbeats.groups[index];
+        if group.timeout_state == TimeoutState::Deferred && !group.has_implicit_arrival() {
+            let deadline = group.deadline();
+            // The timers that this event replaces would have been set when the last heartbeat
+            // arrived, ahead of events scheduled since. To mimic that order, the event runs before
+            // other events due at the same time.
+            group.timeout_state = TimeoutState::Scheduled(
+                context.queue.push_first(deadline, SimEvent::HeartbeatMissed),
+            );
+            self.heartbeats.timeouts.insert((deadline, group.last_received.1, index));
+        }
     }
 
     /// Cancels the scheduled and in-flight heartbeats of a server that has stopped.
-    pub(crate) fn cancel_heartbeats(&mut self, server: ServerId) {
-        self.lans.heartbeats.stop_sending(server);
-        for index in self.lans.heartbeats.groups_of(server) {
-            let in_flight = self.lans.heartbeats.refresh_group(index, self.now).in_flight.take();
+    pub(super) fn cancel_heartbeats(&mut self, context: &mut Context<'_>, server: ServerId) {
+        self.heartbeats.stop_sending(server);
+        for index in self.heartbeats.groups_of(server) {
+            let in_flight = self.heartbeats.refresh_group(index, context.now).in_flight.take();
             match in_flight.map(|in_flight| in_flight.arrival) {
                 Some(HeartbeatArrival::Event(event)) => {
-                    self.queue.cancel(event);
+                    context.queue.cancel(event);
                 }
-                Some(HeartbeatArrival::ReportedByLan) => self.with_lan_model(|model, now, sink| {
-                    model.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
-                }),
+                Some(HeartbeatArrival::ReportedByLan) => {
+                    self.with_lan_model(context, |model, now, sink| {
+                        model.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
+                    })
+                }
                 Some(HeartbeatArrival::Implicit(_)) | None => {}
             }
-            self.schedule_group_timeout(index);
+            self.schedule_group_timeout(context, index);
         }
     }
+}
+
+fn schedule_heartbeat_arrival(
+    context: &mut Context<'_>,
+    index: usize,
+    at: Time,
+) -> HeartbeatArrival {
+    let event = SimEvent::HeartbeatReceived { group: index as u32 };
+    HeartbeatArrival::Event(context.queue.push_cancellable(at, event))
+}
+
+fn heartbeat_group_key(servers: &Servers<'_>, server: ServerId) -> GroupKey {
+    let site = &servers[server];
+    (site.lan, site.clock_rate.to_bits())
 }

@@ -41,24 +41,24 @@ impl Core<'_, '_> {
 
     /// Calls a peer to check whether it is up.
     fn start_heartbeat_call(&mut self, from: ServerId, to: ServerId) {
-        let (call_id, now) = (self.next_call_id(), self.now);
+        let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
         let has_spare_line = self.spare_lines(from) > 0;
-        let has_both_channels = self.has_channels_between(from, to);
-        let site = &mut self.sites[from.index()];
+        let has_both_channels = self.telephony.has_channels_between(from, to);
+        let site = &mut self.servers[from];
         let line =
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
             site.waiting_probes = if site.can_call() { site.waiting_probes + 1 } else { 0 };
             let end = CallEnd::NotDialled;
-            return self.enqueue_input(from, Input::PeerCalled { peer: to, end });
+            return self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };
-        let peer = &mut self.sites[to.index()];
+        let peer = &mut self.servers[to];
         let remote_line = if peer.can_call() && has_both_channels {
             peer.lines.seize(now, call_id)
         } else {
             None
         };
-        let capabilities = self.capabilities_between(from, to);
+        let capabilities = self.servers.capabilities_between(from, to);
         let remote_end = RemoteEnd::Server(to, remote_line);
         self.start_call(CallKind::Heartbeat, None, capabilities, (from, line), remote_end);
         self.emit_heartbeat_sent(Node::Server(from), Node::Server(to), Medium::Pstn);
@@ -66,26 +66,9 @@ impl Core<'_, '_> {
 
     /// Returns whether `from` has a working line, and a call to `to` would get an answer or a busy signal.
     pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
-        let (site, peer) = (&self.sites[from.index()], &self.sites[to.index()]);
+        let (site, peer) = (&self.servers[from], &self.servers[to]);
         let can_be_called = peer.can_call() && peer.lines.in_service() > 0;
         let has_trunk = self.telephony.trunks().first_if_all_down(from).is_none();
         site.can_call() && site.lines.has_working_line() && has_trunk && can_be_called
-    }
-
-    /// Reports the result of a heartbeat call to the caller. If the call did not complete, the
-    /// report depends on the current state of the two servers. It is `NotDialled` if the caller
-    /// cannot call, `Broken` if the peer cannot be called, and otherwise `Busy`.
-    pub(crate) fn on_heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
-        let peer = &self.sites[to.index()];
-        let reported_end = if end == CallEnd::Complete {
-            CallEnd::Complete
-        } else if !self.sites[from.index()].can_call() {
-            CallEnd::NotDialled
-        } else if !peer.can_call() || peer.lines.in_service() == 0 {
-            CallEnd::Broken
-        } else {
-            CallEnd::Busy
-        };
-        self.enqueue_input(from, Input::PeerCalled { peer: to, end: reported_end });
     }
 }

@@ -8,14 +8,16 @@
 //! A server admits a document only when its disk has space for it. Until then the sender is
 //! blocked, as with TCP flow control.
 
+use super::Lans;
 use super::sessions::{Payload, Transfer, server_id};
 use crate::ids::{JobId, LanId, ServerId};
 use crate::network::transport::Direction;
 use crate::protocol::{Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
+use crate::simulation::faxes::referrals::schedule_referrals;
 use crate::simulation::observer::{Departure, TraceEvent};
-use crate::simulation::{Core, DigestLevel, FollowUp, SimEvent};
+use crate::simulation::{Context, Core, DigestLevel, FollowUp, SimEvent};
 use crate::station;
 use crate::units::Octets;
 
@@ -23,15 +25,6 @@ use crate::units::Octets;
 pub(crate) const CONTROL_MESSAGE_SIZE: Octets = Octets::new(128);
 
 impl Core<'_, '_> {
-    #[inline]
-    fn lan_of(&self, node: Node) -> LanId {
-        match node {
-            Node::Server(server) => self.sites[server.index()].lan,
-            Node::Terminal(terminal) => self.scenario.terminals[terminal.index()].lan.id(),
-            Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
-        }
-    }
-
     /// Sends `payload` in the session between two nodes. A document stays out of the session until
     /// the receiver has space for it, so that it does not block control messages (patent \[0022\]).
     pub(crate) fn send_over_lan(&mut self, from: Node, to: Node, octets: Octets, payload: Payload) {
@@ -81,7 +74,7 @@ impl Core<'_, '_> {
                 self.send_over_lan(from, to, self.full_stored_size(peer, id), payload);
             }
             _ => {
-                let octets = self.faxes.get(id).raw_size(&self.scenario.documents);
+                let octets = self.faxes.get(id).raw_size(&self.context.scenario.documents);
                 self.send_over_lan(from, to, octets, payload);
             }
         }
@@ -94,7 +87,7 @@ impl Core<'_, '_> {
         let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
         if let (Node::Server(server), true) = (to, payload.is_document()) {
             if let Node::Server(peer) = from
-                && self.refuses_connections(server)
+                && self.servers.refuses_connections(&self.context, server)
             {
                 return self.abort_handover_to(peer, server, payload.job());
             }
@@ -111,7 +104,7 @@ impl Core<'_, '_> {
     fn admit_transfer(&mut self, token: u32) {
         // Urgent faxes that are refused again and again would otherwise hold back the request for
         // an image, which is what frees the space for them.
-        let is_retry = self.assumptions.copies > 1 && self.is_resubmission(token);
+        let is_retry = self.context.assumptions.copies > 1 && self.is_resubmission(token);
         self.lans.sessions.admit(token, !is_retry);
         let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
         if payload.is_document() {
@@ -127,7 +120,7 @@ impl Core<'_, '_> {
                 Node::Server(to),
                 Payload::Document(_) | Payload::Pages { .. },
             ) => {
-                self.on_handover_arriving(from, to, payload.job());
+                self.faxes.on_handover_arriving(&mut self.context, from, to, payload.job());
             }
             _ => {}
         }
@@ -143,25 +136,27 @@ impl Core<'_, '_> {
             if self.faxes.get(job).submission() == SubmissionState::Refused {
                 // Demote a fax that was refused before to the least urgent priority in the queue.
                 // Otherwise an urgent fax that no server can accept would starve all others.
-                priority = priority
-                    .max(self.sites[server.index()].admission_queue.least_urgent_priority());
+                priority =
+                    priority.max(self.servers[server].admission_queue.least_urgent_priority());
             }
             self.lans.sessions.mark_unadmitted(token);
             self.mark_if_stranded(server, job);
-            self.schedule_referrals(server);
+            schedule_referrals(&mut self.servers, &mut self.context, server);
         }
         let payload = self.lans.sessions.get(token).payload;
         self.set_transfer_cause(payload.job(), &payload.message(), Cause::Storage);
-        if is_submission && self.assumptions.one_dispatcher {
+        if is_submission && self.context.assumptions.one_dispatcher {
             return self.queue_in_pool(server, token, priority);
         }
-        self.sites[server.index()].admission_queue.push(session_id, token, is_submission, priority);
+        self.servers[server].admission_queue.push(session_id, token, is_submission, priority);
     }
 
     /// Takes a document out of the admission queue of `server`, if it is there.
     fn leave_admission_queue(&mut self, server: ServerId, session_id: Direction, token: u32) {
-        let queue = &mut self.sites[server.index()].admission_queue;
-        if !(self.assumptions.one_dispatcher && self.lans.sessions.get(token).is_submission()) {
+        let queue = &mut self.servers[server].admission_queue;
+        if !(self.context.assumptions.one_dispatcher
+            && self.lans.sessions.get(token).is_submission())
+        {
             queue.remove(session_id, token);
         } else if let Some(sequence) = self.pool_queue.remove(token, queue) {
             self.lans.sessions.set_sequence(token, sequence);
@@ -183,7 +178,7 @@ impl Core<'_, '_> {
         server: ServerId,
         session_id: Direction,
     ) -> bool {
-        let queue = &self.sites[server.index()].admission_queue;
+        let queue = &self.servers[server].admission_queue;
         if queue.is_empty() {
             return false;
         }
@@ -194,26 +189,26 @@ impl Core<'_, '_> {
             || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
             || self.is_resubmission(token) && queue.has_submission_before(last_rank);
         // A peer's document that fits does not wait behind a second copy, which may never fit.
-        let skips_copies = self.assumptions.copies > 1 && !transfer.is_submission();
+        let skips_copies = self.context.assumptions.copies > 1 && !transfer.is_submission();
         is_behind_others && !self.faxes.get(transfer.payload.job()).is_referred && !skips_copies
     }
 
     fn is_resubmission(&self, token: u32) -> bool {
         let transfer = self.lans.sessions.get(token);
-        transfer.is_submission() && self.needs_resubmission(transfer.payload.job())
+        transfer.is_submission() && self.faxes.needs_resubmission(transfer.payload.job())
     }
 
     /// Admits as many queued documents as fit on the server's disk.
     fn admit_queued_documents(&mut self, server: ServerId) {
-        if self.assumptions.one_dispatcher {
-            self.pool_queue.apply_moves(server, &mut self.sites[server.index()].admission_queue);
+        if self.context.assumptions.one_dispatcher {
+            self.pool_queue.apply_moves(server, &mut self.servers[server].admission_queue);
         }
         let mut previous_rank = None;
         // The priority of a submission that did not fit, if there has been one.
         let mut blocked_priority = None;
         // `rank.0` is whether the document is a submission, and `rank.1` is its priority.
         while let Some((rank, token)) =
-            self.sites[server.index()].admission_queue.next_head(previous_rank)
+            self.servers[server].admission_queue.next_head(previous_rank)
         {
             previous_rank = Some(rank);
             if blocked_priority.is_some_and(|priority| rank.1 > priority) {
@@ -222,7 +217,7 @@ impl Core<'_, '_> {
             }
             let &Transfer { from, octets, payload, session_id, .. } = self.lans.sessions.get(token);
             let is_eligible = !self.is_resubmission(token)
-                || !self.sites[server.index()].admission_queue.has_submission_before(rank);
+                || !self.servers[server].admission_queue.has_submission_before(rank);
             if is_eligible && self.try_allocate_space(server, from, payload.job(), octets) {
                 self.leave_admission_queue(server, session_id, token);
                 self.admit_transfer(token);
@@ -230,12 +225,6 @@ impl Core<'_, '_> {
                 blocked_priority = Some(rank.1);
             }
         }
-    }
-
-    /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
-    /// protocols that are told about session errors, which the patent's protocol is not.
-    fn refuses_connections(&self, server: ServerId) -> bool {
-        self.reports_how_transfers_end() && !self.sites[server.index()].is_up()
     }
 
     /// Starts the next transfer in a session, unless one is already in transit.
@@ -260,8 +249,11 @@ impl Core<'_, '_> {
                 header_only,
             });
         }
-        let (from_lan, to_lan) = (self.lan_of(from), self.lan_of(to));
-        self.with_lan_model(|lans, now, sink| {
+        let (from_lan, to_lan) = (
+            self.servers.lan_of(self.context.scenario, from),
+            self.servers.lan_of(self.context.scenario, to),
+        );
+        self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
             if is_custom {
                 lans.start_shared(now, token, [from_lan, to_lan], octets, sink);
             } else {
@@ -281,7 +273,7 @@ impl Core<'_, '_> {
         job: JobId,
         octets: Octets,
     ) -> bool {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         match from {
             Node::Server(_) if !site.is_up() => true,
             Node::Terminal(_) if !site.accepts_jobs() => false,
@@ -293,13 +285,13 @@ impl Core<'_, '_> {
     /// Redirects submissions queued at a server that takes no uploads, if their clients would now
     /// choose another.
     pub(crate) fn redirect_queued_submissions(&mut self) {
-        if self.assumptions.one_dispatcher {
+        if self.context.assumptions.one_dispatcher {
             return self.redirect_pool_submissions();
         }
         let should_redirect = |&(job, token): &(JobId, u32)| match self.lans.sessions.get(token).to
         {
             Node::Server(server) => {
-                !self.sites[server.index()].takes_uploads() && self.submission_server(job) != server
+                !self.servers[server].takes_uploads() && self.submission_server(job) != server
             }
             _ => false,
         };
@@ -347,8 +339,10 @@ impl Core<'_, '_> {
             Node::Facsimile(facsimile) => 2 << 16 | u64::from(facsimile.0),
         };
         let route_bits = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
-        self.digest.fold(DigestLevel::Messages, route_bits | message.letter() as u64);
-        self.digest.fold(DigestLevel::Messages, message.job().map_or(0, |job| u64::from(job.0)));
+        self.context.digest.fold(DigestLevel::Messages, route_bits | message.letter() as u64);
+        self.context
+            .digest
+            .fold(DigestLevel::Messages, message.job().map_or(0, |job| u64::from(job.0)));
         self.emit(&TraceEvent::Departure(departure));
     }
 
@@ -357,11 +351,13 @@ impl Core<'_, '_> {
     pub(crate) fn on_transfer_arrived(&mut self, token: u32) {
         let transfer = self.lans.sessions.get(token);
         let Node::Server(server) = transfer.to else { return self.complete_transfer(token) };
-        match self.sites[server.index()].storage_rate {
+        match self.servers[server].storage_rate {
             Some(rate) if transfer.is_document() => {
-                let at = self.now + rate.time_for(transfer.octets);
-                let key =
-                    self.queue.push_cancellable(at, SimEvent::TransferWritten { transfer: token });
+                let at = self.context.now + rate.time_for(transfer.octets);
+                let key = self
+                    .context
+                    .queue
+                    .push_cancellable(at, SimEvent::TransferWritten { transfer: token });
                 self.lans.sessions.set_write_event(token, key);
             }
             _ => self.complete_transfer(token),
@@ -372,22 +368,24 @@ impl Core<'_, '_> {
     /// session. Delivery is postponed while the receiver is paused.
     pub(crate) fn complete_transfer(&mut self, token: u32) {
         let receiver = server_id(self.lans.sessions.get(token).to);
-        if let Some(until) = receiver.and_then(|server| self.sites[server.index()].paused_until()) {
-            let key =
-                self.queue.push_cancellable(until, SimEvent::TransferWritten { transfer: token });
+        if let Some(until) = receiver.and_then(|server| self.servers[server].paused_until()) {
+            let key = self
+                .context
+                .queue
+                .push_cancellable(until, SimEvent::TransferWritten { transfer: token });
             return self.lans.sessions.set_write_event(token, key);
         }
         let transfer = self.lans.sessions.complete(token);
         let Transfer { from, to, ref payload, header_only, session_id, .. } = transfer;
-        if !self.scenario.disturbances.is_empty() && !self.apply_disturbance(&transfer) {
+        if !self.context.scenario.disturbances.is_empty() && !self.apply_disturbance(&transfer) {
             return self.send_next_transfer(session_id);
         }
         if let (Node::Server(server), true) = (to, header_only)
             && !self.has_usable_image(server, payload.job(), payload.is_encoded())
         {
             self.resend_with_image(from, server, *payload);
-            if transfer.is_submission() && !self.sites[server.index()].takes_uploads() {
-                self.follow_ups.push_back(FollowUp::RedirectSubmissions);
+            if transfer.is_submission() && !self.servers[server].takes_uploads() {
+                self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
             return self.send_next_transfer(session_id);
         }
@@ -407,7 +405,7 @@ impl Core<'_, '_> {
     pub(crate) fn deliver_message(&mut self, from: Node, to: Node, message: Message) {
         match to {
             Node::Server(server) => {
-                if !self.sites[server.index()].is_up() {
+                if !self.servers[server].is_up() {
                     return self.abort_lost_handover(from, server, message);
                 }
                 if let (Some(id), true) = (message.job(), message.is_document()) {
@@ -426,23 +424,10 @@ impl Core<'_, '_> {
                 {
                     self.record_help_offer(job);
                 }
-                self.enqueue_input(server, Input::Received { from, message });
+                self.context.enqueue_input(server, Input::Received { from, message });
             }
             Node::Terminal(_) => self.deliver_to_terminal(from, message),
             Node::Facsimile(_) => {}
-        }
-    }
-
-    /// Records that `server` holds every page of the document.
-    pub(crate) fn record_complete_copy(&mut self, server: ServerId, id: JobId) {
-        let now = self.now;
-        let job = self.faxes.get_mut(id);
-        if job.stored_at.is_none() {
-            (job.stored_at, job.attribution.server) = (Some(now), server);
-            (job.spent_until_stored, _) = job.time_account.totals_at(now);
-        }
-        if !job.holders.contains(&server) {
-            job.holders.push(server);
         }
     }
 
@@ -463,21 +448,21 @@ impl Core<'_, '_> {
             // The terminal already has the image, so it acknowledges the image instead of the
             // notification.
             Message::ImageReceived(job)
-                if self.clients_know_jobs() && self.is_image_delivered(job) =>
+                if self.context.clients_know_jobs() && self.faxes.is_image_delivered(job) =>
             {
-                self.enqueue_input(server, Input::Shown(job));
+                self.context.enqueue_input(server, Input::Shown(job));
             }
             Message::ImageReceived(job) => {
                 self.notify_terminal(job, Some(server));
-                self.enqueue_input(server, Input::Told(job));
+                self.context.enqueue_input(server, Input::Told(job));
             }
             Message::Image { job, request: Request::Keep(_), .. } => {
                 self.on_image_delivered(job);
-                self.enqueue_input(server, Input::Shown(job));
+                self.context.enqueue_input(server, Input::Shown(job));
             }
             Message::Result { job, result, .. } => {
                 self.on_result_reported(job, result);
-                self.enqueue_input(server, Input::Told(job));
+                self.context.enqueue_input(server, Input::Told(job));
             }
             _ => {}
         }
@@ -508,10 +493,10 @@ impl Core<'_, '_> {
         let was_admitted = self.lans.sessions.get(token).is_admitted();
         let (was_in_transit, write_event) = self.lans.sessions.detach(token);
         if let Some(key) = write_event {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
         }
         if was_in_transit {
-            self.with_lan_model(|lans, now, sink| {
+            self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                 lans.cancel(now, token, sink);
             });
         }
@@ -525,7 +510,7 @@ impl Core<'_, '_> {
     /// Submissions from terminals are uploaded again once it is back.
     pub(crate) fn break_sessions(&mut self, server: ServerId) {
         self.abort_document_transfers(server);
-        self.cancel_heartbeats(server);
+        self.lans.cancel_heartbeats(&mut self.context, server);
         let is_lost = |transfer: &Transfer| {
             let is_inbound_heartbeat =
                 transfer.is_heartbeat() && transfer.to == Node::Server(server);
@@ -557,33 +542,40 @@ impl Core<'_, '_> {
     /// advance. Waiting work resumes after the other actions pending at this instant.
     pub(crate) fn notify_space_freed(&mut self, server: ServerId) {
         self.pool_bounds.on_space_freed();
-        self.follow_ups.push_back(FollowUp::SpaceFreed(server));
+        self.context.follow_ups.push_back(FollowUp::SpaceFreed(server));
     }
 
     /// Resumes the documents, received pages and server work that were waiting for space.
     pub(crate) fn on_space_freed(&mut self, server: ServerId) {
-        if !self.sites[server.index()].is_up() {
+        if !self.servers[server].is_up() {
             return;
         }
         self.admit_queued_documents(server);
-        self.wake_store_waiters(server);
-        let waiting_calls = &mut self.sites[server.index()].calls_awaiting_space;
+        self.servers.wake_store_waiters(&mut self.context, server);
+        let waiting_calls = &mut self.servers[server].calls_awaiting_space;
         if !waiting_calls.is_empty() {
             for call in std::mem::take(waiting_calls) {
                 self.try_store_handover_page(call);
             }
         }
-        if self.assumptions.one_dispatcher {
+        if self.context.assumptions.one_dispatcher {
             self.on_pool_space_freed(server);
         } else {
             self.dispatch_event(server, station::Event::SpaceAvailable);
         }
     }
+}
 
+impl Lans {
     /// Notifies the servers on `lan` that it has become congested or clear.
-    pub(crate) fn on_congestion_changed(&mut self, lan: LanId, congested: bool) {
-        for index in 0..self.lans.servers[lan.index()].len() {
-            self.enqueue_input(self.lans.servers[lan.index()][index], Input::Congestion(congested));
+    pub(crate) fn on_congestion_changed(
+        &self,
+        context: &mut Context<'_>,
+        lan: LanId,
+        congested: bool,
+    ) {
+        for index in 0..self.servers[lan.index()].len() {
+            context.enqueue_input(self.servers[lan.index()][index], Input::Congestion(congested));
         }
     }
 }

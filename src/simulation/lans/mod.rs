@@ -17,11 +17,12 @@ mod sink;
 
 use slab::Slab;
 
-use super::Core;
+use super::Context;
 use super::faxes::references::JobRef;
-use super::servers::site::{self, Site};
+use super::servers::Servers;
+use super::servers::site;
 use crate::engine::EventKey;
-use crate::ids::ServerId;
+use crate::ids::{LanId, Part, ServerId};
 use crate::network::lan::fluid::FluidNetwork;
 use crate::scenario::Scenario;
 use crate::units::Time;
@@ -47,7 +48,11 @@ pub(crate) struct Lans {
 }
 
 impl Lans {
-    pub(crate) fn new(scenario: &Scenario, sites: &[Site], heartbeats: HeartbeatScheduler) -> Self {
+    pub(crate) fn new(
+        scenario: &Scenario,
+        sites: &Servers<'_>,
+        heartbeats: HeartbeatScheduler,
+    ) -> Self {
         let lans: Vec<_> = scenario.lans.iter().map(|lan| site::lan_config(lan)).collect();
         let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
         let mut servers = vec![Vec::new(); lans.len()];
@@ -89,15 +94,32 @@ impl Lans {
     pub(crate) fn reset_metrics(&mut self, now: Time) {
         self.model.reset_measures(now);
     }
-}
 
-impl Core<'_, '_> {
+    /// Applies the background load at index `stage` of the LAN's `other_traffic` list.
+    pub(crate) fn on_background_traffic(
+        &mut self,
+        context: &mut Context<'_>,
+        lan: LanId,
+        stage: u32,
+    ) {
+        let load = context.scenario.lans[lan.index()].other_traffic[stage as usize].load;
+        self.with_lan_model(context, |lans, now, sink| {
+            lans.set_other_traffic(now, lan, load, sink)
+        });
+    }
+
+    /// Returns the failed LAN or bridge on the path between two LANs, if any.
+    pub(crate) fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
+        self.model().failed_hop(from, to)
+    }
+
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
     pub(crate) fn with_lan_model(
         &mut self,
+        context: &mut Context<'_>,
         action: impl FnOnce(&mut FluidNetwork<EventKey>, Time, &mut LanSink<'_>),
     ) {
-        let mut sink = LanSink { queue: &mut self.queue, follow_ups: &mut self.follow_ups };
-        action(&mut self.lans.model, self.now, &mut sink);
+        let mut sink = LanSink { queue: &mut context.queue, follow_ups: &mut context.follow_ups };
+        action(&mut self.model, context.now, &mut sink);
     }
 }

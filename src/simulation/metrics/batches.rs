@@ -29,8 +29,8 @@ pub(crate) fn results_in_batches(
     let mut results = Vec::with_capacity(count as usize);
     let mut earlier_event_count = 0;
     for batch in 1..=count as usize {
-        let [from, until] =
-            [batch - 1, batch].map(|boundary| simulation.end_of_interval(boundary, count as usize));
+        let [from, until] = [batch - 1, batch]
+            .map(|boundary| simulation.context.end_of_interval(boundary, count as usize));
         simulation.collector.as_mut().expect("the run collects metrics").set_interval(from, until);
         keep_limit_error(simulation.run_until(until, progress))?;
         let mut collector = simulation.collector.take().expect("the run collects metrics");
@@ -45,7 +45,7 @@ pub(crate) fn results_in_batches(
             &resources,
             scenario,
             batch_event_count,
-            &simulation.digest,
+            &simulation.context.digest,
         ));
         earlier_event_count = simulation.event_count;
         simulation.reset_all_metrics();

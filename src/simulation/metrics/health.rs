@@ -22,28 +22,28 @@ const SLOW_WRITE: Span = Span::from_secs(5);
 
 impl<O: Observer> Simulation<'_, O> {
     pub(crate) const fn scenario(&self) -> &Scenario {
-        self.state.scenario
+        self.state.context.scenario
     }
 
     pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
-        self.state.peers.peers_of(server)
+        self.state.servers.peers_of(server)
     }
 
     /// Returns whether `server` is up and not paused.
     pub(crate) fn is_responsive(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()].is_responsive()
+        self.state.servers[server].is_responsive()
     }
 
     pub(crate) fn is_draining(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()].active_drains
-            > u32::from(self.core().is_idle_standby(server))
+        self.state.servers[server].active_drains
+            > u32::from(self.state.servers.is_idle_standby(server))
     }
 
     /// Returns whether `server` accepts jobs and could promptly store `octets` more without its
     /// free space falling below the low-water mark.
     pub(crate) fn has_spare_space(&self, server: ServerId, octets: Octets) -> bool {
-        let storage = self.core().storage(server);
-        self.state.sites[server.index()].accepts_jobs()
+        let storage = self.state.servers.storage(server);
+        self.state.servers[server].accepts_jobs()
             && self.has_fast_disk(server)
             && storage.is_up()
             && storage.space_level_after(octets) == SpaceLevel::Plenty
@@ -52,26 +52,26 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether `server` writes documents fast enough not to delay the messages queued
     /// behind them.
     pub(crate) fn has_fast_disk(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()]
+        self.state.servers[server]
             .storage_rate
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 
     /// Returns whether `server` has stopped at some time in this run.
     pub(crate) fn has_restarted(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()].incarnation > 0
+        self.state.servers[server].incarnation > 0
     }
 
     /// Returns whether the server can make and answer calls: it is up and not paused, and its fax
     /// modem works.
     pub(crate) fn can_call(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()].can_call()
+        self.state.servers[server].can_call()
     }
 
     /// Returns whether `server` could encode and send a fax for a peer, without using the lines
     /// that it keeps for its own clients.
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
-        let site = &self.state.sites[server.index()];
+        let site = &self.state.servers[server];
         site.can_call()
             && site.imaging.is_healthy()
             && self.core().spare_lines(server) > site.own_lines
@@ -87,17 +87,18 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn are_lans_healthy(&self) -> bool {
         let is_network_part = |part: &Part| matches!(part, Part::Lan(_) | Part::Bridge(_));
         !self.state.outages.down().iter().any(is_network_part)
-            && !(0..self.state.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
+            && !(0..self.state.context.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
     }
 
     /// Returns whether no disturbance (scheduled loss, duplication or delay) affects messages
     /// between the two servers at time `at`, and their clock rates are close enough for heartbeats
     /// to arrive in time.
     pub(crate) fn are_connected(&self, at: Time, first: ServerId, second: ServerId) -> bool {
-        let clock_ratio = self.state.sites[first.index()].clock_rate
-            / self.state.sites[second.index()].clock_rate;
+        let clock_ratio =
+            self.state.servers[first].clock_rate / self.state.servers[second].clock_rate;
         if self
             .state
+            .context
             .assumptions
             .heartbeat
             .is_some_and(|(_, misses)| clock_ratio.max(1.0 / clock_ratio) >= f64::from(misses))
@@ -105,7 +106,7 @@ impl<O: Observer> Simulation<'_, O> {
             return false;
         }
         let (first, second) = (Node::Server(first), Node::Server(second));
-        let mut disturbances = self.state.scenario.disturbances.iter();
+        let mut disturbances = self.state.context.scenario.disturbances.iter();
         !disturbances.any(|it| it.applies_to(at, first, second) || it.applies_to(at, second, first))
     }
 
@@ -120,10 +121,10 @@ impl<O: Observer> Simulation<'_, O> {
         };
         self.state.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
-            && self.state.sites.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
+            && self.state.servers.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
             // A disturbance starts at `it.at` and lasts for `it.r#for`. A message that it delays
             // may arrive up to `it.by` after that.
-            && !self.state.scenario
+            && !self.state.context.scenario
                 .disturbances
                 .iter()
                 .any(|it| (it.at..it.at + it.r#for + it.by).contains(&at))
@@ -131,12 +132,12 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the size of a fax as a bitmap, which is an upper bound on its encoded size.
     pub(crate) fn bitmap_size(&self, job: JobId) -> Octets {
-        self.state.faxes.get(job).raw_size(&self.state.scenario.documents)
+        self.state.faxes.get(job).raw_size(&self.state.context.scenario.documents)
     }
 
     /// Returns a responsive server that considers itself the job's owner.
     pub(crate) fn owner_of(&self, job: JobId) -> Option<ServerId> {
-        let mut servers = (0..self.state.scenario.servers.len()).map(ServerId::from);
+        let mut servers = (0..self.state.context.scenario.servers.len()).map(ServerId::from);
         servers.find(|&server| self.is_responsive(server) && self.core().node(server).owns(job))
     }
 
@@ -180,8 +181,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// traffic source, and within that source's `hours`.
     pub(crate) fn is_in_send_window(&self, job: JobId, at: Time) -> bool {
         let job = self.state.faxes.get(job);
-        let hours = self.state.scenario.traffic[job.flow as usize].hours.as_ref();
-        at >= job.due && hours.is_none_or(|it| it.include(self.state.scenario.start, at))
+        let hours = self.state.context.scenario.traffic[job.flow as usize].hours.as_ref();
+        at >= job.due && hours.is_none_or(|it| it.include(self.state.context.scenario.start, at))
     }
 
     /// Returns the server at the near end of the job's current call, whether it made or answered
@@ -202,6 +203,6 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether the trunks have channels for a call from `from` to `to`.
     pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        self.core().has_channels_between(from, to)
+        self.state.telephony.has_channels_between(from, to)
     }
 }

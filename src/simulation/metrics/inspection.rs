@@ -90,7 +90,7 @@ pub struct ServerLoad {
 impl<O: Observer> Simulation<'_, O> {
     /// Returns the time of the last event.
     pub const fn now(&self) -> Time {
-        self.state.now
+        self.state.context.now
     }
 
     /// Returns the observer.
@@ -105,12 +105,12 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the digest of the run so far.
     pub const fn digest(&self) -> &Digest {
-        &self.state.digest
+        &self.state.context.digest
     }
 
     /// Returns the name of a server or of the shared queue.
     pub fn name_of(&self, server: ServerId) -> &str {
-        self.state.scenario.server_name(server)
+        self.state.context.scenario.server_name(server)
     }
 
     /// Returns whether the job's result is in transit to its client.
@@ -139,8 +139,8 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the servers in order, followed by the shared queue if there is one.
     pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
-        (0..self.state.sites.len()).map(|index| {
-            let (id, site) = (ServerId::from(index), &self.state.sites[index]);
+        self.state.servers.ids().map(|id| {
+            let site = &self.state.servers[id];
             ServerFacts {
                 view: self.core().node(id).view_of(id),
                 stored: site.station.storage.used(),
@@ -151,25 +151,25 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
-        let has_dispatcher = self.state.assumptions.one_dispatcher;
-        let count = if has_dispatcher { 1 } else { self.state.sites.len() };
+        let has_dispatcher = self.state.context.assumptions.one_dispatcher;
+        let count = if has_dispatcher { 1 } else { self.state.servers.len() };
         (0..count).map(ServerId::from).map(move |id| {
             NodeState::new(
                 id,
                 self.core().node(id),
-                has_dispatcher || self.state.sites[id.index()].is_up(),
+                has_dispatcher || self.state.servers[id].is_up(),
             )
         })
     }
 
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
-        self.core().storage(server).stored_size(job) > Octets::ZERO
+        self.state.servers.storage(server).stored_size(job) > Octets::ZERO
     }
 
     /// Returns the current load of a server or of the shared queue.
     pub fn levels(&self, server: ServerId) -> ServerLoad {
-        let site = &self.state.sites[server.index()];
+        let site = &self.state.servers[server];
         ServerLoad {
             lines_busy: site.lines.busy(),
             waiting: site.waiting_for_line.level(),
@@ -189,8 +189,9 @@ impl<O: Observer> Simulation<'_, O> {
     pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
         let job = self.state.faxes.get(job);
         let call = &self.state.telephony[job.call?];
-        let is_usable_holder =
-            |server: &ServerId| self.state.assumptions.one_dispatcher || *server == call.server;
+        let is_usable_holder = |server: &ServerId| {
+            self.state.context.assumptions.one_dispatcher || *server == call.server
+        };
         let has_document = job.holders.iter().any(is_usable_holder);
         (call.kind == CallKind::Outgoing && !has_document).then_some(call.server)
     }
@@ -209,7 +210,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` has stopped permanently.
     pub fn is_gone_for_good(&self, server: ServerId) -> bool {
-        self.state.sites[server.index()].is_permanently_down
+        self.state.servers[server].is_permanently_down
     }
 
     /// Returns the number of disks large enough for the job's submitted document. The candidates
@@ -221,24 +222,24 @@ impl<O: Observer> Simulation<'_, O> {
         if self.is_gone_for_good(server) {
             return 0;
         }
-        let peers = self.state.peers.peers_of(server);
+        let peers = self.state.servers.peers_of(server);
         let is_candidate = |candidate: ServerId| {
             candidate == server
                 || peers.contains(&candidate)
                 // The shared queue is numbered after the servers.
-                || candidate.index() >= self.state.scenario.servers.len()
+                || candidate.index() >= self.state.context.scenario.servers.len()
         };
-        let octets = self.state.faxes.get(id).raw_size(&self.state.scenario.documents);
+        let octets = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
         let can_hold =
             |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
-        let sites = self.state.sites.iter().enumerate();
-        let sites = sites.filter(|(index, _)| !self.core().is_idle_standby((*index).into()));
+        let sites = self.state.servers.iter().enumerate();
+        let sites = sites.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()
     }
 
     /// Returns the server's timers that refer to a job, each with that job.
     pub fn timers(&self, server: ServerId) -> impl Iterator<Item = (Timer, JobId)> {
-        let timers = self.state.sites[server.index()].station.volatile.timers.keys();
+        let timers = self.state.servers[server].station.volatile.timers.keys();
         timers.filter_map(|&timer| Some((timer, timer.job()?)))
     }
 }

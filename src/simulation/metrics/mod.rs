@@ -438,11 +438,11 @@ struct ServerResourceMetrics {
 
 impl ResourceMetrics {
     pub(super) fn read(simulation: &Core<'_, '_>) -> Self {
-        let now = simulation.now;
+        let now = simulation.context.now;
         let start = simulation.measured_since;
         let duration = now.since(start);
         let mean = |integral: u128| integral as f64 / duration.as_nanos() as f64;
-        let servers = simulation.sites.iter().map(|site| ServerResourceMetrics {
+        let servers = simulation.servers.iter().map(|site| ServerResourceMetrics {
             lines_busy_mean: mean(site.lines.busy_integral(now)),
             lines_busy_max: site.lines.peak_busy(),
             lines_busy_variance: {
@@ -461,7 +461,7 @@ impl ResourceMetrics {
             storage_max: Octets::new(site.occupancy.used.peak()),
             imaging_busy: mean(site.imaging.busy_integral(now)),
         });
-        let lans = simulation.scenario.lans.iter().enumerate().map(|(index, lan)| {
+        let lans = simulation.context.scenario.lans.iter().enumerate().map(|(index, lan)| {
             let octets = simulation.lans.model().octets_carried(index.into(), now);
             let capacity_bits = lan.rate.get() as f64 * duration.as_secs_f64();
             let congested_time = simulation.lans.model().time_congested(index.into(), now);
@@ -474,16 +474,21 @@ impl ResourceMetrics {
                 congested: congested_time.as_secs_f64() / duration.as_secs_f64(),
             }
         });
-        let bridges = simulation.scenario.bridges.iter().enumerate().map(|(index, bridge)| {
-            let octets = simulation.lans.model().octets_carried_by_bridge(index.into(), now);
-            let capacity_bits = bridge.rate.get() as f64 * duration.as_secs_f64();
-            record::BridgeRecord {
-                name: bridge.name.clone(),
-                utilisation: octets.bits() as f64 / capacity_bits,
-            }
-        });
-        let trunks =
-            simulation.scenario.trunks.iter().zip(simulation.telephony.trunks().metrics(now));
+        let bridges =
+            simulation.context.scenario.bridges.iter().enumerate().map(|(index, bridge)| {
+                let octets = simulation.lans.model().octets_carried_by_bridge(index.into(), now);
+                let capacity_bits = bridge.rate.get() as f64 * duration.as_secs_f64();
+                record::BridgeRecord {
+                    name: bridge.name.clone(),
+                    utilisation: octets.bits() as f64 / capacity_bits,
+                }
+            });
+        let trunks = simulation
+            .context
+            .scenario
+            .trunks
+            .iter()
+            .zip(simulation.telephony.trunks().metrics(now));
         let trunks = trunks.map(|(spec, trunk)| record::TrunkRecord {
             name: spec.name.clone(),
             channels: spec.channels,
@@ -512,8 +517,8 @@ impl ResourceMetrics {
                 .first_total_outage
                 .map(|at| at.since(start).as_secs_f64()),
             downtimes: simulation.outages.downtimes(now),
-            service: simulation.service.record(simulation.scenario, now),
-            service_by_window: simulation.service.window_records(simulation.scenario, now),
+            service: simulation.service.record(simulation.context.scenario, now),
+            service_by_window: simulation.service.window_records(simulation.context.scenario, now),
         }
     }
 }

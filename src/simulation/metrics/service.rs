@@ -320,7 +320,7 @@ impl Core<'_, '_> {
     #[inline]
     pub(crate) fn change_backlog(&mut self, is_increment: bool) {
         let service = &mut self.service;
-        service.advance(self.now);
+        service.advance(self.context.now);
         service.backlog = if is_increment { service.backlog + 1 } else { service.backlog - 1 };
         self.emit_annotation(AnnotationKind::Backlog(self.service.backlog));
     }
@@ -328,7 +328,7 @@ impl Core<'_, '_> {
     /// Updates the service metrics after `outages` has recorded a failure.
     pub(crate) fn record_service_failure(&mut self) {
         self.update_service_state();
-        self.service.on_failure(self.now);
+        self.service.on_failure(self.context.now);
     }
 
     /// Updates the service metrics after `outages` has recorded a repair.
@@ -336,18 +336,19 @@ impl Core<'_, '_> {
         self.update_service_state();
         let down = self.outages.down();
         let serves_all = |model: &ServiceModel| model.cut_off(model.served(down)) == 0.0;
-        self.service.on_repair(self.now, self.service.model.as_deref().is_none_or(serves_all));
+        self.service
+            .on_repair(self.context.now, self.service.model.as_deref().is_none_or(serves_all));
     }
 
     /// Determines which traffic gets through from now on.
     pub(crate) fn update_service_state(&mut self) {
-        let (scenario, upcoming) = (self.scenario, self.upcoming_reactions());
+        let (scenario, upcoming) = (self.context.scenario, self.upcoming_reactions());
         let mut hung_lines = Vec::new();
         for part in self.outages.down() {
             if let Part::Line(server) = *part
                 && !hung_lines.contains(part)
             {
-                let count = self.sites[server.index()].lines.leading_hung_lines();
+                let count = self.servers[server].lines.leading_hung_lines();
                 hung_lines.extend(std::iter::repeat_n(*part, count));
             }
         }
@@ -362,7 +363,7 @@ impl Core<'_, '_> {
             (*at, state)
         });
         let states = states.collect();
-        self.service.advance(self.now);
-        self.service.set_states(self.now, states);
+        self.service.advance(self.context.now);
+        self.service.set_states(self.context.now, states);
     }
 }

@@ -201,12 +201,12 @@ struct IntegralSnapshot {
 
 impl IntegralSnapshot {
     fn capture(simulation: &Core<'_, '_>) -> Self {
-        let now = simulation.now;
-        let servers = simulation.sites.iter().map(|site| {
+        let now = simulation.context.now;
+        let servers = simulation.servers.iter().map(|site| {
             let waiting = site.waiting_for_line.integral(now);
             [site.lines.busy_integral(now), site.occupancy.used.integral(now), waiting]
         });
-        let lans = 0..simulation.scenario.lans.len();
+        let lans = 0..simulation.context.scenario.lans.len();
         let octets = |lan: usize| simulation.lans.model().octets_carried(lan.into(), now).get();
         Self {
             servers: servers.collect(),
@@ -257,7 +257,7 @@ pub(crate) fn results_with_time_series(
     let measured_nanos = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
     for boundary in 0..=INTERVAL_COUNT {
-        let until = simulation.end_of_interval(boundary, INTERVAL_COUNT);
+        let until = simulation.context.end_of_interval(boundary, INTERVAL_COUNT);
         keep_limit_error(simulation.run_until(until, progress))?;
         snapshots.push(IntegralSnapshot::capture(simulation));
     }

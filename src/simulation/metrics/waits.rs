@@ -20,13 +20,13 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the idle lines of `server` that are not reserved for a peer's fax.
     pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
-        let site = &self.0.sites[server.index()];
+        let site = &self.0.servers[server];
         site.lines.idle().saturating_sub(site.station.volatile.promises.lines())
     }
 
     /// Returns the number of faxes that `server` will dial when their lines' turnarounds end.
     pub(crate) fn dials_in_turnaround(&self, server: ServerId) -> u32 {
-        self.0.sites[server.index()].dial_preparations.pending
+        self.0.servers[server].dial_preparations.pending
     }
 
     /// Returns the channels in use on `trunk`, or `None` if it is down.
@@ -36,13 +36,13 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the number of trunk channels that a call for `job` takes.
     pub(crate) fn channels_per_call(&self, job: JobId) -> u32 {
-        self.0.scenario.traffic[self.0.faxes.get(job).flow as usize].channels
+        self.0.context.scenario.traffic[self.0.faxes.get(job).flow as usize].channels
     }
 
     /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
     /// line, and those that are queued for a number that has become free.
     pub(crate) fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
-        let Core { faxes, scenario, .. } = self.0;
+        let (faxes, scenario) = (&self.0.faxes, self.0.context.scenario);
         let destinations = &self.0.controlling_site(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
         waiting.retain(|&job| {
@@ -58,12 +58,12 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the number of faxes that the shared queue has yet to assign to a server.
     pub(crate) fn faxes_in_shared_queue(&self) -> usize {
-        self.0.node(self.0.scenario.queue_id()).view().waiting_for_line
+        self.0.node(self.0.context.scenario.queue_id()).view().waiting_for_line
     }
 
     /// Returns the size, as bitmaps, of the largest outgoing fax that the shared queue holds.
     pub(crate) fn largest_fax_in_shared_queue(&self) -> Octets {
-        let scenario = self.0.scenario;
+        let scenario = self.0.context.scenario;
         let held = self.0.faxes.iter().filter(|job| job.holders.contains(&scenario.queue_id()));
         let outgoing = held.filter(|job| job.direction == Direction::Outgoing);
         outgoing.map(|job| job.raw_size(&scenario.documents)).max().unwrap_or(Octets::ZERO)
@@ -85,24 +85,24 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns whether `server` is responsive, and neither drained nor an idle standby.
     pub(crate) fn accepts_jobs(&self, server: ServerId) -> bool {
-        self.0.sites[server.index()].accepts_jobs()
+        self.0.servers[server].accepts_jobs()
     }
 
     pub(crate) fn has_working_disk(&self, server: ServerId) -> bool {
-        self.0.storage(server).is_up()
+        self.0.servers.storage(server).is_up()
     }
 
     pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
-        self.0.storage(server).fits(octets)
+        self.0.servers.storage(server).fits(octets)
     }
 
     /// Returns the size of the largest document that can be submitted to `server`.
     pub(crate) fn max_document_size(&self, server: ServerId) -> Octets {
-        self.0.max_document_size(server)
+        self.0.servers.max_document_size(&self.0.context, server)
     }
 
     pub(crate) fn can_render(&self, server: ServerId) -> bool {
-        self.0.sites[server.index()].imaging.is_healthy()
+        self.0.servers[server].imaging.is_healthy()
     }
 
     /// Returns the faxes whose upload has not begun, each with the server that it waits for.
@@ -118,6 +118,6 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// taken over from that server.
     pub(crate) fn own_server(&self, job: JobId) -> ServerId {
         let client = self.0.faxes.get(job).submitted_for;
-        self.0.acting_server(self.0.scenario.terminals[client.index()].servers[0])
+        self.0.servers.acting_server(self.0.context.scenario.terminals[client.index()].servers[0])
     }
 }

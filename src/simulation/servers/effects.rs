@@ -1,6 +1,7 @@
 //! Applies each [`StationEffect`] of a station (a server's protocol node plus its resources) to the
 //! network models.
 
+use super::site::Site;
 use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{CallResult, Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
@@ -8,7 +9,8 @@ use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::{Core, FollowUp, SimEvent, Site};
+use crate::simulation::telephony::line_assignment::request_line_review;
+use crate::simulation::{Core, FollowUp, SimEvent};
 use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
 use crate::units::Octets;
 
@@ -28,12 +30,14 @@ impl Core<'_, '_> {
     fn apply_effect(&mut self, server: ServerId, index: usize) {
         match self.step_state.effects[index] {
             StationEffect::QueueInput(server, input) => {
-                self.enqueue_input(server, input);
+                self.context.enqueue_input(server, input);
                 match input {
                     Input::Coded(job) => self.start_dial_wait(server, job),
-                    Input::Usable(Part::Line) => self.request_line_review(server),
+                    Input::Usable(Part::Line) => {
+                        request_line_review(&mut self.servers, &mut self.context, server)
+                    }
                     Input::Restarted => {
-                        self.follow_ups.push_back(FollowUp::JournalReplayed(server));
+                        self.context.follow_ups.push_back(FollowUp::JournalReplayed(server));
                     }
                     _ => {}
                 }
@@ -49,18 +53,23 @@ impl Core<'_, '_> {
             StationEffect::Abort { job, to } => self.abort_handover_to(server, to, job),
             StationEffect::Accept(job) => self.accept_submission(server, job),
             StationEffect::Refuse(job) => {
-                self.return_to_client(server, job, SubmissionState::Refused);
+                self.faxes.return_to_client(
+                    &mut self.context,
+                    server,
+                    job,
+                    SubmissionState::Refused,
+                );
             }
             StationEffect::ArmTimer(timer, Some(span)) => self.arm_timer(server, timer, span),
             // A timer without a duration expires at a time that its job determines.
             StationEffect::ArmTimer(timer, None) => self.arm_job_time_timer(server, timer),
-            StationEffect::CancelTimer(key) => _ = self.queue.cancel(key),
+            StationEffect::CancelTimer(key) => _ = self.context.queue.cancel(key),
             StationEffect::Diagnose(diagnosis) => self.start_diagnosis(server, diagnosis),
             StationEffect::Encode(job) => self.start_encoding(server, job),
 
             StationEffect::UsageChanged(job) => self.sync_with_station(server, job),
             StationEffect::Reserved { requester, job, parts } => {
-                let lines = &self.sites[server.index()].lines;
+                let lines = &self.servers[server].lines;
                 let are_reserved_lines_idle = lines.reserved() <= lines.idle();
                 assert!(
                     are_reserved_lines_idle || !parts.has(Part::Line),
@@ -82,7 +91,9 @@ impl Core<'_, '_> {
             StationEffect::PartialDeleted((job, None)) => self.release_store_space(server, job),
             StationEffect::Lost(job) => self.on_document_lost_with_disk(server, job),
             StationEffect::SpaceFreed => self.notify_space_freed(server),
-            StationEffect::SharedStoreFull => self.wait_for_store_space(server),
+            StationEffect::SharedStoreFull => {
+                self.servers.wait_for_store_space(self.context.scenario, server)
+            }
 
             StationEffect::Answer(job) => self.answer_call(job),
             StationEffect::PageStored(job, octets) => self.on_page_stored(server, job, octets),
@@ -101,10 +112,10 @@ impl Core<'_, '_> {
             StationEffect::Postpone(job) => _ = self.postpone_if_outside_window(server, job),
             StationEffect::LineFreed => self.offer_idle_line(server),
             StationEffect::DestinationFreed(to) => {
-                self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
+                self.context.follow_ups.push_back(FollowUp::DestinationFree(server, to));
             }
             StationEffect::DialNext(server, to) => {
-                self.follow_ups.push_front(FollowUp::DestinationFree(server, to));
+                self.context.follow_ups.push_front(FollowUp::DestinationFree(server, to));
             }
             StationEffect::HangUp(job) => self.hang_up(server, job),
             StationEffect::DropAllCalls(end) => self.drop_all_calls(server, end),
@@ -112,13 +123,13 @@ impl Core<'_, '_> {
     }
 
     fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
-        self.sites[server.index()].lost_documents.push(self.faxes.reference(id));
+        self.servers[server].lost_documents.push(self.faxes.reference(id));
         let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
         let disk = Some(ids::Part::Storage(server));
         if was_last_copy {
             (job.attribution.failed, job.attribution.affected_by) = (disk, disk);
-        } else if job.due <= self.now {
+        } else if job.due <= self.context.now {
             // A fax that is not due yet loses no time by moving to its other copy.
             job.attribution.affected_by = disk;
         }
@@ -132,12 +143,12 @@ impl Core<'_, '_> {
             // The node is forwarding the job to a peer without asking for help first.
             Output::Gives { job, trouble: shortage } => {
                 // To a node that has only tried to dial, a failed modem looks like a lack of lines.
-                let can_call = self.sites[server.index()].can_call();
+                let can_call = self.servers[server].can_call();
                 let shortage = match shortage {
                     Some(Part::Line) if !can_call => Some(Part::Unit),
                     other => other,
                 };
-                self.faxes.get_mut(job).help_request = Some((self.now, shortage));
+                self.faxes.get_mut(job).help_request = Some((self.context.now, shortage));
             }
             Output::Unhelped(job) => {
                 self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job });
@@ -146,7 +157,7 @@ impl Core<'_, '_> {
             Output::TakenOver(job) => self.emit_for_job(job, TraceEvent::Adopted { server, job }),
             // `medium` is how the node now believes it can reach the peer, if at all.
             Output::Reach { peer, way: medium } => {
-                let unreachable_peers = &mut self.sites[server.index()].unreachable_peers;
+                let unreachable_peers = &mut self.servers[server].unreachable_peers;
                 unreachable_peers.retain(|&other| other != peer);
                 unreachable_peers.extend((medium != Some(Medium::Lan)).then_some(peer));
                 let would_answer = self.can_probe_by_call(server, peer);
@@ -159,8 +170,8 @@ impl Core<'_, '_> {
     /// Updates the disk and line models from the station's state, and keeps job `id` alive while
     /// the station has data or reservations for it.
     fn sync_with_station(&mut self, server: ServerId, id: JobId) {
-        let Site { station, occupancy, lines, job_refs, .. } = &mut self.sites[server.index()];
-        occupancy.update(self.now, &station.storage);
+        let Site { station, occupancy, lines, job_refs, .. } = &mut self.servers[server];
+        occupancy.update(self.context.now, &station.storage);
         lines.set_reserved(station.volatile.promises.lines());
         if station.storage.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
             job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
@@ -172,23 +183,23 @@ impl Core<'_, '_> {
     /// Schedules the end of a diagnosis, in which a server checks the state of its own resources.
     #[inline]
     pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
-        let site = &self.sites[server.index()];
-        let (incarnation, at) = (site.incarnation, self.now + site.diagnosis_time);
+        let site = &self.servers[server];
+        let (incarnation, at) = (site.incarnation, self.context.now + site.diagnosis_time);
         let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
-        let diagnosis = self.diagnoses.insert((request, incarnation, job_ref)) as u32;
+        let diagnosis = self.servers.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
-        if at == self.now {
+        if at == self.context.now {
             // Run before the other events of this instant. A call may be waiting for this diagnosis
             // to confirm a page, and must then continue first.
-            self.queue.push_first(at, event);
+            self.context.queue.push_first(at, event);
         } else {
-            self.queue.push(at, event);
+            self.context.queue.push(at, event);
         }
     }
 
     pub(crate) fn on_diagnosis_done(&mut self, server: ServerId, diagnosis: u32) {
-        let (request, incarnation, _) = self.diagnoses.remove(diagnosis as usize);
-        let site = &self.sites[server.index()];
+        let (request, incarnation, _) = self.servers.diagnoses.remove(diagnosis as usize);
+        let site = &self.servers[server];
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
             let has_no_trunk = !self.outages.down().is_empty()
@@ -226,23 +237,23 @@ impl Core<'_, '_> {
                 self.hand_over(from, peer, job, message, medium);
             }
             (Node::Terminal(_), Message::Image { job, .. }) => {
-                let octets = self.faxes.get(job).image_size(self.scenario);
+                let octets = self.faxes.get(job).image_size(self.context.scenario);
                 let from = Node::Server(from);
-                if !(self.clients_know_jobs()
+                if !(self.context.clients_know_jobs()
                     && self.lans.sessions().contains_message(from, to, message))
                 {
                     self.send_over_lan(from, to, octets, Payload::Document(message));
                 }
             }
             (_, Message::Heartbeat { .. })
-                if medium == Medium::Lan && self.try_batch_heartbeat(from, message) => {}
+                if medium == Medium::Lan && self.lans.try_batch_heartbeat(from, message) => {}
             (Node::Server(peer), Message::Heartbeat { .. }) => {
                 self.send_heartbeat(from, peer, message, medium);
             }
             (Node::Server(peer), Message::State(_))
                 if medium == Medium::Lan && self.try_batch_announcement(from, peer, message) => {}
             (Node::Terminal(_), Message::Result { job, round, result: CallResult::TimedOut }) => {
-                let result = self.result_of_expired_fax(job);
+                let result = self.faxes.result_of_expired_fax(job);
                 self.send_control_message(from, to, Message::Result { job, round, result }, medium);
             }
             // A notice is a request for help.
@@ -277,7 +288,7 @@ impl Core<'_, '_> {
         }
         // With session feedback (the protocol is told how transfers end), drop a retry if the same
         // message is still waiting in the session.
-        if !(self.reports_how_transfers_end()
+        if !(self.context.reports_how_transfers_end()
             && self.lans.sessions().contains_message(from, to, message))
         {
             self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE + message.custom_size(), payload);
@@ -287,7 +298,7 @@ impl Core<'_, '_> {
     /// Records which server asks for help and which part it lacks, such as disk space or a line. A
     /// request that goes to several peers at the same instant is recorded only once.
     fn record_help_request(&mut self, requester: ServerId, id: JobId, shortage: Part) {
-        let now = self.now;
+        let now = self.context.now;
         let job = self.faxes.get_mut(id);
         if job.help_request.is_none_or(|(at, _)| at != now) {
             let is_first = job.help_request.is_none();

@@ -7,11 +7,10 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::imaging::ImageProcessor;
 use crate::network::pstn::TrunkGroup;
 use crate::protocol::{
-    Assumptions, CallEnd, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
+    Assumptions, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
 };
 use crate::record::events::{AnnotationKind, CallFact};
 use crate::scenario::{Scenario, ServerBehaviour};
-use crate::simulation::Core;
 use crate::simulation::faxes::Faxes;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::faxes::references::JobRef;
@@ -19,6 +18,7 @@ use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::channel_waits::{DialPreparations, TurnaroundAdmission};
 use crate::simulation::telephony::schedules::next_window_opening;
+use crate::simulation::{Context, Core};
 use crate::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
     find_wrong_address,
@@ -94,14 +94,15 @@ impl Core<'_, '_> {
     )]
     #[inline(always)]
     pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, EventKey>) {
-        if self.assumptions.one_dispatcher {
+        if self.context.assumptions.one_dispatcher {
             self.move_dispatcher_to(server);
         }
         let shared_store_space =
-            self.shared_store_of(server).map(|store| self.storage(store).free());
-        let Self { scenario, assumptions, now, sites, step_state, faxes, telephony, .. } = self;
+            self.context.shared_store_of(server).map(|store| self.servers.storage(store).free());
+        let Self { context, servers, step_state, faxes, telephony, .. } = self;
         let Site { station, lines, imaging, behaviour, dial_preparations, .. } =
-            &mut sites[server.index()];
+            &mut servers[server];
+        let Context { scenario, assumptions, now, .. } = context;
         let (first_effect, now) = (step_state.effects.len(), *now);
         let mut environment = SimEnvironment {
             server,
@@ -126,7 +127,7 @@ impl Core<'_, '_> {
     #[cold]
     fn move_dispatcher_to(&mut self, to: ServerId) {
         let from = std::mem::replace(&mut self.step_state.dispatcher_host, to);
-        if let Ok([from, to]) = self.sites.get_disjoint_mut([from.index(), to.index()]) {
+        if let Ok([from, to]) = self.servers.sites.get_disjoint_mut([from.index(), to.index()]) {
             to.station.swap_dispatcher(&mut from.station);
         }
     }
@@ -135,12 +136,11 @@ impl Core<'_, '_> {
     /// destination. This is the server's own site, except in an ideal pool, where it is the
     /// dispatcher's current host.
     pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
-        &self.sites[if self.assumptions.one_dispatcher {
+        &self.servers[if self.context.assumptions.one_dispatcher {
             self.step_state.dispatcher_host
         } else {
             server
-        }
-        .index()]
+        }]
     }
 
     /// Returns the node of `server`, or the dispatcher in an ideal pool.
@@ -156,8 +156,9 @@ impl Core<'_, '_> {
     /// Like [`Self::step_node`], without copying the input.
     #[inline(always)]
     pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
-        let site = &self.sites[server.index()];
-        if site.is_responsive() && !site.reorders_dials && !self.assumptions.one_dispatcher {
+        let site = &self.servers[server];
+        if site.is_responsive() && !site.reorders_dials && !self.context.assumptions.one_dispatcher
+        {
             self.run_step(server, input);
         } else {
             self.prepare_and_run_step(server, *input);
@@ -167,14 +168,14 @@ impl Core<'_, '_> {
     /// Steps a node that may be paused or down, reorder its dials, or be a dispatcher.
     #[inline(never)]
     fn prepare_and_run_step(&mut self, server: ServerId, input: Input) {
-        if self.sites[server.index()].pause.is_some() && self.defer_input_if_paused(server, input) {
+        if self.servers[server].pause.is_some() && self.defer_input_if_paused(server, input) {
             return;
         }
         // The ideal pool's dispatcher also receives inputs for servers that are down.
-        if self.sites[server.index()].is_up() || self.assumptions.one_dispatcher {
-            let reorders_dials = self.sites[server.index()].reorders_dials;
+        if self.servers[server].is_up() || self.context.assumptions.one_dispatcher {
+            let reorders_dials = self.servers[server].reorders_dials;
             let input = if reorders_dials { self.direct_line_offer(server, input) } else { input };
-            if self.assumptions.one_dispatcher {
+            if self.context.assumptions.one_dispatcher {
                 self.move_dispatcher_to(server);
             }
             self.run_step(server, &input);
@@ -189,7 +190,7 @@ impl Core<'_, '_> {
         };
         let first_action = self.step_state.actions.len();
         let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
-        self.sites[server.index()].station.node_mut().step_for(server, *input, &mut outbox);
+        self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
         if self.step_state.checks_addresses {
             self.check_addresses(first_action);
         }
@@ -205,11 +206,11 @@ impl Core<'_, '_> {
             self.step_state.actions.truncate(first_action);
         }
         let waiting = self.node(server).waiting_for_line();
-        let site = &mut self.sites[server.index()];
+        let site = &mut self.servers[server];
         if let Some(waiting) = waiting {
-            site.waiting_for_line.set(self.now, waiting as u64);
+            site.waiting_for_line.set(self.context.now, waiting as u64);
         }
-        let needs_turnarounds = (waiting != Some(0) || self.assumptions.has_queue)
+        let needs_turnarounds = (waiting != Some(0) || self.context.assumptions.has_queue)
             && site.behaviour.turnaround_before_dial > Span::ZERO;
         if site.reorders_dials {
             self.index_job_of(server, input);
@@ -217,7 +218,7 @@ impl Core<'_, '_> {
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
-        if waiting != Some(0) && self.may_leave_line_idle(input) {
+        if waiting != Some(0) && self.telephony.may_leave_line_idle(input) {
             self.review_lines_for_next_fax(server);
         }
         // The node has checked its resources for this job. If a page is still unconfirmed, the
@@ -243,20 +244,10 @@ impl Core<'_, '_> {
         };
         for action in &self.step_state.actions[first..] {
             if let DispatcherAction::At(_, output) = action
-                && let Some(fault) = find_wrong_address(output, self.sites.len(), addresses_of)
+                && let Some(fault) = find_wrong_address(output, self.servers.len(), addresses_of)
             {
                 panic!("{fault}");
             }
-        }
-    }
-
-    /// Whether a step with `input` may put a fax at the head of the queue while a line that it could
-    /// use is idle.
-    fn may_leave_line_idle(&self, input: &Input) -> bool {
-        match input {
-            Input::CallEnded { end: CallEnd::NotDialled, .. } => true,
-            Input::Usable(Part::Line) => false,
-            _ => self.telephony.trunks().has_multi_channel_calls(),
         }
     }
 
@@ -323,7 +314,7 @@ impl Core<'_, '_> {
             }
             Output::Answer(job) => return self.answer_call(job),
             Output::Code(job) => return self.request_encoding(server, job),
-            Output::Store { job, .. } if self.assumptions.one_dispatcher => {
+            Output::Store { job, .. } if self.context.assumptions.one_dispatcher => {
                 return self.store_page_in_pool(server, job);
             }
             Output::Dial { job, .. } => {
@@ -336,8 +327,14 @@ impl Core<'_, '_> {
                 }
                 return self.release_holds_of(job);
             }
-            Output::Disarm(Timer::Redial(job)) => self.review_hold(server, job),
-            Output::Discard(job) if self.keeps_pages_for_next_call(server, job) => return,
+            Output::Disarm(Timer::Redial(job)) => {
+                self.telephony.review_hold(&mut self.context, server, job)
+            }
+            Output::Discard(job)
+                if self.faxes.keeps_pages_for_next_call(&self.context, server, job) =>
+            {
+                return;
+            }
             Output::Disarm(Timer::Heartbeat) => self.lans.heartbeats_mut().stop_sending(server),
             _ => {}
         }

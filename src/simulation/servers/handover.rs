@@ -5,7 +5,7 @@
 //! Session feedback means that the protocol is told how each transfer ended.
 
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Output, Request};
+use crate::protocol::{HandoverPurpose, Medium, Message, Node, Output, Request};
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::{Direction, Handover};
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
@@ -25,7 +25,7 @@ impl Core<'_, '_> {
         message: Message,
         medium: Medium,
     ) {
-        let has_feedback = self.reports_how_transfers_end();
+        let has_feedback = self.context.reports_how_transfers_end();
         // The new handover replaces any of this job's that has the same sender and receiver.
         // Without session feedback, it replaces all of the job's handovers.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
@@ -40,8 +40,8 @@ impl Core<'_, '_> {
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
         self.record_handover_start(id, Handover { from, to, message, call, arriving: false });
-        if self.is_shared_queue(from) {
-            self.mark_fetched(id);
+        if self.context.is_shared_queue(from) {
+            self.faxes.mark_fetched(self.context.now, id);
         }
         if !can_send {
             self.abort_handovers(id, |other| other.from == from && other.to == to);
@@ -59,7 +59,7 @@ impl Core<'_, '_> {
         let has_document = job.holders.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
         let octets = self.full_stored_size(from, id);
-        has_document && octets <= self.storage(to).capacity()
+        has_document && octets <= self.servers.storage(to).capacity()
     }
 
     fn record_handover_start(&mut self, id: JobId, handover: Handover) {
@@ -78,11 +78,13 @@ impl Core<'_, '_> {
     /// Returns the size and content of the first LAN transfer of a handover.
     fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Payload) {
         let job = self.faxes.get(id);
-        let documents = &self.scenario.documents;
+        let documents = &self.context.scenario.documents;
         let stored_size = self.full_stored_size(from, id);
         let is_internal = job.direction == Direction::Internal;
         match message {
-            _ if self.reports_how_transfers_end() && job.holders.contains(&from) || is_internal => {
+            _ if self.context.reports_how_transfers_end() && job.holders.contains(&from)
+                || is_internal =>
+            {
                 (stored_size, Payload::Document(message))
             }
             Message::CodedData { .. } => (job.encoded_size(documents), Payload::Document(message)),
@@ -109,22 +111,6 @@ impl Core<'_, '_> {
         self.send_over_lan(Node::Server(from), Node::Server(to), octets, payload);
     }
 
-    /// Notifies the receiver that a document from a peer has started to arrive.
-    pub(crate) fn on_handover_arriving(&mut self, from: ServerId, to: ServerId, id: JobId) {
-        let handovers = self.faxes.get_mut(id).handovers_mut();
-        let Some(handover) = handovers.iter_mut().find(|it| it.from == from && it.to == to) else {
-            return;
-        };
-        handover.arriving = true;
-        let input = handover.transfer_key(id).start_input();
-        self.send_session_feedback([(to, input)]);
-    }
-
-    /// Whether `server` is the shared queue rather than a fax server.
-    pub(crate) fn is_shared_queue(&self, server: ServerId) -> bool {
-        server.index() >= self.scenario.servers.len()
-    }
-
     /// Handles the arrival of a complete document from a peer.
     pub(crate) fn on_handover_complete(
         &mut self,
@@ -133,7 +119,7 @@ impl Core<'_, '_> {
         id: JobId,
         is_encoded: bool,
     ) {
-        self.record_complete_copy(to, id);
+        self.faxes.record_complete_copy(self.context.now, to, id);
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         let job = self.faxes.get(id);
         let (counted, help_request) = (job.counted, job.help_request);
@@ -147,16 +133,19 @@ impl Core<'_, '_> {
             job.calls.hand_over(from, to);
             job.attribution.server = to;
         }
-        if self.is_shared_queue(to) && self.faxes.get(id).due <= self.now {
+        if self.context.is_shared_queue(to) && self.faxes.get(id).due <= self.context.now {
             self.start_dial_wait(to, id);
         }
         if header.purpose == HandoverPurpose::Mirror {
             self.emit_if_counted(counted, TraceEvent::Mirrored { from, to, job: id });
         } else if let Some((requested_at, _)) = help_request {
-            self.emit_if_counted(counted, TraceEvent::TakenOver(self.now.since(requested_at)));
+            self.emit_if_counted(
+                counted,
+                TraceEvent::TakenOver(self.context.now.since(requested_at)),
+            );
         }
         // The two flags mean that the transfer had started and is complete.
-        self.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
+        self.context.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
     }
 
     /// Aborts the handover of job `id` from `from` to `to`, if there is one.
@@ -185,13 +174,13 @@ impl Core<'_, '_> {
         if handover.header().purpose != HandoverPurpose::Mirror {
             self.record_handover_failure(id, from, to);
         }
-        if self.is_shared_queue(from) {
+        if self.context.is_shared_queue(from) {
             self.start_dial_wait(from, id);
         }
         self.emit_if_counted(counted, TraceEvent::TransferBroken { from, to, job: id });
         // `false` means that the transfer is not complete.
-        self.send_session_feedback(handover.transfer_key(id).end_inputs(arriving, false));
-        if self.reports_how_transfers_end() {
+        self.context.send_session_feedback(handover.transfer_key(id).end_inputs(arriving, false));
+        if self.context.reports_how_transfers_end() {
             self.dispatch_event(from, Event::HandoverAborted(id));
         }
     }
@@ -236,13 +225,13 @@ impl Core<'_, '_> {
         from: Option<ServerId>,
         octets: Octets,
     ) -> bool {
-        let (fits, event) = if self.reports_how_transfers_end() {
+        let (fits, event) = if self.context.reports_how_transfers_end() {
             (
-                self.storage(server).fits_incoming((id, from), octets),
+                self.servers.storage(server).fits_incoming((id, from), octets),
                 Event::ChunkReceived((id, from), octets),
             )
         } else {
-            (self.storage(server).fits(octets), Event::ChunkStored(id, octets))
+            (self.servers.storage(server).fits(octets), Event::ChunkStored(id, octets))
         };
         if fits {
             self.dispatch_event(server, event);
@@ -258,17 +247,10 @@ impl Core<'_, '_> {
         id: JobId,
         from: Option<ServerId>,
     ) {
-        if self.reports_how_transfers_end() {
+        if self.context.reports_how_transfers_end() {
             self.dispatch_event(server, Event::TransferAborted((id, from)));
         } else if !self.faxes.get(id).holders.contains(&server) {
             self.execute_output(server, Output::Discard(id));
-        }
-    }
-
-    /// Queues transfer-status `inputs`, unless the protocol gets no session feedback.
-    fn send_session_feedback(&mut self, inputs: impl IntoIterator<Item = (ServerId, Input)>) {
-        if self.reports_how_transfers_end() {
-            inputs.into_iter().for_each(|(server, input)| self.enqueue_input(server, input));
         }
     }
 }

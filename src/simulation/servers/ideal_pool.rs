@@ -8,12 +8,13 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::pool_queue::{GroupId, GroupKey, Pass, Submission};
+use super::site::Site;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverSide, Input, Output, Part};
 use crate::scenario;
-use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Context, Core};
 use crate::station::Event;
 use crate::units::Octets;
 
@@ -46,12 +47,11 @@ impl PoolSpaceBounds {
 impl Core<'_, '_> {
     /// Returns the server that stores all or part of job `id`.
     pub(crate) fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let stores_job =
-            |site: &crate::simulation::Site| site.station.storage.stored_size(id) > Octets::ZERO;
-        let search_all = || self.sites.iter().position(stores_job).map(ServerId::from);
+        let stores_job = |site: &Site| site.station.storage.stored_size(id) > Octets::ZERO;
+        let search_all = || self.servers.iter().position(stores_job).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
-        let found = candidates.find(|server| stores_job(&self.sites[server.index()]));
+        let found = candidates.find(|&server| stores_job(&self.servers[server]));
         // No page of this incoming fax is stored yet, so skip the search of all servers.
         if job.direction == Direction::Incoming && job.pages_stored == 0 {
             debug_assert_eq!(found, search_all(), "the shortcut finds the server holding {id:?}");
@@ -69,18 +69,18 @@ impl Core<'_, '_> {
         excluded: ServerId,
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
-            let site = &self.sites[server.index()];
+            let site = &self.servers[server];
             site.accepts_jobs()
                 && !site.is_about_to_fail
                 && site.station.storage.fits(self.space_needed(server, id, octets))
         };
         // The cached bound does not apply to an image shared by several jobs. A server that already
         // has such an image needs space only for the job's header (its metadata).
-        let is_unshared = !self.has_shared_image(id);
+        let is_unshared = !self.faxes.has_shared_image(id);
         if is_unshared && octets > self.pool_bounds.max_free.get() {
             return None;
         }
-        let mut others = (0..self.sites.len()).map(ServerId::from).filter(|&it| it != excluded);
+        let mut others = self.servers.ids().filter(|&it| it != excluded);
         let found = others.find(|&server| has_space(server));
         if is_unshared && found.is_none() && !has_space(excluded) {
             // No server has space for `octets`, so tighten the bound.
@@ -93,14 +93,15 @@ impl Core<'_, '_> {
     /// server.
     pub(crate) fn pool_submission_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
-        let octets = job.raw_size(&self.scenario.documents);
-        let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
+        let octets = job.raw_size(&self.context.scenario.documents);
+        let servers = &self.context.scenario.terminals[job.submitted_for.index()].servers;
         let has_space = |&server: &ServerId| {
-            let site = &self.sites[server.index()];
+            let site = &self.servers[server];
             site.accepts_jobs() && site.station.storage.fits(octets)
         };
         let may_fit = octets <= self.pool_bounds.max_free.get();
-        let found = may_fit.then(|| self.servers_starting_with(servers).find(has_space)).flatten();
+        let found =
+            may_fit.then(|| self.servers.servers_starting_with(servers).find(has_space)).flatten();
         found.unwrap_or_else(|| self.pool_fallback_server(id))
     }
 
@@ -108,12 +109,13 @@ impl Core<'_, '_> {
     /// could hold the job when empty, or else the first in the terminal's list.
     fn pool_fallback_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
-        let octets = job.raw_size(&self.scenario.documents);
-        let servers = &self.scenario.terminals[job.submitted_for.index()].servers;
+        let octets = job.raw_size(&self.context.scenario.documents);
+        let servers = &self.context.scenario.terminals[job.submitted_for.index()].servers;
         let is_large_enough = |&server: &ServerId| {
-            self.storage(server).capacity() >= octets && !self.is_idle_standby(server)
+            self.servers.storage(server).capacity() >= octets
+                && !self.servers.is_idle_standby(server)
         };
-        self.servers_starting_with(servers).find(is_large_enough).unwrap_or(servers[0])
+        self.servers.servers_starting_with(servers).find(is_large_enough).unwrap_or(servers[0])
     }
 
     /// Makes the submission `token` wait at its terminal for space on `server`.
@@ -121,35 +123,30 @@ impl Core<'_, '_> {
         let transfer = self.lans.sessions().get(token);
         let (id, session_id) = (transfer.payload.job(), transfer.session_id);
         let job = self.faxes.get(id);
-        let (size, submitted_for) = (job.raw_size(&self.scenario.documents), job.submitted_for);
+        let (size, submitted_for) =
+            (job.raw_size(&self.context.scenario.documents), job.submitted_for);
         let is_at_fallback = self.pool_fallback_server(id) == server;
         // Submitting any other document again may change its server, its priority, the bytes to
         // transfer or the cause of its delay.
         let is_ordinary = is_at_fallback
-            && server == self.scenario.terminals[submitted_for.index()].servers[0]
-            && !self.needs_resubmission(id)
-            && !self.has_shared_image(id)
+            && server == self.context.scenario.terminals[submitted_for.index()].servers[0]
+            && !self.faxes.needs_resubmission(id)
+            && !self.faxes.has_shared_image(id)
             && job.attribution.failed.is_none();
         let outage_count = self.outages.count_if_all_up().filter(|_| is_ordinary);
         let key = GroupKey { server, session_id, submitted_for, priority, size, outage_count };
         let sequence = self.lans.sessions_mut().next_sequence();
-        let queue = &mut self.sites[server.index()].admission_queue;
+        let queue = &mut self.servers[server].admission_queue;
         self.pool_queue.push(key, (id, token), sequence, queue);
         let bounds = &mut self.pool_bounds;
         bounds.all_at_fallback &= is_at_fallback;
         bounds.min_waiting_size = bounds.min_waiting_size.min(size);
     }
 
-    /// Returns the most free space on any server that accepts jobs.
-    fn max_free_space(&self) -> Octets {
-        let sites = self.sites.iter().filter(|site| site.accepts_jobs());
-        sites.map(|site| site.station.storage.free()).max().unwrap_or_default()
-    }
-
     /// Redirects documents waiting at their terminals to servers that have space, oldest first.
     /// Those that fit at first but come too late lose their place in the queue.
     pub(crate) fn redirect_pool_submissions(&mut self) {
-        let max_free = self.max_free_space();
+        let max_free = self.servers.max_free_space();
         if self.pool_bounds.all_at_fallback && max_free < self.pool_bounds.min_waiting_size {
             return;
         }
@@ -160,7 +157,7 @@ impl Core<'_, '_> {
             min_waiting_size = min_waiting_size.min(key.size);
             let should_move = if key.outage_count.is_some() {
                 // These documents wait at their first choice, so no search is needed.
-                let site = &self.sites[key.server.index()];
+                let site = &self.servers[key.server];
                 key.size <= max_free
                     && !(site.station.storage.fits(key.size) && site.accepts_jobs())
             } else {
@@ -195,7 +192,7 @@ impl Core<'_, '_> {
             if !may_fit || outage_count.is_none() {
                 continue;
             }
-            let former_max_free = std::mem::replace(&mut max_free, self.max_free_space());
+            let former_max_free = std::mem::replace(&mut max_free, self.servers.max_free_space());
             if max_free < former_max_free {
                 groups.retain(|&Reverse((_, group))| {
                     let key = self.pool_queue.key(group);
@@ -224,18 +221,7 @@ impl Core<'_, '_> {
         if let Some(to) = to {
             self.relocate_document(id, from, to);
         }
-        self.notify_move_result(id, from, to);
-    }
-
-    /// Tells the dispatcher where job `id` was moved, or that the move failed if `to` is `None`.
-    fn notify_move_result(&mut self, id: JobId, from: ServerId, to: Option<ServerId>) {
-        let (peer, succeeded) = (to.unwrap_or(from), to.is_some());
-        // The result is reported as the end of a transfer, from the sender's side.
-        let side = HandoverSide::Giver;
-        self.enqueue_input(
-            from,
-            Input::TransferEnded { peer, job: id, round: 0, side, whole: succeeded },
-        );
+        notify_move_result(&mut self.context, id, from, to);
     }
 
     /// Moves the data of job `id` from `from` to `to`, where any remaining pages will also be
@@ -268,16 +254,16 @@ impl Core<'_, '_> {
     /// pages move to a disk with space. If there is none, the page keeps waiting.
     pub(crate) fn store_page_in_pool(&mut self, server: ServerId, id: JobId) {
         let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
-        let octets = self.page_size(&self.telephony[call]);
+        let octets = self.faxes.page_size(self.context.scenario, &self.telephony[call]);
         let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
-        let site = &self.sites[holder.index()];
+        let site = &self.servers[holder];
         if !(site.is_up() && site.station.storage.fits(octets)) {
             let total = site.station.storage.stored_size(id) + octets;
             let Some(to) = self.find_space_elsewhere(id, total, holder) else {
                 return self.report_if_page_held(server, id);
             };
             self.relocate_document(id, holder, to);
-            self.notify_move_result(id, holder, Some(to));
+            notify_move_result(&mut self.context, id, holder, Some(to));
             holder = to;
         }
         self.dispatch_event(holder, Event::ChunkStored(id, octets));
@@ -285,7 +271,7 @@ impl Core<'_, '_> {
         job.receiver = Some(holder);
         job.pages_stored += 1;
         if job.pages_stored == job.page_count() {
-            self.record_complete_copy(holder, id);
+            self.faxes.record_complete_copy(self.context.now, holder, id);
         }
         self.execute_output(server, Output::Confirm(id));
     }
@@ -293,18 +279,16 @@ impl Core<'_, '_> {
     /// Offers the space freed on `server` to submissions and pages waiting anywhere in the pool.
     pub(crate) fn on_pool_space_freed(&mut self, server: ServerId) {
         self.redirect_pool_submissions();
-        let needs_space = |site: &crate::simulation::Site| {
-            site.station.has_pending_page() || site.active_drains > 0
-        };
-        if self.sites.iter().any(needs_space) {
-            self.enqueue_input(server, Input::Usable(Part::Storage));
+        let needs_space = |site: &Site| site.station.has_pending_page() || site.active_drains > 0;
+        if self.servers.iter().any(needs_space) {
+            self.context.enqueue_input(server, Input::Usable(Part::Storage));
         }
     }
 
     /// In an ideal pool, offers the dispatcher each idle line of a server that returns to service.
     /// This reuses `Event::UnitRepaired`, the event for a repaired fax board.
     pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
-        if self.assumptions.one_dispatcher && self.sites[server.index()].can_call() {
+        if self.context.assumptions.one_dispatcher && self.servers[server].can_call() {
             self.dispatch_event(server, Event::UnitRepaired);
         }
     }
@@ -317,12 +301,23 @@ impl Core<'_, '_> {
             scenario::Part::Imaging(server) => (server, Some(Part::Imaging)),
             _ => return,
         };
-        if self.assumptions.one_dispatcher {
+        if self.context.assumptions.one_dispatcher {
             // The evacuation frees space on the server, which must not attract other documents.
-            self.sites[server.index()].is_about_to_fail = part != Some(Part::Imaging);
+            self.servers[server].is_about_to_fail = part != Some(Part::Imaging);
             self.step_dispatcher_before_fault(server, part);
             self.run_follow_ups();
-            self.sites[server.index()].is_about_to_fail = false;
+            self.servers[server].is_about_to_fail = false;
         }
     }
+}
+
+/// Tells the dispatcher where job `id` was moved, or that the move failed if `to` is `None`.
+fn notify_move_result(context: &mut Context<'_>, id: JobId, from: ServerId, to: Option<ServerId>) {
+    let (peer, succeeded) = (to.unwrap_or(from), to.is_some());
+    // The result is reported as the end of a transfer, from the sender's side.
+    let side = HandoverSide::Giver;
+    context.enqueue_input(
+        from,
+        Input::TransferEnded { peer, job: id, round: 0, side, whole: succeeded },
+    );
 }

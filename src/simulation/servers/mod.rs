@@ -12,9 +12,189 @@ pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
 pub(crate) mod ideal_pool;
+mod imaging;
 pub(crate) mod pages;
 pub(crate) mod pool_queue;
+mod readiness;
 pub(crate) mod shared_images;
 pub(crate) mod shared_store;
 pub(crate) mod site;
+pub(crate) mod standby;
 pub(crate) mod timers;
+
+use std::ops::{Index, IndexMut};
+
+use slab::Slab;
+
+use smallvec::SmallVec;
+
+use super::Context;
+use super::faxes::references::JobRef;
+use crate::ids::{LanId, ServerId};
+use crate::protocol::{Node, ServerSetup};
+use crate::scenario;
+use crate::scenario::{PeerTopology, Scenario};
+use crate::station::{DiagnosisRequest, Storage};
+use crate::systems::{DynNode, Rules};
+use crate::units::Time;
+use site::Site;
+use standby::StandbyState;
+
+/// The servers of a run. Indexing with a [`ServerId`] gives the state of one.
+pub(crate) struct Servers<'s> {
+    /// The servers, followed by the shared queue if there is one.
+    sites: Vec<Site>,
+    peers: PeerTopology<'s>,
+    standbys: Vec<StandbyState>,
+    /// Diagnoses in progress. Each has its request, the incarnation of its server (the number of
+    /// times that the server has stopped), and a reference that keeps its job in memory.
+    diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
+}
+
+impl<'s> Servers<'s> {
+    pub(crate) fn new(
+        scenario: &Scenario,
+        rules: &Rules,
+        peers: PeerTopology<'s>,
+        setups: &[ServerSetup],
+        nodes: Vec<DynNode>,
+    ) -> Self {
+        let specs = scenario.sites();
+        let mut nodes = nodes.into_iter();
+        let mut sites: Vec<_> =
+            specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
+        for (site, setup) in sites.iter_mut().zip(setups) {
+            site.set_behaviour(scenario.behaviour_of(setup.id));
+            if rules.assumptions().copies > 1 {
+                let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
+                let capacities = peers.map(|peer| specs[peer.index()].storage);
+                site.max_peer_capacity = capacities.max().unwrap_or_default();
+            }
+        }
+        Self { sites, peers, standbys: Vec::new(), diagnoses: Slab::new() }
+    }
+
+    /// Returns the number of sites, which includes the shared queue.
+    pub(crate) const fn len(&self) -> usize {
+        self.sites.len()
+    }
+
+    /// Iterates over the IDs of all sites.
+    pub(crate) fn ids(&self) -> impl Iterator<Item = ServerId> + use<> {
+        (0..self.sites.len()).map(ServerId::from)
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Site> {
+        self.sites.iter()
+    }
+
+    pub(crate) fn peers_of(&self, server: ServerId) -> Vec<ServerId> {
+        self.peers.peers_of(server)
+    }
+
+    pub(crate) fn standbys(&self) -> &[StandbyState] {
+        &self.standbys
+    }
+
+    /// Returns the request of a diagnosis in progress.
+    pub(crate) fn diagnosis_request(&self, diagnosis: u32) -> &DiagnosisRequest {
+        &self.diagnoses[diagnosis as usize].0
+    }
+
+    /// Panics unless all stored bytes and reserved lines are accounted for.
+    pub(crate) fn audit(&self) {
+        for site in &self.sites {
+            site.station.storage.audit();
+            site.audit_reservations();
+        }
+    }
+
+    pub(crate) fn reset_metrics(&mut self, now: Time) {
+        for site in &mut self.sites {
+            site.occupancy.reset(now);
+            site.imaging.reset_measures(now);
+            site.lines.reset_measures(now);
+            site.waiting_for_line.reset(now);
+            site.uptime.reset(now);
+        }
+    }
+
+    /// Whether `part` exists in this run. The shared queue, whose ID follows those of the servers,
+    /// exists only under protocols that use one.
+    pub(crate) fn has_part(&self, part: scenario::Part) -> bool {
+        match part {
+            scenario::Part::Server(server) | scenario::Part::Storage(server) => {
+                server.index() < self.len()
+            }
+            _ => true,
+        }
+    }
+
+    /// Returns the parts that fault `index` fails: its own, or all those of its failure domain.
+    pub(crate) fn failing_parts(
+        &self,
+        scenario: &Scenario,
+        index: u32,
+    ) -> SmallVec<[scenario::Part; 1]> {
+        let faults = &scenario.faults[scenario.joint_faults(index as usize)];
+        faults.iter().map(|fault| fault.part).filter(|&part| self.has_part(part)).collect()
+    }
+
+    /// Returns the number of servers that bear a loss of lines at `affected`, if `server` is one of
+    /// them. It is if either of the two could hand faxes to the other.
+    pub(crate) fn load_sharing_group_size(
+        &self,
+        context: &Context<'_>,
+        affected: ServerId,
+        server: ServerId,
+    ) -> Option<usize> {
+        if affected == server {
+            Some(1)
+        } else if context.assumptions.has_queue || context.assumptions.one_dispatcher {
+            Some(context.scenario.servers.len())
+        } else if context.assumptions.knows_peers {
+            let of_affected = self.peers.group_size_with(affected, server);
+            of_affected.or_else(|| self.peers.group_size_with(server, affected))
+        } else {
+            None
+        }
+    }
+
+    #[inline]
+    pub(crate) fn lan_of(&self, scenario: &Scenario, node: Node) -> LanId {
+        match node {
+            Node::Server(server) => self[server].lan,
+            Node::Terminal(terminal) => scenario.terminals[terminal.index()].lan.id(),
+            Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
+        }
+    }
+
+    pub(crate) fn storage(&self, server: ServerId) -> &Storage {
+        &self[server].station.storage
+    }
+
+    /// Iterates over all servers, starting with `preferred`.
+    pub(crate) fn servers_starting_with<'a>(
+        &self,
+        preferred: &'a [ServerId],
+    ) -> impl Iterator<Item = ServerId> + 'a {
+        let others = self.ids();
+        preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
+    }
+}
+
+impl Index<ServerId> for Servers<'_> {
+    type Output = Site;
+
+    #[inline]
+    fn index(&self, server: ServerId) -> &Site {
+        &self.sites[server.index()]
+    }
+}
+
+impl IndexMut<ServerId> for Servers<'_> {
+    #[inline]
+    fn index_mut(&mut self, server: ServerId) -> &mut Site {
+        &mut self.sites[server.index()]
+    }
+}

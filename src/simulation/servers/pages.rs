@@ -8,34 +8,13 @@
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Output};
 use crate::record::causes::Cause;
-use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::Core;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::telephony::calls::{Call, CallKind, CallStage, RemoteEnd};
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::telephony::calls::{CallKind, CallStage, RemoteEnd};
 use crate::station::{self, PageState};
 use crate::units::{Octets, Span};
 
 impl Core<'_, '_> {
-    /// Returns the encoded size of the current page of `call`.
-    #[inline]
-    pub(crate) fn page_size(&self, call: &Call) -> Octets {
-        let page_sizes =
-            self.faxes.get(call.job()).page_sizes(&self.scenario.documents, call.pages_confirmed);
-        page_sizes.encoded(call.encoding)
-    }
-
-    /// Makes the sender wait for the confirmation of the current page, and starts its timeout.
-    #[inline(always)]
-    pub(crate) fn await_confirmation(&mut self, call_id: u32) {
-        let call = &self.telephony[call_id];
-        let deadline = self.now + call.times.longest_hold();
-        let key =
-            self.queue.push_cancellable(deadline, SimEvent::ConfirmationTimeout { call: call_id });
-        let call = &mut self.telephony[call_id];
-        call.stage = CallStage::AwaitingConfirmation;
-        call.confirmation_timeout = Some(key);
-    }
-
     /// Stores and confirms the current page of a handover call at the helper, or queues the call
     /// until there is space.
     pub(crate) fn try_store_handover_page(&mut self, call_id: u32) {
@@ -45,11 +24,12 @@ impl Core<'_, '_> {
         else {
             return;
         };
-        let (job, from, octets) = (call.job(), call.server, self.page_size(call));
+        let (job, from, octets) =
+            (call.job(), call.server, self.faxes.page_size(self.context.scenario, call));
         if self.try_store(to, job, Some(from), octets) {
             self.send_page_confirmation(call_id);
         } else {
-            self.sites[to.index()].calls_awaiting_space.push(call_id);
+            self.servers[to].calls_awaiting_space.push(call_id);
         }
     }
 
@@ -80,7 +60,7 @@ impl Core<'_, '_> {
     pub(crate) fn end_confirmation_wait(&mut self, call_id: u32) {
         let call = &mut self.telephony[call_id];
         if let Some(key) = call.confirmation_timeout.take() {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
             if call.hold_reported {
                 self.report_page_released(call_id);
             }
@@ -116,7 +96,7 @@ impl Core<'_, '_> {
             && !std::mem::replace(&mut self.telephony[call].hold_reported, true)
         {
             let is_stored = self.faxes.get(job).holders.contains(&server);
-            let needs_copy = is_stored && self.assumptions.copies > 1;
+            let needs_copy = is_stored && self.context.assumptions.copies > 1;
             self.set_time_cause_at(
                 server,
                 job,
@@ -137,7 +117,7 @@ impl Core<'_, '_> {
         // Count the page only if it directly follows the pages already stored.
         fax.pages_stored += u32::from(Some(fax.pages_stored) == page_index);
         if fax.pages_stored == fax.page_count() {
-            self.record_complete_copy(server, job);
+            self.faxes.record_complete_copy(self.context.now, server, job);
         }
         if let Some(handover) =
             self.faxes.get(job).handover_from(server).filter(|it| it.call.is_none())
@@ -146,33 +126,22 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Whether `server` must keep the pages of a dropped call because the facsimile will send the
-    /// rest in its next call. This applies only to a protocol without session feedback (reports of
-    /// how calls ended). Such a protocol forgets a dropped call and would delete the pages.
-    pub(crate) fn keeps_pages_for_next_call(&self, server: ServerId, id: JobId) -> bool {
-        let job = self.faxes.get(id);
-        job.direction == Direction::Incoming
-            && job.outcome.is_none()
-            && job.call.is_none()
-            && job.receiver == Some(server)
-            && !job.holders.contains(&server)
-            && !self.reports_how_transfers_end()
-            && self.caller_can_resume(id)
-    }
-
     /// Restarts the reception of `job` from its first page at `server`, and discards the pages left
     /// by earlier calls.
     pub(crate) fn restart_reception_at(&mut self, server: ServerId, job: JobId) {
         let fax = self.faxes.get_mut(job);
         let previous_receiver = fax.receiver.replace(server);
-        if let Some(previous_receiver) = previous_receiver
-            .filter(|_| !self.reports_how_transfers_end() && self.caller_can_resume(job))
-        {
+        if let Some(previous_receiver) = previous_receiver.filter(|_| {
+            !self.context.reports_how_transfers_end()
+                && self.faxes.caller_can_resume(self.context.scenario, job)
+        }) {
             self.execute_output(previous_receiver, Output::Discard(job));
         }
         let fax = self.faxes.get_mut(job);
         fax.pages_stored = 0;
-        if self.reports_how_transfers_end() && !self.faxes.get(job).holders.contains(&server) {
+        if self.context.reports_how_transfers_end()
+            && !self.faxes.get(job).holders.contains(&server)
+        {
             self.execute_output(server, Output::Discard(job));
         }
     }
@@ -198,7 +167,7 @@ impl Core<'_, '_> {
         let server = self.telephony[call].server;
         let handover_call =
             self.faxes.get(job).handover_from(server).and_then(|handover| handover.call);
-        match (self.sites[server.index()].station.page_state(job), handover_call) {
+        match (self.servers[server].station.page_state(job), handover_call) {
             (Some(PageState::Relaying { confirm: false }), Some(call)) => {
                 self.transmit_page(call, Span::ZERO);
             }

@@ -8,29 +8,15 @@ use crate::protocol::Node;
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
-use crate::station::{Event, Storage};
+use crate::station::Event;
 use crate::units::Octets;
 
 impl Core<'_, '_> {
-    pub(crate) fn has_shared_image(&self, id: JobId) -> bool {
-        self.faxes.get(id).image_group.count > 1
-    }
-
-    /// Returns the ID of the image of job `id`: that of the first job sharing it, usually `id`
-    /// itself.
-    fn image_id(&self, id: JobId) -> JobId {
-        self.faxes.get(id).image_group.first
-    }
-
-    pub(crate) fn storage(&self, server: ServerId) -> &Storage {
-        &self.sites[server.index()].station.storage
-    }
-
     /// Returns the full size of job `id` on the disk of `server`, or zero if it is not stored
     /// there. Unlike `Storage::stored_size`, this includes a shared image even if it is stored
     /// under another leg.
     pub(crate) fn full_stored_size(&self, server: ServerId, id: JobId) -> Octets {
-        self.storage(server).size(self.image_id(id), id)
+        self.servers.storage(server).size(self.faxes.image_id(id), id)
     }
 
     /// Whether sending the header of job `id` is enough, because `to` already has the image in a
@@ -50,8 +36,8 @@ impl Core<'_, '_> {
             })
         };
         let mut other_legs = self.faxes.get(id).image_group.ids().filter(|&leg| leg != id);
-        self.has_shared_image(id)
-            && if self.storage(to).has_image(self.image_id(id)) {
+        self.faxes.has_shared_image(id)
+            && if self.servers.storage(to).has_image(self.faxes.image_id(id)) {
                 self.has_usable_image(to, id, must_be_encoded)
             } else {
                 other_legs.any(is_sending_image)
@@ -66,7 +52,7 @@ impl Core<'_, '_> {
         id: JobId,
         must_be_encoded: bool,
     ) -> bool {
-        self.storage(server).can_reuse_image(self.image_id(id), id, must_be_encoded)
+        self.servers.storage(server).can_reuse_image(self.faxes.image_id(id), id, must_be_encoded)
     }
 
     /// Returns the disk space that a document of size `octets` needs on `server`. If the server
@@ -82,7 +68,7 @@ impl Core<'_, '_> {
 
     /// Whether `server` stores the shared image of job `id` in encoded form.
     pub(crate) fn is_encoded_at(&self, server: ServerId, id: JobId) -> bool {
-        self.storage(server).is_encoded(self.image_id(id))
+        self.servers.storage(server).is_encoded(self.faxes.image_id(id))
     }
 
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
@@ -90,8 +76,8 @@ impl Core<'_, '_> {
     /// machine supports.
     fn recipient_encoding(&self, server: ServerId, job: JobId) -> Coding {
         let facsimile = self.faxes.get(job).facsimile;
-        let spec = &self.scenario.facsimiles[facsimile.index()];
-        let site = &self.sites[server.index()];
+        let spec = &self.context.scenario.facsimiles[facsimile.index()];
+        let site = &self.servers[server];
         let is_known = spec.in_directory || site.known_facsimiles.contains(&facsimile);
         if is_known {
             negotiate(site.capabilities, super::site::facsimile_capabilities(spec)).coding
@@ -112,12 +98,12 @@ impl Core<'_, '_> {
     /// Replaces the stored bitmap of job `id` with the encoded form that the server `encoder`
     /// produced.
     pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
-        let holder = if self.assumptions.one_dispatcher {
+        let holder = if self.context.assumptions.one_dispatcher {
             self.holding_server(id).unwrap_or(encoder)
         } else {
             encoder
         };
-        let (storage, legs) = (self.storage(holder), self.faxes.get(id).image_group);
+        let (storage, legs) = (self.servers.storage(holder), self.faxes.get(id).image_group);
         if !storage.has(storage.image_holder(legs.first, id)) {
             return;
         }
@@ -127,7 +113,7 @@ impl Core<'_, '_> {
                 self.faxes.get_mut(leg).coding = encoding;
             }
         }
-        let size = self.faxes.get(id).encoded_size(&self.scenario.documents);
+        let size = self.faxes.get(id).encoded_size(&self.context.scenario.documents);
         self.dispatch_event(holder, Event::ImageReplaced(id, size));
     }
 }

@@ -6,39 +6,14 @@
 //! of documents for that server. Each would wait for the other forever. (Store-and-forward
 //! deadlock: Merlin and Schweitzer, IEEE Trans. Commun. 28(3), 1980.)
 
+use super::Servers;
 use crate::ids::{JobId, ServerId};
-use crate::simulation::{Core, FollowUp};
+use crate::scenario::Scenario;
+use crate::simulation::{Context, Core, FollowUp};
 use crate::station::Event;
 use crate::units::Octets;
 
 impl Core<'_, '_> {
-    /// Returns the ID of the shared queue if `server` must reserve space in its store. Reservations
-    /// are made only if the protocol is told how transfers end.
-    pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
-        (self.assumptions.has_queue && self.reports_how_transfers_end())
-            .then(|| self.scenario.queue_id())
-            .filter(|&store| server != store)
-    }
-
-    /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
-    /// any. Otherwise registers `server` as waiting for space and returns `false`.
-    fn check_store_space(&mut self, server: ServerId, octets: Octets) -> bool {
-        let fits =
-            self.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
-        if !fits {
-            self.wait_for_store_space(server);
-        }
-        fits
-    }
-
-    /// Registers `server` to be notified when the store has space.
-    pub(super) fn wait_for_store_space(&mut self, server: ServerId) {
-        let waiters = &mut self.sites[self.scenario.queue_id().index()].store_waiters;
-        if !waiters.contains(&server) {
-            waiters.push(server);
-        }
-    }
-
     /// Writes `octets` of a terminal's upload to the disk of `server` and reserves as much in the
     /// shared store. Returns `false` if either lacks the space.
     pub(crate) fn try_store_submission(
@@ -48,8 +23,8 @@ impl Core<'_, '_> {
         octets: Octets,
     ) -> bool {
         // `None` means that the document comes from a terminal rather than a peer.
-        let is_stored = self.storage(server).fits_incoming((job, None), octets)
-            && self.check_store_space(server, octets)
+        let is_stored = self.servers.storage(server).fits_incoming((job, None), octets)
+            && self.servers.check_store_space(&self.context, server, octets)
             && self.try_store(server, job, None, octets);
         if is_stored {
             self.reserve_store_space(server, job, octets);
@@ -60,7 +35,7 @@ impl Core<'_, '_> {
     /// Reserves space in the store for another `octets` of `job` that `server` has received.
     #[inline(always)]
     pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, octets: Octets) {
-        if let Some(store) = self.shared_store_of(server) {
+        if let Some(store) = self.context.shared_store_of(server) {
             self.dispatch_event(store, Event::ReserveSharedStoreSpace(job, server, octets));
         }
     }
@@ -68,8 +43,8 @@ impl Core<'_, '_> {
     /// Releases the reservation for `job` once `server` no longer holds the document. By then, the
     /// store has either received it or will never receive it from that server.
     pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
-        if let Some(store) = self.shared_store_of(server)
-            && self.storage(server).stored_size(job) == Octets::ZERO
+        if let Some(store) = self.context.shared_store_of(server)
+            && self.servers.storage(server).stored_size(job) == Octets::ZERO
         {
             self.dispatch_event(store, Event::ReleaseSharedStoreSpace(job, server));
         }
@@ -83,19 +58,47 @@ impl Core<'_, '_> {
         job: JobId,
         server: ServerId,
     ) {
-        let octets = self.storage(server).stored_size(job);
-        if self.shared_store_of(server) == Some(store) && self.storage(store).fits(octets) {
+        let octets = self.servers.storage(server).stored_size(job);
+        if self.context.shared_store_of(server) == Some(store)
+            && self.servers.storage(store).fits(octets)
+        {
             self.reserve_store_space(server, job, octets);
+        }
+    }
+}
+
+impl Servers<'_> {
+    /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
+    /// any. Otherwise registers `server` as waiting for space and returns `false`.
+    fn check_store_space(
+        &mut self,
+        context: &Context<'_>,
+        server: ServerId,
+        octets: Octets,
+    ) -> bool {
+        let fits =
+            context.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
+        if !fits {
+            self.wait_for_store_space(context.scenario, server);
+        }
+        fits
+    }
+
+    /// Registers `server` to be notified when the store has space.
+    pub(super) fn wait_for_store_space(&mut self, scenario: &Scenario, server: ServerId) {
+        let waiters = &mut self[scenario.queue_id()].store_waiters;
+        if !waiters.contains(&server) {
+            waiters.push(server);
         }
     }
 
     /// Lets the servers waiting for space in `store` retry. The order rotates, so that each gets to
     /// be first.
-    pub(crate) fn wake_store_waiters(&mut self, store: ServerId) {
-        let waiters = &mut self.sites[store.index()].store_waiters;
+    pub(crate) fn wake_store_waiters(&mut self, context: &mut Context<'_>, store: ServerId) {
+        let waiters = &mut self[store].store_waiters;
         if !waiters.is_empty() {
             waiters.rotate_left(1);
-            self.follow_ups.extend(waiters.drain(..).map(FollowUp::SpaceFreed));
+            context.follow_ups.extend(waiters.drain(..).map(FollowUp::SpaceFreed));
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::units::Span;
 impl Core<'_, '_> {
     /// Arms `timer` to expire after `span` on the server's own clock.
     pub(crate) fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Span) {
-        self.arm_timer_at_rate(server, timer, span, self.sites[server.index()].clock_rate);
+        self.arm_timer_at_rate(server, timer, span, self.servers[server].clock_rate);
     }
 
     /// Arms `timer` to expire after `span` on a clock that runs at `clock_rate` times the speed of
@@ -32,13 +32,13 @@ impl Core<'_, '_> {
             // Attribute the wait to the fax's earliest send time, to a full trunk, or to the
             // ordinary retry interval (`Cause::Pause`).
             let cause = match fax.attribution {
-                _ if fax.due > self.now => Cause::Later,
+                _ if fax.due > self.context.now => Cause::Later,
                 Attribution { saturated: Some(_), failed: None, .. } => Cause::Channel,
                 _ => Cause::Pause,
             };
             self.set_time_cause_at(server, job, cause);
         }
-        let at = self.now + adjust_for_clock(span, clock_rate);
+        let at = self.context.now + adjust_for_clock(span, clock_rate);
         match timer {
             // Servers that receive a peer's heartbeats as one batch share one timeout, which makes
             // this timer unnecessary.
@@ -58,7 +58,7 @@ impl Core<'_, '_> {
             }
             _ => {}
         }
-        let key = self.queue.push_cancellable(at, SimEvent::Timer { server, timer });
+        let key = self.context.queue.push_cancellable(at, SimEvent::Timer { server, timer });
         self.dispatch_event(server, station::Event::TimerArmed(timer, key));
         if let Timer::Redial(job) = timer {
             let calls = &mut self.faxes.get_mut(job).calls;
@@ -78,14 +78,19 @@ impl Core<'_, '_> {
             _ => self.stored_retry_time(server, fax.id).max(Some(fax.due)),
         };
         if let Some(at) = at {
-            self.arm_timer_at_rate(server, timer, at.max(self.now).since(self.now), 1.0);
+            self.arm_timer_at_rate(
+                server,
+                timer,
+                at.max(self.context.now).since(self.context.now),
+                1.0,
+            );
         }
     }
 
     pub(crate) fn on_timer_elapsed(&mut self, server: ServerId, timer: Timer) {
         // A timer that expires while the server is frozen fires when the server resumes.
-        if let Some(until) = self.sites[server.index()].paused_until() {
-            let key = self.queue.push_cancellable(until, SimEvent::Timer { server, timer });
+        if let Some(until) = self.servers[server].paused_until() {
+            let key = self.context.queue.push_cancellable(until, SimEvent::Timer { server, timer });
             return self.dispatch_event(server, station::Event::TimerArmed(timer, key));
         }
         if let Timer::Silence(peer) = timer {
@@ -106,8 +111,10 @@ impl Core<'_, '_> {
         // A shared queue or a central dispatcher never dials, so no call attempt would record that
         // the fax is now waiting for a line.
         match timer {
-            Timer::Redial(job) if self.is_shared_queue(server) => self.start_dial_wait(server, job),
-            Timer::Redial(job) if self.assumptions.one_dispatcher => {
+            Timer::Redial(job) if self.context.is_shared_queue(server) => {
+                self.start_dial_wait(server, job)
+            }
+            Timer::Redial(job) if self.context.assumptions.one_dispatcher => {
                 self.record_line_wait(server, job);
             }
             _ => {}
@@ -119,12 +126,12 @@ impl Core<'_, '_> {
 
     /// If `peer` is down, reports the detection time when `server` first misses its heartbeats.
     fn record_failure_detection(&mut self, server: ServerId, peer: ServerId) {
-        let site = &mut self.sites[peer.index()];
+        let site = &mut self.servers[peer];
         if let Some(at) = site.stopped_at
             && !site.detected_by.contains(&server)
         {
             site.detected_by.push(server);
-            let detection_time = self.now.since(at);
+            let detection_time = self.context.now.since(at);
             self.emit(&TraceEvent::Missed { peer, after: detection_time });
         }
     }

@@ -40,12 +40,12 @@ pub(super) struct Continuation {
 impl Core<'_, '_> {
     /// Opens a batch for a call to `to` that has just got a line, if `server` batches such calls.
     pub(crate) fn open_batch(&mut self, server: ServerId, to: FacsimileId) -> Option<Batch> {
-        let remaining = self.sites[server.index()].behaviour.faxes_per_call - 1;
-        if remaining == 0 || self.scenario.facsimiles[to.index()].lines > 1 {
+        let remaining = self.servers[server].behaviour.faxes_per_call - 1;
+        if remaining == 0 || self.context.scenario.facsimiles[to.index()].lines > 1 {
             return None;
         }
         self.dial_waiting_faxes_for(server, to);
-        Some(Batch { closes_at: self.now + SCHEDULER_DELAY, remaining })
+        Some(Batch { closes_at: self.context.now + SCHEDULER_DELAY, remaining })
     }
 
     /// Collects the faxes that have become ready since the batch of the call was opened. Called
@@ -61,7 +61,7 @@ impl Core<'_, '_> {
     /// Completes the current fax of a call, and starts the next one of its batch or hangs up.
     pub(super) fn complete_fax(&mut self, call_id: u32) {
         let job = self.telephony[call_id].try_job();
-        let is_logged = job.is_some_and(|job| self.logged_calls(job).is_some());
+        let is_logged = job.is_some_and(|job| self.faxes.logged_calls(job).is_some());
         if is_logged && self.continue_logged_call(call_id) {
             return;
         }
@@ -73,10 +73,13 @@ impl Core<'_, '_> {
         let (server, line, remote, channels) = (call.server, call.line, call.remote, call.channels);
         let v34 = call.times.v34();
         self.end_call(call_id, CallEnd::Complete);
-        assert_eq!(self.next_call_id(), call_id, "the line's token stays valid");
+        assert_eq!(self.telephony.next_call_id(), call_id, "the line's token stays valid");
         self.dispatch_event(server, station::Event::Batched(job));
-        let kind =
-            if self.assumptions.confirms_dials { CallKind::Held } else { CallKind::Outgoing };
+        let kind = if self.context.assumptions.confirms_dials {
+            CallKind::Held
+        } else {
+            CallKind::Outgoing
+        };
         let call = Continuation { near: (server, line), remote, channels, batch: Some(batch), v34 };
         self.continue_call(kind, job, call);
     }
@@ -109,15 +112,15 @@ impl Core<'_, '_> {
         let batch = call.batch?;
         let rest = Batch { remaining: batch.remaining.checked_sub(1)?, ..batch };
         let current = self.faxes.get(call.job());
-        let channels = |flow: u32| self.scenario.traffic[flow as usize].channels;
+        let channels = |flow: u32| self.context.scenario.traffic[flow as usize].channels;
         let can_join = |&(job, (server, _)): &(JobId, &(ServerId, _))| {
             let job = self.faxes.get(job);
             *server == call.server
                 && !self.has_wrong_number(job.id)
                 && job.due.max(job.arrived) <= batch.closes_at
-                && job.expires.is_none_or(|at| at > self.now)
+                && job.expires.is_none_or(|at| at > self.context.now)
                 && channels(job.flow) == channels(current.flow)
-                && next_window_opening(self.scenario, job, self.now).is_none()
+                && next_window_opening(self.context.scenario, job, self.context.now).is_none()
         };
         let destinations = &self.controlling_site(call.server).station.destinations;
         destinations.queued_for(current.facsimile).find(can_join).map(|(job, _)| (job, rest))

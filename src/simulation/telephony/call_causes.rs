@@ -26,7 +26,9 @@ impl Core<'_, '_> {
             // The facsimile had an idle line, so the call went unanswered because the server's own
             // line is hung.
             (CallStage::Unanswered, RemoteEnd::Facsimile(..)) => (Some(Part::Line(server)), None),
-            (CallStage::Unanswered, _) => (self.part_if_down(Part::Facsimile(job.facsimile)), None),
+            (CallStage::Unanswered, _) => {
+                (self.outages.part_if_down(Part::Facsimile(job.facsimile)), None)
+            }
             _ => (None, None),
         };
         self.telephony[call_id].failed_part = failed;
@@ -67,7 +69,8 @@ impl Core<'_, '_> {
             job.handovers().iter().any(|it| it.header().purpose == HandoverPurpose::Mirror);
         let awaits_second_copy =
             is_copying_to_peer || job.time_account.cause() == Cause::SecondCopy;
-        let failed = self.part_if_down(Part::Storage(server)).or(job.time_account.blocked_by());
+        let failed =
+            self.outages.part_if_down(Part::Storage(server)).or(job.time_account.blocked_by());
         let failed = failed.or_else(|| {
             awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
@@ -82,7 +85,8 @@ impl Core<'_, '_> {
         });
         // A fax whose caller has tried another server first needs the vote of every peer, too.
         let failed = failed.or_else(|| {
-            let peers = (self.assumptions.copies > 1).then(|| self.peers.peers_of(server))?;
+            let peers =
+                (self.context.assumptions.copies > 1).then(|| self.servers.peers_of(server))?;
             peers.into_iter().find_map(|peer| {
                 self.failed_link(server, peer)
                     .or_else(|| self.link_impaired_since([server, peer], call.dialled_at))
@@ -100,8 +104,8 @@ impl Core<'_, '_> {
     /// Returns a LAN of the two `servers`, or the bridge that joins those, if it has been impaired at
     /// any time `since`.
     fn link_impaired_since(&self, servers: [ServerId; 2], since: Time) -> Option<Part> {
-        let [from, to] = servers.map(|end| self.sites[end.index()].lan);
-        let direct_bridge = self.scenario.bridges.iter().position(|bridge| {
+        let [from, to] = servers.map(|end| self.servers[end].lan);
+        let direct_bridge = self.context.scenario.bridges.iter().position(|bridge| {
             let joins = |lan| bridge.joins.iter().any(|it| it.id() == lan);
             from != to && joins(from) && joins(to)
         });
@@ -157,8 +161,8 @@ impl Core<'_, '_> {
         };
         self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
         self.charge_time_to(id, Cause::Caller);
-        self.set_failure_reason(id, failure_reason);
-        self.annotate_unanswered_call(id, (first_server, outcome), self.now, obstacle);
+        self.faxes.set_failure_reason(id, failure_reason);
+        self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
     }
 
     fn annotate_unanswered_call(
@@ -168,7 +172,7 @@ impl Core<'_, '_> {
         dialled_at: Time,
         obstacle: Obstacle,
     ) {
-        let dial = self.latest_dial(id, server, outcome);
+        let dial = self.faxes.latest_dial(id, server, outcome);
         self.annotate(
             id,
             AnnotationKind::Unanswered(UnansweredCall { dial, dialled_at, obstacle }),
@@ -182,20 +186,22 @@ impl Core<'_, '_> {
         let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
         // A member that is out of rotation leaves its calls to the others, even after its repair.
         let failed = failed.or_else(|| {
-            let is_missing =
-                |&server: &ServerId| !route.in_rotation().contains(&self.acting_server(server));
+            let is_missing = |&server: &ServerId| {
+                !route.in_rotation().contains(&self.servers.acting_server(server))
+            };
             route.group.iter().copied().find(is_missing).map(Part::Server)
         });
         // The servers outside the hunt group that the call could go to: all of them under a central
         // dispatcher, and otherwise the failover peers if the whole group is down.
-        let alternatives: Vec<_> = if self.assumptions.one_dispatcher {
-            let others = self.servers_starting_with(hunt_group).skip(hunt_group.len());
-            others.filter(|&server| !self.is_idle_standby(server)).collect()
+        let alternatives: Vec<_> = if self.context.assumptions.one_dispatcher {
+            let others = self.servers.servers_starting_with(hunt_group).skip(hunt_group.len());
+            others.filter(|&server| !self.servers.is_idle_standby(server)).collect()
         } else {
             self.peers_for_call(id, route)
         };
         let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
-        let tries_alternatives = self.scenario.failover || self.assumptions.one_dispatcher;
+        let tries_alternatives =
+            self.context.scenario.failover || self.context.assumptions.one_dispatcher;
         let tried = if tries_alternatives { &alternatives[..] } else { &[] };
         // The servers that the call tried and that were able to answer calls.
         let working = hunt_group.iter().chain(tried).filter(is_working);
@@ -208,8 +214,9 @@ impl Core<'_, '_> {
             };
             return (obstacle, failed);
         };
-        let has_idle_line =
-            |server: &&ServerId| self.sites[server.index()].lines.can_take_incoming_call(self.now);
+        let has_idle_line = |&&server: &&ServerId| {
+            self.servers[server].lines.can_take_incoming_call(self.context.now)
+        };
         let obstacle = match working.clone().find(has_idle_line) {
             Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
             // All lines are busy. Name the server only if no other working server was tried.
@@ -224,6 +231,6 @@ impl Core<'_, '_> {
 
     /// Returns the failed part, if any, that prevents `server` from answering calls at all.
     fn failure_to_answer(&self, server: ServerId) -> Option<Part> {
-        self.part_if_down(Part::Server(server)).or_else(|| self.failure_to_call(server))
+        self.outages.part_if_down(Part::Server(server)).or_else(|| self.failure_to_call(server))
     }
 }

@@ -12,6 +12,7 @@ use crate::network::facsimile::t30::CallTimes;
 use crate::network::trunk_errors::{LossyCall, TrunkErrors};
 use crate::protocol::CallEnd;
 use crate::scenario::Scenario;
+use crate::simulation::faxes::Faxes;
 use crate::simulation::{Core, SimEvent};
 use crate::units::{BitRate, Octets, Span, Time};
 
@@ -224,16 +225,18 @@ impl Core<'_, '_> {
         }
         let (id, first_page) = (call.job(), call.pages_confirmed);
         let mut point =
-            DropPoint::earlier(self.lost_position(call), self.sample_remote_drop(call_id));
+            DropPoint::earlier(lost_position(&self.faxes, call), self.sample_remote_drop(call_id));
         let call = &self.telephony.calls[call_id];
         let mut damaged_page = None;
         if let Some(errors) = self.telephony.errors.on(call.channels[0], call.times) {
             let job = self.faxes.get(id);
-            let size = |page| job.page_sizes(&self.scenario.documents, page).encoded(call.encoding);
+            let size = |page| {
+                job.page_sizes(&self.context.scenario.documents, page).encoded(call.encoding)
+            };
             let mut stream = self.telephony.errors.streams.at(u64::from(id.0), job.dials);
             let (trunk_drop, damaged) =
                 errors.sample(first_page..job.page_count(), size, &mut stream);
-            stream.fold_into(&mut self.digest);
+            stream.fold_into(&mut self.context.digest);
             (point, damaged_page) = (DropPoint::earlier(point, trunk_drop), damaged);
         }
         self.faxes.get_mut(id).calls.start_call(first_page, damaged_page);
@@ -243,20 +246,10 @@ impl Core<'_, '_> {
             && let Some(limit) = self.telephony.errors.trunks[grant.trunk().index()].1
         {
             // The faxes of a batch share the call, and so its limit.
-            let at = (*grant.cut_at.get_or_insert(self.now + limit)).max(self.now);
+            let at = (*grant.cut_at.get_or_insert(self.context.now + limit)).max(self.context.now);
             let event = SimEvent::CallTimeLimit { call: call_id };
-            call.time_limit_event = Some(self.queue.push_cancellable(at, event));
+            call.time_limit_event = Some(self.context.queue.push_cancellable(at, event));
         }
-    }
-
-    /// Returns where the server of `call` will stop, if a crash has left it with a wrong page count.
-    fn lost_position(&self, call: &Call) -> Option<DropPoint> {
-        let last_page = self.faxes.get(call.job()).calls.stops_after(call.server)?;
-        let (page, delay) = match last_page {
-            0 => (None, EMPTY_CALL_TIME),
-            _ => (Some(last_page.max(call.pages_confirmed)), call.times.disconnect()),
-        };
-        Some(DropPoint { page, fraction: 0.0, delay: Some(delay), cause: DropCause::LostPosition })
     }
 
     /// Samples the drop that the remote machine causes, or returns the one in a replayed log.
@@ -264,14 +257,14 @@ impl Core<'_, '_> {
         const CAUSE: DropCause = DropCause::RemoteMachine;
         let call = &self.telephony.calls[call_id];
         let job = self.faxes.get(call.job());
-        if let Some(drop) = self.logged_drop(job.id) {
+        if let Some(drop) = self.faxes.logged_drop(job.id) {
             let page = call.pages_confirmed.saturating_add(drop.pages).min(job.page_count() - 1);
             // A call with its logged duration drops at the very end of that time.
             let pages_left = f64::from(job.page_count() - page);
             let fraction = if drop.duration > Span::ZERO { pages_left } else { 0.5 };
             return Some(DropPoint::new(Some(page), fraction, CAUSE));
         }
-        let spec = &self.scenario.facsimiles[job.facsimile.index()];
+        let spec = &self.context.scenario.facsimiles[job.facsimile.index()];
         if spec.fails_before_page == 0.0 && spec.fails_in_page == 0.0
             || Some(call.times.bit_rate())
                 <= self.telephony.errors.reliable_rates[job.facsimile.index()]
@@ -281,7 +274,7 @@ impl Core<'_, '_> {
         let mut stream = self.faxes.job_streams().call_failure.at(u64::from(job.id.0), job.dials);
         let [before_page_sample, in_page_sample, fraction] =
             std::array::from_fn(|_| stream.unit_open());
-        stream.fold_into(&mut self.digest);
+        stream.fold_into(&mut self.context.digest);
         if before_page_sample < spec.fails_before_page {
             return Some(DropPoint::new(None, fraction, CAUSE));
         }
@@ -303,8 +296,8 @@ impl Core<'_, '_> {
     ) -> Span {
         let Some(errors) = self.telephony.errors.on(channels, times) else { return Span::ZERO };
         let (job, coding) = (self.faxes.get(job), times.capabilities().coding);
-        let sizes =
-            pages.map(|page| job.page_sizes(&self.scenario.documents, page).encoded(coding));
+        let sizes = pages
+            .map(|page| job.page_sizes(&self.context.scenario.documents, page).encoded(coding));
         sizes.fold(Span::ZERO, |sum, size| sum + errors.extra_time(size))
     }
 
@@ -322,4 +315,14 @@ impl Core<'_, '_> {
         call.dropped_by = call.channels[0].map(|grant| DropCause::TimeLimit(grant.trunk()));
         self.drop_call(call_id, CallEnd::Broken);
     }
+}
+
+/// Returns where the server of `call` will stop, if a crash has left it with a wrong page count.
+fn lost_position(faxes: &Faxes, call: &Call) -> Option<DropPoint> {
+    let last_page = faxes.get(call.job()).calls.stops_after(call.server)?;
+    let (page, delay) = match last_page {
+        0 => (None, EMPTY_CALL_TIME),
+        _ => (Some(last_page.max(call.pages_confirmed)), call.times.disconnect()),
+    };
+    Some(DropPoint { page, fraction: 0.0, delay: Some(delay), cause: DropCause::LostPosition })
 }

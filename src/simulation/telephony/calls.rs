@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 
+use super::Telephony;
 use super::batches::Batch;
 use super::call_drops::{DropCause, DropPoint};
 use super::trunks::{ChannelGrant, ChannelUse};
@@ -15,16 +16,16 @@ use crate::network::call_timing::{ANSWER_TIMEOUT, CallTiming, GAP_BETWEEN_FAXES}
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::LineState;
-use crate::protocol::{CallEnd, HandoverPurpose, Input, Message};
+use crate::protocol::{CallEnd, Input, Message};
 use crate::record::causes::Cause;
 use crate::record::events::{AnnotationKind, Obstacle};
-use crate::scenario::FacsimileSpec;
+use crate::scenario::Scenario;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::jobs::ReadState;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::observer::{CallParties, FinishedCall, TraceEvent};
-use crate::simulation::servers::site;
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::servers::{Servers, site};
+use crate::simulation::{Context, Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -237,29 +238,6 @@ impl Core<'_, '_> {
         self.start_or_continue_call(kind, job, capabilities, near, remote, ChannelSource::New)
     }
 
-    /// Returns the first stage of a newly dialled call, and its duration.
-    fn first_stage(&self, (server, line): (ServerId, u32), remote: RemoteEnd) -> (CallStage, Span) {
-        let setup_time = self.scenario.setup_time;
-        match remote {
-            RemoteEnd::Absent => {
-                let timing = self.sites[server.index()].behaviour.call_timing;
-                (CallStage::Unanswered, timing.unanswered_call(setup_time))
-            }
-            RemoteEnd::Person => (CallStage::Unanswered, setup_time + LISTENING_TIME),
-            RemoteEnd::Rejected(end) => (CallStage::Rejected(end), setup_time),
-            RemoteEnd::Facsimile(_, false) | RemoteEnd::Server(_, None) => {
-                (CallStage::BusyTone, setup_time)
-            }
-            // The server's modem on this line is hung.
-            RemoteEnd::Facsimile(..)
-                if self.sites[server.index()].lines.is_ringing_unanswered(line) =>
-            {
-                (CallStage::Unanswered, setup_time + ANSWER_TIMEOUT)
-            }
-            _ => (CallStage::Connecting, setup_time),
-        }
-    }
-
     /// Like [`Self::start_call`], with the channels from `source`.
     pub(crate) fn start_or_continue_call(
         &mut self,
@@ -272,7 +250,7 @@ impl Core<'_, '_> {
     ) -> u32 {
         let is_dialled = !matches!(source, ChannelSource::Continued(_));
         let (stage, first_stage_time) = if is_dialled {
-            self.first_stage((server, line), remote)
+            first_stage(&self.servers, self.context.scenario, (server, line), remote)
         } else {
             (CallStage::Connecting, GAP_BETWEEN_FAXES)
         };
@@ -283,11 +261,12 @@ impl Core<'_, '_> {
         };
         let holding_time = match (kind, stage, job) {
             (CallKind::Incoming | CallKind::Outgoing, CallStage::Connecting, Some(job)) => {
-                self.remaining_holding_time(job, pages_confirmed)
+                self.faxes.remaining_holding_time(&mut self.context, job, pages_confirmed)
             }
             _ => None,
         };
-        let first_stage_time = self.logged_dial_time(kind, job, stage).unwrap_or(first_stage_time);
+        let first_stage_time =
+            self.faxes.logged_dial_time(kind, job, stage).unwrap_or(first_stage_time);
         let first_stage_time =
             holding_time.map_or(first_stage_time, |total| first_stage_time.min(total));
         let encoding = capabilities.coding;
@@ -295,7 +274,9 @@ impl Core<'_, '_> {
         let encoding = job.map_or(encoding, |job| self.faxes.get(job).coding.min(encoding));
         let channels = match source {
             ChannelSource::New => self.seize_call_channels(kind, job, server, remote),
-            ChannelSource::Held(grant) => [Some(self.dial_on_held_channels(grant)), None],
+            ChannelSource::Held(grant) => {
+                [Some(self.telephony.dial_on_held_channels(&mut self.context, grant)), None]
+            }
             ChannelSource::Continued(channels) => channels,
         };
         let v34 = self.negotiate_v34((kind, job), (server, remote), channels);
@@ -305,20 +286,20 @@ impl Core<'_, '_> {
             let pages = pages_confirmed..self.faxes.get(job).page_count();
             let page_count = pages.end - pages.start;
             let mut duration = total.saturating_sub(first_stage_time);
-            if self.logged_drop(job).is_none() {
+            if self.faxes.logged_drop(job).is_none() {
                 duration += self.extra_trunk_time(channels[0], times, job, pages);
             }
             times = times.with_fixed_duration(duration);
             // A sender that resumes needs to know which pages got through, so divide the time among
             // the pages.
-            if kind == CallKind::Incoming && self.caller_can_resume(job) {
+            if kind == CallKind::Incoming
+                && self.faxes.caller_can_resume(self.context.scenario, job)
+            {
                 times = times.spread_over_pages(page_count);
             }
         }
         let timing = match kind {
-            CallKind::Incoming | CallKind::Outgoing => {
-                self.sites[server.index()].behaviour.call_timing
-            }
+            CallKind::Incoming | CallKind::Outgoing => self.servers[server].behaviour.call_timing,
             _ => CallTiming::Minimal,
         };
         let call_id = self.telephony.calls.add(Call {
@@ -336,7 +317,7 @@ impl Core<'_, '_> {
             line,
             channels,
             remote,
-            dialled_at: self.now,
+            dialled_at: self.context.now,
             answered_at: None,
             stage,
             drop_point: None,
@@ -359,32 +340,20 @@ impl Core<'_, '_> {
             if times.upfront_duration().is_some() {
                 self.annotate(
                     job,
-                    AnnotationKind::TimedCall(self.fax_departure(&self.telephony[call_id])),
+                    AnnotationKind::TimedCall(self.faxes.fax_departure(&self.telephony[call_id])),
                 );
             }
         }
         if let Some(participants) = self.telephony.calls[call_id].participants() {
             self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
-        if let Some(job) = job.filter(|&job| self.delays_job(kind, job)) {
+        if let Some(job) = job.filter(|&job| self.faxes.delays_job(kind, job)) {
             self.charge_time_to(job, Cause::Call);
         }
         if kind != CallKind::Held {
-            self.schedule_call_step(call_id, first_stage_time);
+            self.telephony.schedule_call_step(&mut self.context, call_id, first_stage_time);
         }
         call_id
-    }
-
-    /// Returns whether `job` waits for a call of this `kind`. It does not for a control message, nor
-    /// for its second copy once it has been accepted.
-    fn delays_job(&self, kind: CallKind, job: JobId) -> bool {
-        match kind {
-            CallKind::Handover(message) => {
-                !self.faxes.get(job).accepted
-                    || message.header().is_none_or(|it| it.purpose != HandoverPurpose::Mirror)
-            }
-            _ => !matches!(kind, CallKind::Control(_) | CallKind::Held),
-        }
     }
 
     /// Seizes the trunk channels for a new call of `server`, and those of a called peer.
@@ -409,78 +378,10 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Returns the holding time for the next call of job `id`, if the scenario specifies one,
-    /// scaled to the fraction of pages still to be sent.
-    fn remaining_holding_time(&mut self, id: JobId, pages_done: u32) -> Option<Span> {
-        if let Some(drop) = self.logged_drop(id).filter(|drop| drop.duration > Span::ZERO) {
-            return Some(drop.duration);
-        }
-        let job = self.faxes.get(id);
-        let (total, page_count) = (job.call_time, u64::from(job.page_count()));
-        let total = if let Some(total) = total {
-            total
-        } else {
-            let distribution =
-                self.scenario.documents[job.document as usize].holding_time.as_ref()?;
-            let mut stream = self.faxes.job_streams().holding_time.at(u64::from(id.0), 1);
-            let total = Span::from_secs_f64(distribution.sample(&mut stream));
-            stream.fold_into(&mut self.digest);
-            self.faxes.get_mut(id).call_time = Some(total);
-            total
-        };
-        let pages_left = u128::from(page_count - u64::from(pages_done));
-        let nanos = u128::from(total.as_nanos()) * pages_left / u128::from(page_count);
-        Some(Span::from_nanos(nanos as u64))
-    }
-
-    /// Whether the facsimile sending job `id` resumes at the page where its last call dropped.
-    pub(crate) fn caller_can_resume(&self, id: JobId) -> bool {
-        self.scenario.facsimiles[self.faxes.get(id).facsimile.index()].resumes
-    }
-
-    /// Schedules the end of the call's current stage. This event runs before other kinds of event
-    /// at the same instant, so that an ending call frees its line for one that starts at the same
-    /// time.
-    pub(crate) fn schedule_call_step(&mut self, call_id: u32, delay: Span) {
-        let key = self.queue.push_first(self.now + delay, SimEvent::CallStep { call: call_id });
-        self.telephony.calls[call_id].stage_event = Some(key);
-    }
-
-    /// Returns the ID that the next call will get, which is needed to seize lines before the call
-    /// exists.
-    pub(crate) fn next_call_id(&self) -> u32 {
-        self.telephony.calls.next_id()
-    }
-
-    /// Samples the facsimile's response to dial number `attempt` of `job`.
-    pub(crate) fn sample_far_end_response(
-        &mut self,
-        job: JobId,
-        attempt: u32,
-        spec: &FacsimileSpec,
-    ) -> FarEndResponse {
-        if let Some(response) = self.logged_response(job, attempt) {
-            return response;
-        }
-        if spec.busy + spec.no_answer == 0.0 {
-            return FarEndResponse::Answer;
-        }
-        let mut stream = self.faxes.job_streams().far_end_busy.at(u64::from(job.0), attempt);
-        let sample = stream.unit_open();
-        stream.fold_into(&mut self.digest);
-        if sample < spec.busy {
-            FarEndResponse::Busy
-        } else if sample < spec.busy + spec.no_answer {
-            FarEndResponse::NoAnswer
-        } else {
-            FarEndResponse::Answer
-        }
-    }
-
     /// Places the incoming call for job `id`, or queues the job if its facsimile is off or has no
     /// idle line.
     pub(crate) fn dial_from_facsimile(&mut self, id: JobId) {
-        let call_id = self.next_call_id();
+        let call_id = self.telephony.next_call_id();
         let facsimile = self.faxes.get(id).facsimile;
         let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
         if is_off {
@@ -498,8 +399,8 @@ impl Core<'_, '_> {
             return self.redial_or_refuse(id);
         };
         let capabilities = negotiate(
-            self.sites[server.index()].capabilities,
-            site::facsimile_capabilities(&self.scenario.facsimiles[facsimile.index()]),
+            self.servers[server].capabilities,
+            site::facsimile_capabilities(&self.context.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
         self.record_overflow_cause(id, server, &route);
@@ -552,7 +453,7 @@ impl Core<'_, '_> {
             self.record_drop_cause(call);
             self.drop_call(call, CallEnd::Broken);
         }
-        if let Some(call) = self.held_call(server, job) {
+        if let Some(call) = self.telephony.held_call(server, job) {
             self.close_call(call);
         }
         self.cancel_pending_dial(server, job);
@@ -577,7 +478,7 @@ impl Core<'_, '_> {
         let Some(call) = self.telephony.calls.get(call_id) else { return };
         let is_complete = match call.stage {
             CallStage::Closing { confirmed_at } => {
-                call.kind == CallKind::Incoming || self.now >= confirmed_at
+                call.kind == CallKind::Incoming || self.context.now >= confirmed_at
             }
             _ => false,
         };
@@ -585,7 +486,7 @@ impl Core<'_, '_> {
         let end = match (is_complete, call.kind, end) {
             (true, ..) => CallEnd::Complete,
             (false, CallKind::Outgoing, _)
-                if all_pages_sent && self.reports_how_transfers_end() =>
+                if all_pages_sent && self.context.reports_how_transfers_end() =>
             {
                 CallEnd::Unconfirmed
             }
@@ -608,10 +509,10 @@ impl Core<'_, '_> {
 
     fn release_call(&mut self, call_id: u32, call: &Call) {
         if let Some(key) = call.stage_event {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
         }
         if let Some(key) = call.time_limit_event {
-            self.queue.cancel(key);
+            self.context.queue.cancel(key);
         }
         if let Some(participants) = call.participants() {
             self.emit_for_job(participants.job, TraceEvent::CallEnds(participants));
@@ -619,9 +520,9 @@ impl Core<'_, '_> {
         if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
             && call.answered_at.is_some()
         {
-            let behaviour = &self.sites[call.server.index()].behaviour;
+            let behaviour = &self.servers[call.server].behaviour;
             let turnaround = behaviour.busy_turnaround(call.kind == CallKind::Outgoing);
-            let line_time = self.now.since(call.dialled_at) + turnaround;
+            let line_time = self.context.now.since(call.dialled_at) + turnaround;
             self.update_outage_delay_estimate(call.server, call.job(), line_time);
         }
         if call.is_continued {
@@ -630,7 +531,7 @@ impl Core<'_, '_> {
         self.release_channels(call.channels);
         // Such a server decides on the next use of the line and the number in `dial_after_call`.
         let defers_next_dial =
-            call.kind == CallKind::Outgoing && self.sites[call.server.index()].reorders_dials;
+            call.kind == CallKind::Outgoing && self.servers[call.server].reorders_dials;
         if !self.start_turnaround_after_call(call, call_id)
             && self.release_line(call.server, call.line, call_id)
             && !defers_next_dial
@@ -654,7 +555,7 @@ impl Core<'_, '_> {
     /// Reports a finished call between a server and a facsimile to the observer.
     pub(crate) fn emit_call_record(&mut self, call: &Call, end: CallEnd) {
         let job = self.faxes.get(call.job());
-        let resolution = self.scenario.documents[job.document as usize].resolution;
+        let resolution = self.context.scenario.documents[job.document as usize].resolution;
         let record = FinishedCall {
             server: call.server,
             line: call.line,
@@ -674,7 +575,7 @@ impl Core<'_, '_> {
             (CallKind::Incoming, _) => call.pages_confirmed - call.pages_from_earlier_calls,
             (_, CallEnd::Complete) => record.pages - job.calls.pages_sent_by(call.server),
             _ => call
-                .pages_known_delivered(self.now, record.pages)
+                .pages_known_delivered(self.context.now, record.pages)
                 .saturating_sub(job.calls.pages_sent_by(call.server)),
         };
         let counted = job.counted;
@@ -693,23 +594,14 @@ impl Core<'_, '_> {
         self.emit_if_counted(counted, TraceEvent::CallOver(record));
     }
 
-    /// Clears the current call of `job` if it is still `call_id`. A newer call may have replaced
-    /// it.
-    pub(crate) fn detach_call(&mut self, call_id: u32, job: JobId) {
-        let current_call = &mut self.faxes.get_mut(job).call;
-        if *current_call == Some(call_id) {
-            *current_call = None;
-        }
-    }
-
     /// Notifies the server of the end of an incoming call. If the call failed, the caller redials
     /// or gives up.
     pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
         let (server, job) = (call.server, call.job());
-        self.detach_call(call_id, job);
+        self.faxes.detach_call(call_id, job);
         self.record_call_failure_cause(call, end);
         if call.stage != CallStage::Unanswered {
-            self.enqueue_input(server, Input::CallEnded { job, end });
+            self.context.enqueue_input(server, Input::CallEnded { job, end });
         }
         let cause = match self.faxes.get(job).read_state {
             // The server has notified the client as soon as it had the last page.
@@ -733,10 +625,10 @@ impl Core<'_, '_> {
     /// Ends the call `call_id` on `line`, and returns whether the line has become idle. A line that
     /// failed during its call, or gets stuck as the call ends, does not.
     fn release_line(&mut self, server: ServerId, line: u32, call_id: u32) -> bool {
-        let becomes_idle = self.sites[server.index()].lines.line(line) == LineState::Busy(call_id)
+        let becomes_idle = self.servers[server].lines.line(line) == LineState::Busy(call_id)
             && !self.try_stick_line(server, line, call_id);
         if becomes_idle {
-            self.sites[server.index()].lines.release(self.now, line, call_id);
+            self.servers[server].lines.release(self.context.now, line, call_id);
         }
         becomes_idle
     }
@@ -754,7 +646,7 @@ impl Core<'_, '_> {
                 if !facsimile_state.is_off
                     && let Some(job) = facsimile_state.waiting.pop_front()
                 {
-                    self.queue.push(self.now, SimEvent::Redial { job });
+                    self.context.queue.push(self.context.now, SimEvent::Redial { job });
                 }
             }
             RemoteEnd::Absent
@@ -763,5 +655,66 @@ impl Core<'_, '_> {
             | RemoteEnd::Facsimile(_, false)
             | RemoteEnd::Server(_, None) => {}
         }
+    }
+}
+
+impl Telephony {
+    /// Makes the sender wait for the confirmation of the current page, and starts its timeout.
+    #[inline(always)]
+    pub(crate) fn await_confirmation(&mut self, context: &mut Context<'_>, call_id: u32) {
+        let call = &self[call_id];
+        let deadline = context.now + call.times.longest_hold();
+        let key = context
+            .queue
+            .push_cancellable(deadline, SimEvent::ConfirmationTimeout { call: call_id });
+        let call = &mut self[call_id];
+        call.stage = CallStage::AwaitingConfirmation;
+        call.confirmation_timeout = Some(key);
+    }
+
+    /// Schedules the end of the call's current stage. This event runs before other kinds of event
+    /// at the same instant, so that an ending call frees its line for one that starts at the same
+    /// time.
+    pub(crate) fn schedule_call_step(
+        &mut self,
+        context: &mut Context<'_>,
+        call_id: u32,
+        delay: Span,
+    ) {
+        let key =
+            context.queue.push_first(context.now + delay, SimEvent::CallStep { call: call_id });
+        self.calls[call_id].stage_event = Some(key);
+    }
+
+    /// Returns the ID that the next call will get, which is needed to seize lines before the call
+    /// exists.
+    pub(crate) fn next_call_id(&self) -> u32 {
+        self.calls.next_id()
+    }
+}
+
+/// Returns the first stage of a newly dialled call, and its duration.
+fn first_stage(
+    servers: &Servers<'_>,
+    scenario: &Scenario,
+    (server, line): (ServerId, u32),
+    remote: RemoteEnd,
+) -> (CallStage, Span) {
+    let setup_time = scenario.setup_time;
+    match remote {
+        RemoteEnd::Absent => {
+            let timing = servers[server].behaviour.call_timing;
+            (CallStage::Unanswered, timing.unanswered_call(setup_time))
+        }
+        RemoteEnd::Person => (CallStage::Unanswered, setup_time + LISTENING_TIME),
+        RemoteEnd::Rejected(end) => (CallStage::Rejected(end), setup_time),
+        RemoteEnd::Facsimile(_, false) | RemoteEnd::Server(_, None) => {
+            (CallStage::BusyTone, setup_time)
+        }
+        // The server's modem on this line is hung.
+        RemoteEnd::Facsimile(..) if servers[server].lines.is_ringing_unanswered(line) => {
+            (CallStage::Unanswered, setup_time + ANSWER_TIMEOUT)
+        }
+        _ => (CallStage::Connecting, setup_time),
     }
 }

@@ -77,20 +77,24 @@ impl TurnaroundAdmission<'_> {
 
 impl Core<'_, '_> {
     fn admission(&self, server: ServerId) -> TurnaroundAdmission<'_> {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let (lines, preparations) = (&site.lines, site.dial_preparations);
         TurnaroundAdmission { server, telephony: &self.telephony, lines, preparations }
     }
 
     /// Whether `server` cannot start a dial although it has an idle line and an idle channel.
     pub(super) fn is_overcommitted(&self, server: ServerId) -> bool {
-        self.sites[server.index()].dial_preparations.pending > 0
+        self.servers[server].dial_preparations.pending > 0
             && self.admission(server).is_overcommitted()
     }
 
     /// Returns the number of faxes in the queue from which `server` dials.
     fn queued_faxes(&self, server: ServerId) -> u32 {
-        let queue = if self.assumptions.has_queue { self.scenario.queue_id() } else { server };
+        let queue = if self.context.assumptions.has_queue {
+            self.context.scenario.queue_id()
+        } else {
+            server
+        };
         let node = self.node(queue);
         node.waiting_for_line().unwrap_or_else(|| node.view().waiting_for_line) as u32
     }
@@ -98,23 +102,23 @@ impl Core<'_, '_> {
     /// Spends a credit on the dial of `job`, for which a channel is idle, and returns whether it
     /// did. No fax is dialled sooner than one turnaround after it became due.
     pub(super) fn spend_credit(&mut self, server: ServerId, job: JobId) -> bool {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         if site.dial_preparations.credits == 0 {
             return false;
         }
         let fax = self.faxes.get(job);
         let has_waited =
-            fax.due.max(fax.arrived) + site.behaviour.turnaround_before_dial <= self.now;
+            fax.due.max(fax.arrived) + site.behaviour.turnaround_before_dial <= self.context.now;
         // Credits are left over if their faxes have expired or gone to a peer.
         let still_needed = self.queued_faxes(server);
-        let credits = &mut self.sites[server.index()].dial_preparations.credits;
+        let credits = &mut self.servers[server].dial_preparations.credits;
         *credits = if has_waited { *credits - 1 } else { still_needed.min(*credits) };
         has_waited
     }
 
     /// Starts turnarounds in advance for the faxes that are waiting for a trunk channel.
     pub(crate) fn start_advance_turnarounds(&mut self, server: ServerId) {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let duration = site.behaviour.turnaround_before_dial;
         if duration == Span::ZERO || !site.can_call() || !self.telephony.trunks_are_full(server, 1)
         {
@@ -123,7 +127,7 @@ impl Core<'_, '_> {
         let DialPreparations { in_advance, credits, .. } = site.dial_preparations;
         let unprepared = self.queued_faxes(server).saturating_sub(in_advance + credits);
         for _ in 0..unprepared.min(self.admission(server).surplus_lines()) {
-            self.sites[server.index()].dial_preparations.in_advance += 1;
+            self.servers[server].dial_preparations.in_advance += 1;
             self.start_turnaround_on_idle_line(server, duration, Purpose::InAdvance);
         }
     }

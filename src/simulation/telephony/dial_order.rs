@@ -56,8 +56,8 @@ impl LineWaiters {
 impl Core<'_, '_> {
     /// Returns the index for the node of `server`. An ideal pool has one node for all servers.
     fn line_waiters(&mut self, server: ServerId) -> &mut LineWaiters {
-        let index = if self.assumptions.one_dispatcher { 0 } else { server.index() };
-        &mut self.sites[index].line_waiters
+        let index = if self.context.assumptions.one_dispatcher { ServerId(0) } else { server };
+        &mut self.servers[index].line_waiters
     }
 
     fn is_waiting_for_line(&self, server: ServerId, job: JobId) -> bool {
@@ -94,8 +94,8 @@ impl Core<'_, '_> {
     /// have made that another fax than the node would choose.
     pub(crate) fn direct_line_offer(&mut self, server: ServerId, input: Input) -> Input {
         if input != Input::Usable(Part::Line)
-            || self.sites[server.index()].waiting_probes > 0
-            || !self.sites[server.index()].behaviour.retry_changes_priority
+            || self.servers[server].waiting_probes > 0
+            || !self.servers[server].behaviour.retry_changes_priority
         {
             return input;
         }
@@ -112,14 +112,14 @@ impl Core<'_, '_> {
         let range = (to, JobId(0))..=(to, JobId(u32::MAX));
         let waiters = self.line_waiters(server).by_number.range(range);
         for job in waiters.map(|&(_, job)| job).collect::<Vec<_>>() {
-            self.follow_ups.push_back(FollowUp::DialOutOfTurn(server, job));
+            self.context.follow_ups.push_back(FollowUp::DialOutOfTurn(server, job));
         }
     }
 
     pub(crate) fn dial_out_of_turn(&mut self, server: ServerId, job: JobId) {
         if !self.is_waiting_for_line(server, job) {
             self.line_waiters(server).remove(job);
-        } else if self.sites[server.index()].can_call() {
+        } else if self.servers[server].can_call() {
             self.step_node(server, Input::Elapsed(Timer::Redial(job)));
         }
     }
@@ -133,7 +133,7 @@ impl Core<'_, '_> {
         let queued = queued.map(|job| (self.faxes.get(job).dial_priority, job));
         let waiter = self.most_urgent_waiter(server);
         let is_first = queued.is_some_and(|queued| waiter.is_none_or(|waiter| queued < waiter));
-        if is_first && self.sites[server.index()].waiting_probes == 0 {
+        if is_first && self.servers[server].waiting_probes == 0 {
             self.release_hold_without_retry(server, job);
             self.offer_freed_line(server);
         } else {

@@ -2,6 +2,7 @@
 //! it. A held line is a [`Call`] without events of its own, so that it occupies
 //! its trunk channels and ends with any fault that would drop a call.
 
+use super::Telephony;
 use super::batches::{Batch, Continuation};
 use super::calls::{Call, CallKind, RemoteEnd};
 use super::schedules::next_window_opening;
@@ -14,7 +15,7 @@ use crate::simulation::Core;
 impl Core<'_, '_> {
     /// Dials `job` on a line that is seized for the next call, or holds the line for it.
     pub(crate) fn dial_or_hold(&mut self, near: (ServerId, u32), job: JobId, batch: Option<Batch>) {
-        if !self.assumptions.confirms_dials {
+        if !self.context.assumptions.confirms_dials {
             return self.dial_facsimile(near, job, batch, None);
         }
         self.ask_to_confirm_dial(near.0, job);
@@ -27,23 +28,20 @@ impl Core<'_, '_> {
     pub(super) fn ask_to_confirm_dial(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Peers);
         self.annotate(job, AnnotationKind::Call(job, CallFact::LineHeld(server)));
-        self.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
-    }
-
-    pub(super) fn held_call(&self, server: ServerId, job: JobId) -> Option<u32> {
-        let is_held = |call: &Call| call.kind == CallKind::Held && call.try_job() == Some(job);
-        self.telephony.calls.ids_of_server_where(server, is_held).first().copied()
+        self.context.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
     }
 
     /// Makes the call for which `server` holds a line, unless the fax's hours have ended since.
     pub(crate) fn make_held_call(&mut self, server: ServerId, job: JobId) {
-        let Some(call_id) = self.held_call(server, job) else { return };
-        if next_window_opening(self.scenario, self.faxes.get(job), self.now).is_some() {
+        let Some(call_id) = self.telephony.held_call(server, job) else { return };
+        if next_window_opening(self.context.scenario, self.faxes.get(job), self.context.now)
+            .is_some()
+        {
             return self.end_call(call_id, CallEnd::NotDialled);
         }
         self.telephony[call_id].is_continued = true;
         let held = self.close_call(call_id);
-        assert_eq!(self.next_call_id(), call_id, "the line's token stays valid");
+        assert_eq!(self.telephony.next_call_id(), call_id, "the line's token stays valid");
         let Call { line, remote, channels, batch, .. } = held;
         let near = (server, line);
         if matches!(remote, RemoteEnd::Facsimile(..)) {
@@ -51,5 +49,12 @@ impl Core<'_, '_> {
             return self.continue_call(CallKind::Outgoing, job, call);
         }
         self.dial_facsimile(near, job, batch, channels[0]);
+    }
+}
+
+impl Telephony {
+    pub(super) fn held_call(&self, server: ServerId, job: JobId) -> Option<u32> {
+        let is_held = |call: &Call| call.kind == CallKind::Held && call.try_job() == Some(job);
+        self.calls.ids_of_server_where(server, is_held).first().copied()
     }
 }

@@ -14,12 +14,12 @@ impl Core<'_, '_> {
     /// fail over, it is the first server in the list. A standby that has taken over counts in its
     /// primary's place.
     pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
-        let servers = &self.scenario.terminals[terminal.index()].servers;
-        let accepts_jobs = |server: &ServerId| self.sites[server.index()].accepts_jobs();
-        let acting = |server| self.acting_server(server);
-        let available = if self.assumptions.one_dispatcher {
-            self.servers_starting_with(servers).map(acting).find(accepts_jobs)
-        } else if self.assumptions.clients_go_on {
+        let servers = &self.context.scenario.terminals[terminal.index()].servers;
+        let accepts_jobs = |&server: &ServerId| self.servers[server].accepts_jobs();
+        let acting = |server| self.servers.acting_server(server);
+        let available = if self.context.assumptions.one_dispatcher {
+            self.servers.servers_starting_with(servers).map(acting).find(accepts_jobs)
+        } else if self.context.assumptions.clients_go_on {
             servers.iter().copied().map(acting).find(accepts_jobs)
         } else {
             None
@@ -31,9 +31,9 @@ impl Core<'_, '_> {
     pub(crate) fn submission_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         let terminal = job.submitted_for;
-        if !self.assumptions.one_dispatcher {
+        if !self.context.assumptions.one_dispatcher {
             let server = self.server_for_terminal(terminal);
-            let server = if !self.scenario.failover || self.sites[server.index()].accepts_jobs() {
+            let server = if !self.context.scenario.failover || self.servers[server].accepts_jobs() {
                 server
             } else {
                 self.failover_peers(server, id).first().copied().unwrap_or(server)
@@ -46,8 +46,8 @@ impl Core<'_, '_> {
     /// Returns the peers of `server` that accept jobs, in the order in which the client or caller
     /// of job `id` tries them. The starting point is random for each job.
     pub(crate) fn failover_peers(&self, server: ServerId, id: JobId) -> Vec<ServerId> {
-        let mut peers = self.peers.peers_of(server);
-        peers.retain(|peer| self.sites[peer.index()].accepts_jobs());
+        let mut peers = self.servers.peers_of(server);
+        peers.retain(|&peer| self.servers[peer].accepts_jobs());
         if peers.len() > 1 {
             let first = self
                 .faxes
@@ -63,19 +63,10 @@ impl Core<'_, '_> {
     /// Marks job `id` as stranded if its client keeps waiting for `server`, which accepts no jobs,
     /// while a peer of that server would accept the job.
     pub(crate) fn mark_if_stranded(&mut self, server: ServerId, id: JobId) {
-        let is_stranded = !self.sites[server.index()].accepts_jobs()
+        let is_stranded = !self.servers[server].accepts_jobs()
             && self.submission_server(id) == server
             && !self.failover_peers(server, id).is_empty();
         self.faxes.get_mut(id).stranded |= is_stranded;
-    }
-
-    /// Iterates over all servers, starting with `preferred`.
-    pub(crate) fn servers_starting_with<'a>(
-        &self,
-        preferred: &'a [ServerId],
-    ) -> impl Iterator<Item = ServerId> + 'a {
-        let others = (0..self.sites.len()).map(ServerId::from);
-        preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
     }
 
     /// Returns the server from which a terminal fetches the image of job `id`. The first case that
@@ -89,8 +80,8 @@ impl Core<'_, '_> {
     pub(crate) fn retrieval_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
         match job.notified_by {
-            _ if !self.clients_know_jobs() => job.home,
-            Some(server) if !self.assumptions.has_queue && self.sites[server.index()].is_up() => {
+            _ if !self.context.clients_know_jobs() => job.home,
+            Some(server) if !self.context.assumptions.has_queue && self.servers[server].is_up() => {
                 server
             }
             _ => self.server_for_terminal(job.terminal),
@@ -135,15 +126,15 @@ impl Core<'_, '_> {
             Some((server, line))
         };
         let mut found = route.servers().iter().find_map(|&server| try_server(self, server));
-        if found.is_none() && self.assumptions.one_dispatcher {
-            found = (0..self.sites.len()).find_map(|server| try_server(self, server.into()));
+        if found.is_none() && self.context.assumptions.one_dispatcher {
+            found = (0..self.servers.len()).find_map(|server| try_server(self, server.into()));
         }
         if found.is_some() {
             return found;
         }
         let mut peers = self.peers_for_call(id, route);
-        peers.retain(|&server| self.can_be_called(server));
-        if !self.scenario.failover {
+        peers.retain(|&server| self.servers.can_be_called(server));
+        if !self.context.scenario.failover {
             self.faxes.get_mut(id).stranded |= !peers.is_empty();
             return None;
         }
@@ -154,22 +145,18 @@ impl Core<'_, '_> {
     /// whole hunt group is known to be out of service.
     pub(super) fn peers_for_call(&self, id: JobId, route: &HuntRoute) -> Vec<ServerId> {
         let in_rotation = route.in_rotation();
-        if route.dead_end().is_some() || in_rotation.iter().any(|&it| self.can_be_called(it)) {
+        if route.dead_end().is_some()
+            || in_rotation.iter().any(|&it| self.servers.can_be_called(it))
+        {
             return Vec::new();
         }
         let mut peers = self.failover_peers(route.group[0], id);
         // A repaired member gets no calls until it is back in rotation.
         peers.retain(|&peer| {
             in_rotation.contains(&peer)
-                || route.group.iter().all(|&member| self.acting_server(member) != peer)
+                || route.group.iter().all(|&member| self.servers.acting_server(member) != peer)
         });
         peers
-    }
-
-    /// Whether `server` is in service for callers, although its lines may all be busy.
-    pub(crate) fn can_be_called(&self, server: ServerId) -> bool {
-        let site = &self.sites[server.index()];
-        site.accepts_jobs() && site.can_call() && site.lines.in_service() > 0
     }
 
     /// Seizes and returns a line of `server` for an incoming call, if the server can take the call.
@@ -179,14 +166,16 @@ impl Core<'_, '_> {
         (id, call_id): (JobId, u32),
         server_without_channel: &mut Option<ServerId>,
     ) -> Option<u32> {
-        let site = &self.sites[server.index()];
-        if !site.accepts_jobs() || !site.can_call() || !site.lines.can_take_incoming_call(self.now)
+        let site = &self.servers[server];
+        if !site.accepts_jobs()
+            || !site.can_call()
+            || !site.lines.can_take_incoming_call(self.context.now)
         {
             return None;
         }
         match self.route_call(server, ChannelUse::Incoming, id) {
             TrunkRoute::NoTrunk | TrunkRoute::Via(_) => {
-                self.sites[server.index()].lines.seize_incoming(self.now, call_id)
+                self.servers[server].lines.seize_incoming(self.context.now, call_id)
             }
             TrunkRoute::Full | TrunkRoute::Rejected(_) => {
                 *server_without_channel = Some(server);

@@ -8,11 +8,13 @@
 
 use smallvec::SmallVec;
 
+use super::Telephony;
 use super::trunk_pools::planned_calls;
 use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{Input, Output, Part};
-use crate::simulation::{Core, FollowUp};
+use crate::protocol::{CallEnd, Input, Output, Part};
+use crate::simulation::servers::Servers;
+use crate::simulation::{Context, Core, FollowUp};
 use crate::station;
 use crate::units::Time;
 
@@ -61,8 +63,8 @@ impl Core<'_, '_> {
     /// Offers an idle line to the node of `server`, if the server could use it. Without a channel,
     /// the line can still go through its turnaround for a waiting fax.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
-        if self.sites[server.index()].can_call() && self.spare_lines(server) > 0 {
-            self.follow_ups.push_back(FollowUp::OfferLine(server));
+        if self.servers[server].can_call() && self.spare_lines(server) > 0 {
+            self.context.follow_ups.push_back(FollowUp::OfferLine(server));
         } else {
             self.start_advance_turnarounds(server);
         }
@@ -79,12 +81,12 @@ impl Core<'_, '_> {
     pub(crate) fn deliver_line_offer(&mut self, server: ServerId) {
         if self.spare_lines(server) > 0 {
             // A probe that finds no line in this step keeps waiting.
-            let served_probes = self.sites[server.index()].waiting_probes;
+            let served_probes = self.servers[server].waiting_probes;
             self.step_node(server, Input::Usable(Part::Line));
-            let probes = &mut self.sites[server.index()].waiting_probes;
+            let probes = &mut self.servers[server].waiting_probes;
             *probes = probes.saturating_sub(served_probes);
-            if self.sites[server.index()].lines.spare() > 0 && self.may_want_line(server) {
-                self.request_line_review(server);
+            if self.servers[server].lines.spare() > 0 && self.may_want_line(server) {
+                request_line_review(&mut self.servers, &mut self.context, server);
             }
         } else {
             self.start_advance_turnarounds(server);
@@ -98,18 +100,18 @@ impl Core<'_, '_> {
         for grant in grants.into_iter().flatten() {
             let servers = self.telephony.trunks.servers_if_scarce(grant.trunk());
             if let Some(&server) = servers.iter().find(|&&it| self.is_short_of_channels(it)) {
-                self.follow_ups.push_back(FollowUp::AssignLines(server));
+                self.context.follow_ups.push_back(FollowUp::AssignLines(server));
             }
-            self.telephony.trunks.release(self.now, grant);
-            self.cancel_hold(grant);
+            self.telephony.trunks.release(self.context.now, grant);
+            self.telephony.cancel_hold(&mut self.context, grant);
         }
     }
 
     /// Whether `server` has a spare line, but may lack the channels for the calls that it plans.
     fn is_short_of_channels(&self, server: ServerId) -> bool {
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let lines = site.lines.spare() + site.dial_preparations.pending;
-        let calls = planned_calls(self.assumptions.has_queue, &site.behaviour, lines);
+        let calls = planned_calls(self.context.assumptions.has_queue, &site.behaviour, lines);
         site.lines.spare() > 0 && !self.telephony.trunks.has_channels_for(server, calls)
     }
 
@@ -121,10 +123,13 @@ impl Core<'_, '_> {
             return;
         }
         // The servers of a pool share the queue, so the next fax may be another one's.
-        let pool_size =
-            if self.assumptions.one_dispatcher { self.scenario.servers.len() } else { 0 };
+        let pool_size = if self.context.assumptions.one_dispatcher {
+            self.context.scenario.servers.len()
+        } else {
+            0
+        };
         let idle = (0..pool_size).map(ServerId::from).find(|&it| self.can_start_dial(it));
-        self.request_line_review(idle.unwrap_or(server));
+        request_line_review(&mut self.servers, &mut self.context, idle.unwrap_or(server));
     }
 
     /// Reviews the lines on which the first fax in the queue of the node of `server` could be
@@ -135,19 +140,19 @@ impl Core<'_, '_> {
         let node = self.node(server);
         let next = node.next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
         let Some((_, job)) = next else { return };
-        let channels = self.scenario.traffic[self.faxes.get(job).flow as usize].channels;
+        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
         let has_own_queue = node.waiting_for_line().is_some();
         let servers = if has_own_queue {
             server.index()..server.index() + 1
         } else {
-            0..self.scenario.servers.len()
+            0..self.context.scenario.servers.len()
         };
         for server in servers.map(ServerId::from) {
-            if (has_own_queue || self.sites[server.index()].accepts_jobs())
+            if (has_own_queue || self.servers[server].accepts_jobs())
                 && self.can_start_dial(server)
                 && !self.telephony.trunks_are_full(server, channels)
             {
-                self.request_line_review(server);
+                request_line_review(&mut self.servers, &mut self.context, server);
             }
         }
     }
@@ -155,25 +160,18 @@ impl Core<'_, '_> {
 
 /// The assignment step.
 impl Core<'_, '_> {
-    /// Queues an assignment for `server`, to run after all other work of this instant.
-    pub(crate) fn request_line_review(&mut self, server: ServerId) {
-        if !std::mem::replace(&mut self.sites[server.index()].line_reviews.is_queued, true) {
-            self.follow_ups.push_back(FollowUp::ReviewLines(server));
-        }
-    }
-
     /// Assigns the lines of `server` that are still idle. Waits for all other follow-ups first,
     /// because they may be about to use those lines.
     pub(crate) fn review_lines(&mut self, server: ServerId) {
-        if self.follow_ups.iter().any(|it| !matches!(it, FollowUp::ReviewLines(_))) {
-            return self.follow_ups.push_back(FollowUp::ReviewLines(server));
+        if self.context.follow_ups.iter().any(|it| !matches!(it, FollowUp::ReviewLines(_))) {
+            return self.context.follow_ups.push_back(FollowUp::ReviewLines(server));
         }
-        self.sites[server.index()].line_reviews.is_queued = false;
+        self.servers[server].line_reviews.is_queued = false;
         if !self.can_start_dial(server) || !self.may_want_line(server) {
             return;
         }
-        let (event, demand) = ((self.now, self.event_count), self.line_demand(server));
-        if self.sites[server.index()].line_reviews.record(event, demand) {
+        let (event, demand) = ((self.context.now, self.event_count), self.line_demand(server));
+        if self.servers[server].line_reviews.record(event, demand) {
             self.assign_lines(server);
         }
     }
@@ -192,9 +190,9 @@ impl Core<'_, '_> {
     /// Assigns idle lines and channels to the faxes that wait at `server` and at the other servers
     /// of its trunk pool, by priority and then in arrival order.
     pub(crate) fn assign_lines(&mut self, server: ServerId) {
-        for index in 0..self.competing_servers(&server).len() {
-            let server = self.competing_servers(&server)[index];
-            if self.sites[server.index()].waiting_probes > 0 {
+        for index in 0..self.telephony.competing_servers(&server).len() {
+            let server = self.telephony.competing_servers(&server)[index];
+            if self.servers[server].waiting_probes > 0 {
                 self.deliver_line_offer(server);
             }
         }
@@ -208,26 +206,20 @@ impl Core<'_, '_> {
                 declined.push(next);
             }
         }
-        for index in 0..self.competing_servers(&server).len() {
-            let server = self.competing_servers(&server)[index];
+        for index in 0..self.telephony.competing_servers(&server).len() {
+            let server = self.telephony.competing_servers(&server)[index];
             if self.can_start_dial(server) {
                 self.wake_destination_queue(server);
             }
         }
     }
 
-    /// Returns the servers of the trunk pool of `server`, or just that server if it has none.
-    fn competing_servers<'a>(&'a self, server: &'a ServerId) -> &'a [ServerId] {
-        let pool = self.telephony.trunks.pools.of_server(*server);
-        pool.map_or(std::slice::from_ref(server), |pool| &pool.servers)
-    }
-
     fn waiting_faxes_and_spare_lines(&self, server: ServerId) -> (Option<usize>, u32) {
-        (self.node(server).waiting_for_line(), self.sites[server.index()].lines.spare())
+        (self.node(server).waiting_for_line(), self.servers[server].lines.spare())
     }
 
     fn can_start_dial(&self, server: ServerId) -> bool {
-        self.sites[server.index()].can_call()
+        self.servers[server].can_call()
             && self.spare_lines(server) > 0
             && !self.is_overcommitted(server)
     }
@@ -236,7 +228,7 @@ impl Core<'_, '_> {
     /// learn of every idle line, whereas a worker of a shared queue counts its lines after any offer.
     fn may_want_line(&self, server: ServerId) -> bool {
         let waiting = self.node(server).waiting_for_line();
-        waiting.map_or(self.assumptions.one_dispatcher, |waiting| waiting > 0)
+        waiting.map_or(self.context.assumptions.one_dispatcher, |waiting| waiting > 0)
             || self.destination_awaiting_line(server).is_some()
     }
 
@@ -244,7 +236,7 @@ impl Core<'_, '_> {
     /// compete with it. Skips the servers in `declined`.
     fn next_server_for_line(&mut self, first: ServerId, declined: &[ServerId]) -> Option<ServerId> {
         let trunks = &self.telephony.trunks;
-        let servers = self.competing_servers(&first);
+        let servers = self.telephony.competing_servers(&first);
         let position = trunks.pools.of_server(first).map_or(0, |pool| pool.next_server);
         let is_candidate = |&(_, &server): &(usize, &ServerId)| {
             self.can_start_dial(server)
@@ -269,7 +261,7 @@ impl Core<'_, '_> {
     fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
         let node = self.node(server);
         node.next_for_line().or_else(|| {
-            let mut copy = self.assumptions.dials_by_priority.then(|| node.clone())?;
+            let mut copy = self.context.assumptions.dials_by_priority.then(|| node.clone())?;
             let mut outputs = Vec::new();
             copy.step(Input::Usable(Part::Line), &mut outputs);
             let job = outputs.iter().find_map(Output::job)?;
@@ -284,7 +276,36 @@ impl Core<'_, '_> {
 
     fn wake_destination_queue(&mut self, server: ServerId) {
         if let Some(to) = self.destination_awaiting_line(server) {
-            self.follow_ups.push_back(FollowUp::DestinationFree(server, to));
+            self.context.follow_ups.push_back(FollowUp::DestinationFree(server, to));
         }
+    }
+}
+
+impl Telephony {
+    /// Whether a step with `input` may put a fax at the head of the queue while a line that it could
+    /// use is idle.
+    pub(crate) fn may_leave_line_idle(&self, input: &Input) -> bool {
+        match input {
+            Input::CallEnded { end: CallEnd::NotDialled, .. } => true,
+            Input::Usable(Part::Line) => false,
+            _ => self.trunks().has_multi_channel_calls(),
+        }
+    }
+
+    /// Returns the servers of the trunk pool of `server`, or just that server if it has none.
+    fn competing_servers<'a>(&'a self, server: &'a ServerId) -> &'a [ServerId] {
+        let pool = self.trunks.pools.of_server(*server);
+        pool.map_or(std::slice::from_ref(server), |pool| &pool.servers)
+    }
+}
+
+/// Queues an assignment for `server`, to run after all other work of this instant.
+pub(crate) fn request_line_review(
+    servers: &mut Servers<'_>,
+    context: &mut Context<'_>,
+    server: ServerId,
+) {
+    if !std::mem::replace(&mut servers[server].line_reviews.is_queued, true) {
+        context.follow_ups.push_back(FollowUp::ReviewLines(server));
     }
 }

@@ -8,6 +8,7 @@
 use std::cmp::Reverse;
 use std::hash::{Hash as _, Hasher};
 
+use super::Telephony;
 use super::calls::CallKind;
 use crate::engine::{KeyedStreams, RandomStreams};
 use crate::ids::{JobId, ServerId};
@@ -156,8 +157,9 @@ impl<'s> Core<'s, '_> {
     /// Routes the latest dial of the incoming job `id`. Each redial is routed afresh.
     pub(super) fn route_incoming_call(&mut self, id: JobId) -> HuntRoute<'s> {
         let job = self.faxes.get(id);
-        let group = &self.scenario.dialled_number(job.flow, job.terminal, job.dials).servers[..];
-        let is_plain = self.telephony.balancers.is_none() && self.standbys.is_empty();
+        let group =
+            &self.context.scenario.dialled_number(job.flow, job.terminal, job.dials).servers[..];
+        let is_plain = self.telephony.balancers.is_none() && self.servers.standbys().is_empty();
         HuntRoute { group, detour: if is_plain { None } else { self.find_detour(id, group) } }
     }
 
@@ -166,8 +168,8 @@ impl<'s> Core<'s, '_> {
         if let Some(index) = self.dialled_balancer(id) {
             return Some(Box::new(self.balance(index, id)));
         }
-        let bypassed = group.iter().copied().find(|&it| self.acting_server(it) != it)?;
-        let servers: Vec<_> = group.iter().map(|&it| self.acting_server(it)).collect();
+        let bypassed = group.iter().copied().find(|&it| self.servers.acting_server(it) != it)?;
+        let servers: Vec<_> = group.iter().map(|&it| self.servers.acting_server(it)).collect();
         let bypassed = Some(bypassed).filter(|&it| it == group[0]);
         Some(Box::new(Detour { in_rotation: servers.clone(), servers, dead_end: None, bypassed }))
     }
@@ -175,8 +177,11 @@ impl<'s> Core<'s, '_> {
     /// Returns the balancer behind the number that job `id` has dialled. An ideal pool has none,
     /// because its dispatcher finds any free line.
     fn dialled_balancer(&self, id: JobId) -> Option<usize> {
-        let balancers =
-            self.telephony.balancers.as_ref().filter(|_| !self.assumptions.one_dispatcher)?;
+        let balancers = self
+            .telephony
+            .balancers
+            .as_ref()
+            .filter(|_| !self.context.assumptions.one_dispatcher)?;
         let job = self.faxes.get(id);
         let alternatives = &balancers.by_traffic[job.flow as usize];
         match dialled_number_index(alternatives.len(), job.dials) {
@@ -185,19 +190,16 @@ impl<'s> Core<'s, '_> {
         }
     }
 
-    fn balancer_mut(&mut self, index: usize) -> &mut BalancerState {
-        &mut self.telephony.balancers.as_mut().expect("the scenario has a balancer").states[index]
-    }
-
     /// Returns the members that get no calls at `at`, if no server changes its state until then.
     /// Each is the index of a balancer and a position in its hunt group.
     pub(crate) fn out_of_rotation_at(&self, at: Time) -> Vec<(usize, usize)> {
         let mut excluded = Vec::new();
-        for (index, state) in self.telephony.balancers.iter().flat_map(|it| &it.states).enumerate()
+        for (index, state) in
+            self.telephony.balancers.iter().flat_map(|balancers| &balancers.states).enumerate()
         {
-            let servers = &self.scenario.load_balancers()[index].1.servers;
+            let servers = &self.context.scenario.load_balancers()[index].1.servers;
             for (position, (member, &server)) in state.members.iter().zip(servers).enumerate() {
-                let is_drained = self.sites[self.acting_server(server).index()].active_drains > 0;
+                let is_drained = self.servers[self.servers.acting_server(server)].active_drains > 0;
                 if is_drained || !member.health.passes(at) {
                     excluded.push((index, position));
                 }
@@ -206,19 +208,9 @@ impl<'s> Core<'s, '_> {
         excluded
     }
 
-    /// Returns the first time after `at` at which a health check's verdict is due.
-    pub(crate) fn next_health_verdict_after(&self, at: Time) -> Option<Time> {
-        let states = self.telephony.balancers.iter().flat_map(|it| &it.states);
-        states
-            .flat_map(|it| &it.members)
-            .map(|it| it.health.verdict_due)
-            .filter(|&due| due > at)
-            .min()
-    }
-
     /// Shows all health checks the current state of their servers.
     pub(crate) fn run_health_checks(&mut self) {
-        for index in 0..self.scenario.load_balancers().len() {
+        for index in 0..self.context.scenario.load_balancers().len() {
             self.check_health(index);
         }
     }
@@ -226,12 +218,12 @@ impl<'s> Core<'s, '_> {
     /// Updates the health check of balancer `index`, and returns the positions of the members that
     /// are in rotation. An administrator who drains a server removes it at once.
     fn check_health(&mut self, index: usize) -> Vec<usize> {
-        let (spec, now) = (&self.scenario.load_balancers()[index].1, self.now);
+        let (spec, now) = (&self.context.scenario.load_balancers()[index].1, self.context.now);
         let mut usable = Vec::new();
         for (position, &server) in spec.servers.iter().enumerate() {
-            let site = &self.sites[self.acting_server(server).index()];
+            let site = &self.servers[self.servers.acting_server(server)];
             let (responds, is_drained) = (site.is_responsive(), site.active_drains > 0);
-            let member = &mut self.balancer_mut(index).members[position];
+            let member = &mut self.telephony.balancer_mut(index).members[position];
             member.health.observe(now, responds, spec);
             if member.health.passes(now) && !is_drained {
                 usable.push(position);
@@ -241,18 +233,18 @@ impl<'s> Core<'s, '_> {
     }
 
     fn balance(&mut self, index: usize, id: JobId) -> Detour {
-        let spec = &self.scenario.load_balancers()[index].1;
+        let spec = &self.context.scenario.load_balancers()[index].1;
         let usable = self.check_health(index);
         let preferred = self.preferred_position(index, id, &usable);
         let first = usable.iter().position(|&it| it >= preferred).unwrap_or(0);
         if let Some(position) = usable.get(first) {
-            self.balancer_mut(index).next_turn = (position + 1) % spec.servers.len();
+            self.telephony.balancer_mut(index).next_turn = (position + 1) % spec.servers.len();
         }
         let mut in_rotation: Vec<_> =
-            usable.iter().map(|&it| self.acting_server(spec.servers[it])).collect();
+            usable.iter().map(|&it| self.servers.acting_server(spec.servers[it])).collect();
         in_rotation.rotate_left(first);
         let offered = in_rotation.iter().copied().take(if spec.overflow { usize::MAX } else { 1 });
-        let responds = |server: &ServerId| self.sites[server.index()].is_responsive();
+        let responds = |&server: &ServerId| self.servers[server].is_responsive();
         Detour {
             servers: offered.clone().take_while(responds).collect(),
             dead_end: offered.clone().find(|it| !responds(it)),
@@ -264,22 +256,24 @@ impl<'s> Core<'s, '_> {
     /// Applies the routing rule. If the result is not among the `usable` positions, the call goes
     /// to the next that is.
     fn preferred_position(&mut self, index: usize, id: JobId, usable: &[usize]) -> usize {
-        let spec = &self.scenario.load_balancers()[index].1;
+        let spec = &self.context.scenario.load_balancers()[index].1;
         match spec.routing {
             Routing::Ordered => None,
-            Routing::RoundRobin => Some(self.balancer_mut(index).next_turn),
+            Routing::RoundRobin => Some(self.telephony.balancer_mut(index).next_turn),
             Routing::Random => Some(self.draw(index, id, spec.servers.len() as u32) as usize),
-            Routing::Weighted => self.balancer_mut(index).take_weighted_turn(usable),
+            Routing::Weighted => self.telephony.balancer_mut(index).take_weighted_turn(usable),
             Routing::WeightedRandom => {
-                let members = &self.balancer_mut(index).members;
+                let members = &self.telephony.balancer_mut(index).members;
                 let total: u32 = usable.iter().map(|&it| members[it].weight).sum();
                 let ticket = self.draw(index, id, total.max(1));
-                self.balancer_mut(index).holder_of(usable, ticket)
+                self.telephony.balancer_mut(index).holder_of(usable, ticket)
             }
             // A balancer sees only the inbound calls, and a tie goes to the first in the list.
             Routing::LeastBusy => usable.iter().copied().min_by_key(|&position| {
-                let calls =
-                    self.telephony.calls.of_server(self.acting_server(spec.servers[position]));
+                let calls = self
+                    .telephony
+                    .calls
+                    .of_server(self.servers.acting_server(spec.servers[position]));
                 calls.filter(|(_, call)| call.kind == CallKind::Incoming).count()
             }),
         }
@@ -289,9 +283,25 @@ impl<'s> Core<'s, '_> {
     /// Draws a number below `limit` for the latest dial of job `id`.
     fn draw(&mut self, index: usize, id: JobId, limit: u32) -> u32 {
         let dials = self.faxes.get(id).dials;
-        let mut stream = self.balancer_mut(index).streams.at(u64::from(id.0), dials);
+        let mut stream = self.telephony.balancer_mut(index).streams.at(u64::from(id.0), dials);
         let number = stream.below(limit);
-        stream.fold_into(&mut self.digest);
+        stream.fold_into(&mut self.context.digest);
         number
+    }
+}
+
+impl Telephony {
+    fn balancer_mut(&mut self, index: usize) -> &mut BalancerState {
+        &mut self.balancers.as_mut().expect("the scenario has a balancer").states[index]
+    }
+
+    /// Returns the first time after `at` at which a health check's verdict is due.
+    pub(crate) fn next_health_verdict_after(&self, at: Time) -> Option<Time> {
+        let states = self.balancers.iter().flat_map(|balancers| &balancers.states);
+        states
+            .flat_map(|state| &state.members)
+            .map(|member| member.health.verdict_due)
+            .filter(|&due| due > at)
+            .min()
     }
 }

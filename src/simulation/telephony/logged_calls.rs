@@ -1,12 +1,10 @@
 //! Makes the calls of a replayed fax go as they did in the log: its attempts fail in the same way,
 //! and faxes that shared a call do so again. The server's own rules still decide when it retries.
 
-use super::calls::{CallKind, CallStage, ChannelSource, FarEndResponse};
+use super::calls::{CallKind, ChannelSource};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, CallResult};
-use crate::record::causes::{Cause, FailureReason};
-use crate::scenario::FailedCall;
-use crate::simulation::faxes::causes::failure_reason_for;
+use crate::record::causes::Cause;
 use crate::simulation::{Core, FollowUp};
 use crate::station;
 use crate::units::Span;
@@ -15,75 +13,21 @@ use crate::units::Span;
 const RECHECK_INTERVAL: Span = Span::from_secs(10);
 
 impl Core<'_, '_> {
-    /// Returns how attempt number `attempt` of `job` fails, counting from 1. A fax that was given
-    /// up never succeeds.
-    #[inline]
-    fn logged_failure(&self, job: JobId, attempt: u32) -> Option<FailedCall> {
-        let calls = self.logged_calls(job)?;
-        let last = calls.failed.last().filter(|_| calls.is_given_up);
-        calls.failed.get(attempt.checked_sub(1)? as usize).or(last).copied()
-    }
-
-    /// Returns how the current attempt of `job` drops, if it does.
-    #[inline]
-    pub(super) fn logged_drop(&self, job: JobId) -> Option<FailedCall> {
-        let failure = self.logged_failure(job, self.faxes.get(job).dials);
-        failure.filter(|failure| failure.result == CallResult::Broken)
-    }
-
-    /// Returns the far end's response to an attempt of `job` that fails in the log.
-    pub(super) fn logged_response(&self, job: JobId, attempt: u32) -> Option<FarEndResponse> {
-        Some(match self.logged_failure(job, attempt)?.result {
-            CallResult::Busy => FarEndResponse::Busy,
-            CallResult::NoAnswer => FarEndResponse::NoAnswer,
-            _ => FarEndResponse::Answer,
-        })
-    }
-
-    /// Returns the logged duration of the current attempt of `job`, if that attempt is never
-    /// answered and stays in `stage`.
-    pub(super) fn logged_dial_time(
-        &self,
-        kind: CallKind,
-        job: Option<JobId>,
-        stage: CallStage,
-    ) -> Option<Span> {
-        let job = job.filter(|_| kind == CallKind::Outgoing)?;
-        let failure = self.logged_failure(job, self.faxes.get(job).dials)?;
-        let is_as_logged = matches!(
-            (failure.result, stage),
-            (CallResult::Busy, CallStage::BusyTone) | (CallResult::NoAnswer, CallStage::Unanswered)
-        );
-        (is_as_logged && failure.duration > Span::ZERO).then_some(failure.duration)
-    }
-
-    /// Returns why `job` failed, if it has had all the attempts after which it was given up in the
-    /// log.
-    pub(crate) fn logged_failure_reason(&self, job: JobId) -> Option<FailureReason> {
-        let calls = self.logged_calls(job)?;
-        let is_over = calls.is_given_up && self.faxes.get(job).dials as usize >= calls.failed.len();
-        calls.failed.last().filter(|_| is_over).map(|last| failure_reason_for(last.result))
-    }
-
     /// Holds back the dial of `job` while the fax whose call it shares is still to be sent. Returns
     /// whether it did.
     pub(crate) fn wait_for_preceding_fax(&mut self, server: ServerId, job: JobId) -> bool {
-        let row = self.logged_calls(job).and_then(|calls| calls.preceding);
-        let Some(preceding) = row.and_then(|row| self.job_of_row(self.faxes.get(job).flow, row))
+        let row = self.faxes.logged_calls(job).and_then(|calls| calls.preceding);
+        let Some(preceding) =
+            row.and_then(|row| self.faxes.job_of_row(self.faxes.get(job).flow, row))
         else {
             return false;
         };
         let preceding = self.faxes.get(preceding);
         let is_pending = preceding.outcome.is_none() || preceding.call.is_some();
         if is_pending {
-            self.postpone_dial(server, job, self.now + RECHECK_INTERVAL, Cause::Number);
+            self.postpone_dial(server, job, self.context.now + RECHECK_INTERVAL, Cause::Number);
         }
         is_pending
-    }
-
-    #[inline(always)]
-    fn following_job(&self, job: JobId) -> Option<JobId> {
-        self.job_of_row(self.faxes.get(job).flow, self.logged_calls(job)?.following?)
     }
 
     /// Fetches the next fax of an outgoing call from the queue for a line, so that it can follow.
@@ -91,19 +35,20 @@ impl Core<'_, '_> {
     pub(super) fn fetch_following_fax(&mut self, call_id: u32) {
         let call = &self.telephony[call_id];
         if call.kind == CallKind::Outgoing
-            && let Some(job) = self.following_job(call.job())
+            && let Some(job) = self.faxes.following_job(call.job())
         {
-            self.follow_ups.push_back(FollowUp::DialOutOfTurn(call.server, job));
+            self.context.follow_ups.push_back(FollowUp::DialOutOfTurn(call.server, job));
         }
     }
 
     /// Takes the outgoing fax that follows `previous` out of the postponed dials of `server`.
     fn take_following_dial(&mut self, server: ServerId, previous: JobId) -> Option<JobId> {
-        let job = self.following_job(previous)?;
+        let job = self.faxes.following_job(previous)?;
         let fax = self.faxes.get(job);
         let can_follow = fax.facsimile == self.faxes.get(previous).facsimile
-            && fax.expires.is_none_or(|at| at > self.now)
+            && fax.expires.is_none_or(|at| at > self.context.now)
             && self
+                .faxes
                 .logged_failure(job, fax.dials + 1)
                 .is_none_or(|it| it.result == CallResult::Broken);
         (can_follow && self.remove_postponed_dial(server, job)).then_some(job)
@@ -119,13 +64,15 @@ impl Core<'_, '_> {
         let Some(previous) = call.try_job() else { return false };
         let job = match kind {
             CallKind::Outgoing => self.take_following_dial(server, previous),
-            CallKind::Incoming if self.can_be_called(server) => self.offer_following_fax(previous),
+            CallKind::Incoming if self.servers.can_be_called(server) => {
+                self.offer_following_fax(previous)
+            }
             _ => None,
         };
         let Some(job) = job else { return false };
         self.telephony[call_id].is_continued = true;
         self.end_call(call_id, CallEnd::Complete);
-        assert_eq!(self.next_call_id(), call_id, "the line's token stays valid");
+        assert_eq!(self.telephony.next_call_id(), call_id, "the line's token stays valid");
         let capabilities = self.capabilities_for(server, job);
         if kind == CallKind::Outgoing {
             self.record_dial(server, job);

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 
+use super::Telephony;
 use super::batches::SCHEDULER_DELAY;
 use crate::engine::EventKey;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Timer;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::{Core, FollowUp, SimEvent};
+use crate::simulation::{Context, Core, FollowUp, SimEvent};
 use crate::station;
 
 /// The holds, by the fax that waits for its retry and by its server.
@@ -32,21 +33,14 @@ impl Core<'_, '_> {
         self.telephony.holds.insert((job, server), hold);
     }
 
-    /// Queues a check of whether `job` still waits for its retry, if it holds its number.
-    pub(crate) fn review_hold(&mut self, server: ServerId, job: JobId) {
-        if self.telephony.holds.contains_key(&(job, server)) {
-            self.follow_ups.push_back(FollowUp::ReviewHold(server, job));
-        }
-    }
-
     /// Ends the hold of `job`, unless the server holds numbers during retries and has one planned.
     pub(crate) fn release_hold_without_retry(&mut self, server: ServerId, job: JobId) {
         let Some(hold) = self.telephony.holds.get(&(job, server)) else { return };
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let has_retry = hold.timeout.is_some()
             || site.station.volatile.timers.contains_key(&Timer::Redial(job));
         // A machine with several lines stands for many numbers.
-        let to = &self.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
+        let to = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
         let shares_number = to.lines == 1 && !self.has_wrong_number(job);
         if !(site.behaviour.hold_number_during_retry && has_retry && shares_number) {
             self.release_hold(server, job);
@@ -59,9 +53,9 @@ impl Core<'_, '_> {
         if let Some(hold @ NumberHold { timeout: None, .. }) =
             self.telephony.holds.get_mut(&(job, server))
         {
-            let at = self.now + self.sites[server.index()].diagnosis_time + SCHEDULER_DELAY;
+            let at = self.context.now + self.servers[server].diagnosis_time + SCHEDULER_DELAY;
             hold.timeout =
-                Some(self.queue.push_cancellable(at, SimEvent::HoldEnds { server, job }));
+                Some(self.context.queue.push_cancellable(at, SimEvent::HoldEnds { server, job }));
         }
     }
 
@@ -91,9 +85,18 @@ impl Core<'_, '_> {
     fn release_hold(&mut self, server: ServerId, job: JobId) {
         let Some(hold) = self.telephony.holds.remove(&(job, server)) else { return };
         if let Some(timeout) = hold.timeout {
-            self.queue.cancel(timeout);
+            self.context.queue.cancel(timeout);
         }
         let to = self.faxes.get(job).facsimile;
         self.dispatch_event(server, station::Event::OutboundCallEnded(to));
+    }
+}
+
+impl Telephony {
+    /// Queues a check of whether `job` still waits for its retry, if it holds its number.
+    pub(crate) fn review_hold(&self, context: &mut Context<'_>, server: ServerId, job: JobId) {
+        if self.holds.contains_key(&(job, server)) {
+            context.follow_ups.push_back(FollowUp::ReviewHold(server, job));
+        }
     }
 }

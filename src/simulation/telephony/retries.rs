@@ -7,7 +7,7 @@ use super::calls::{Call, RemoteEnd};
 use super::dial_order::priority_after_failure;
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::Modem;
-use crate::protocol::{CallEnd, CallResult, Timer};
+use crate::protocol::{CallEnd, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::CrashRecovery;
 use crate::simulation::Core;
@@ -18,15 +18,15 @@ impl Core<'_, '_> {
     /// protocol.
     pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {
         let (server, id) = (call.server, call.job());
-        let site = &self.sites[server.index()];
+        let site = &self.servers[server];
         let (behaviour, has_crashed) = (&site.behaviour, site.stopped_at.is_some());
         if end == CallEnd::Complete && !has_crashed {
             return end;
         }
-        let logged_reason = self.logged_failure_reason(id);
+        let logged_reason = self.faxes.logged_failure_reason(id);
         let fax = self.faxes.get_mut(id);
         let page_count = fax.page_count();
-        let pages_confirmed = call.pages_known_delivered(self.now, page_count);
+        let pages_confirmed = call.pages_known_delivered(self.context.now, page_count);
         let ended = EndedCall { server, end, pages_confirmed, page_count };
         if has_crashed {
             fax.calls.record_crash(ended, behaviour);
@@ -36,7 +36,8 @@ impl Core<'_, '_> {
         if end == CallEnd::Complete {
             return end;
         }
-        fax.retry_interval = self.scenario.servers[server.index()].pauses.after(end, fax.dials);
+        fax.retry_interval =
+            self.context.scenario.servers[server.index()].pauses.after(end, fax.dials);
         let is_unnoticed = has_crashed && behaviour.after_crash == CrashRecovery::Hylafax;
         if behaviour.retry_changes_priority && end != CallEnd::UnitFailed && !is_unnoticed {
             fax.dial_priority = priority_after_failure(fax.dial_priority);
@@ -56,43 +57,31 @@ impl Core<'_, '_> {
 
     /// Returns the slower modem that `server` uses for `job`, if one of its calls has dropped.
     pub(crate) fn retry_modem(&self, server: ServerId, job: JobId) -> Option<Modem> {
-        let modem = self.sites[server.index()].behaviour.retry_modem;
+        let modem = self.servers[server].behaviour.retry_modem;
         modem.filter(|_| self.faxes.get(job).calls.has_dropped())
     }
 
     /// Lets `job` expire at `server`, which has just scheduled a retry that must not take place.
     pub(crate) fn expire_given_up_fax(&mut self, server: ServerId, job: JobId) {
-        self.faxes.get_mut(job).expires = Some(self.now);
+        self.faxes.get_mut(job).expires = Some(self.context.now);
         self.arm_job_time_timer(server, Timer::Expiry(job));
-    }
-
-    /// Returns the result to report for `job`, which has expired. If a retry rule let it expire, that
-    /// is the result of its last call.
-    pub(crate) fn result_of_expired_fax(&self, job: JobId) -> CallResult {
-        match self.faxes.get(job).calls.given_up.filter(|_| self.logged_calls(job).is_none()) {
-            Some(FailureReason::Busy) => CallResult::Busy,
-            Some(FailureReason::NoAnswer) => CallResult::NoAnswer,
-            Some(FailureReason::Shortened) => CallResult::Broken,
-            _ => CallResult::TimedOut,
-        }
     }
 
     /// Returns the time of the next attempt of `job`, if `server` knows it without a running timer:
     /// from its disk, or from the record that the servers with a copy share.
     pub(crate) fn stored_retry_time(&self, server: ServerId, job: JobId) -> Option<Time> {
         let (scheduler, at) = self.faxes.get(job).calls.retry_at?;
-        let is_on_disk =
-            scheduler == server && self.sites[server.index()].behaviour.keeps_retry_times;
-        (is_on_disk || self.assumptions.copies > 1).then_some(at)
+        let is_on_disk = scheduler == server && self.servers[server].behaviour.keeps_retry_times;
+        (is_on_disk || self.context.assumptions.copies > 1).then_some(at)
     }
 
     /// Holds back the dial of `job` until its stored retry time, whose timer a restart has lost.
     /// Returns whether it did.
     pub(crate) fn wait_for_retry_time(&mut self, server: ServerId, job: JobId) -> bool {
-        if !self.sites[server.index()].behaviour.keeps_retry_times {
+        if !self.servers[server].behaviour.keeps_retry_times {
             return false;
         }
-        let retry_time = self.stored_retry_time(server, job).filter(|&at| at > self.now);
+        let retry_time = self.stored_retry_time(server, job).filter(|&at| at > self.context.now);
         if let Some(at) = retry_time {
             self.postpone_dial(server, job, at, Cause::Pause);
         }

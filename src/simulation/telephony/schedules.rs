@@ -3,13 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use super::Telephony;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
 use crate::scenario::{self, Scenario};
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::references::JobRef;
-use crate::simulation::{Core, SimEvent};
+use crate::simulation::{Context, Core, SimEvent};
 use crate::station;
 use crate::units::Time;
 
@@ -40,7 +41,9 @@ impl Core<'_, '_> {
     /// postponed dial occupies no line.
     pub(crate) fn postpone_if_outside_window(&mut self, server: ServerId, id: JobId) -> bool {
         let job = self.faxes.get(id);
-        let Some(at) = next_window_opening(self.scenario, job, self.now) else { return false };
+        let Some(at) = next_window_opening(self.context.scenario, job, self.context.now) else {
+            return false;
+        };
         self.postpone_dial(server, id, at, Cause::Later);
         true
     }
@@ -52,7 +55,7 @@ impl Core<'_, '_> {
         // One event serves all dials with the same opening time.
         let next_dial = postponed.queue.range((at, 0, JobId(0), ServerId(0))..).next();
         if next_dial.is_none_or(|(key, _)| key.0 != at) {
-            self.queue.push(at, SimEvent::SendWindowOpens);
+            self.context.queue.push(at, SimEvent::SendWindowOpens);
         }
         postponed.queue.insert((at, job.options.priority, id, server), self.faxes.reference(id));
         postponed.opens_at.insert((id, server), at);
@@ -63,7 +66,7 @@ impl Core<'_, '_> {
     /// Dials the postponed faxes whose window has opened, most urgent first.
     pub(crate) fn on_send_window_open(&mut self) {
         while let Some(entry) =
-            self.telephony.postponed.queue.first_entry().filter(|it| it.key().0 <= self.now)
+            self.telephony.postponed.queue.first_entry().filter(|it| it.key().0 <= self.context.now)
         {
             let ((.., id, server), _) = entry.remove_entry();
             self.telephony.postponed.opens_at.remove(&(id, server));
@@ -88,21 +91,16 @@ impl Core<'_, '_> {
     pub(crate) fn cancel_postponed_dial(&mut self, server: ServerId, id: JobId, end: CallEnd) {
         let first_dial = self.telephony.postponed.opens_at.range((id, ServerId(0))..).next();
         let server = match first_dial {
-            Some((&(job, waiting_server), _)) if job == id && self.assumptions.one_dispatcher => {
+            Some((&(job, waiting_server), _))
+                if job == id && self.context.assumptions.one_dispatcher =>
+            {
                 waiting_server
             }
             _ => server,
         };
         if self.remove_postponed_dial(server, id) {
-            self.enqueue_input(server, Input::CallEnded { job: id, end });
+            self.context.enqueue_input(server, Input::CallEnded { job: id, end });
         }
-    }
-
-    /// Returns the jobs with a postponed dial at `server`, in dialling order.
-    fn postponed_jobs(&self, server: ServerId) -> Vec<JobId> {
-        let keys = self.telephony.postponed.queue.keys();
-        // A key is (opening time, priority, job, server).
-        keys.filter(|queue_key| queue_key.3 == server).map(|queue_key| queue_key.2).collect()
     }
 
     /// Removes all postponed dials of a server that can no longer call. If the protocol supports
@@ -110,7 +108,7 @@ impl Core<'_, '_> {
     /// are reported as calls that ended with `end`.
     pub(crate) fn cancel_all_postponed_dials(&mut self, server: ServerId, end: CallEnd) {
         self.return_postponed_dials(server);
-        for id in self.postponed_jobs(server) {
+        for id in self.telephony.postponed_jobs(server) {
             self.cancel_postponed_dial(server, id, end);
         }
     }
@@ -118,8 +116,8 @@ impl Core<'_, '_> {
     /// Hands the postponed dials of `server` back to its protocol node as calls that were never
     /// made, if the protocol supports that.
     pub(crate) fn return_postponed_dials(&mut self, server: ServerId) {
-        if self.assumptions.takes_back_dials {
-            for id in self.postponed_jobs(server) {
+        if self.context.assumptions.takes_back_dials {
+            for id in self.telephony.postponed_jobs(server) {
                 self.remove_postponed_dial(server, id);
                 self.dispatch_event(server, station::Event::DialReturned(id));
             }
@@ -131,38 +129,25 @@ impl Core<'_, '_> {
     pub(crate) fn schedule_facsimile_hours(&mut self) {
         for index in 0..self.telephony.facsimiles.len() {
             let id = FacsimileId::from(index);
-            if let Some(hours) = &self.scenario.facsimiles[index].hours {
-                if !hours.include(self.scenario.start, self.now) {
+            if let Some(hours) = &self.context.scenario.facsimiles[index].hours {
+                if !hours.include(self.context.scenario.start, self.context.now) {
                     self.switch_off(scenario::Part::Facsimile(id));
                 }
-                self.schedule_facsimile_toggle(id);
+                schedule_facsimile_toggle(&mut self.context, id);
             }
-        }
-    }
-
-    fn schedule_facsimile_toggle(&mut self, id: FacsimileId) {
-        let Some(hours) = &self.scenario.facsimiles[id.index()].hours else { return };
-        let start = self.scenario.start;
-        let at = if hours.include(start, self.now) {
-            hours.end(start, self.now)
-        } else {
-            Some(hours.next(start, self.now))
-        };
-        if let Some(at) = at {
-            self.queue.push(at, SimEvent::FacsimileToggle { facsimile: id });
         }
     }
 
     /// Switches facsimile `id` on or off at the start or end of its operating hours.
     pub(crate) fn on_facsimile_toggle(&mut self, id: FacsimileId) {
         let part = scenario::Part::Facsimile(id);
-        let hours = self.scenario.facsimiles[id.index()].hours.as_ref();
-        if hours.is_none_or(|hours| hours.include(self.scenario.start, self.now)) {
+        let hours = self.context.scenario.facsimiles[id.index()].hours.as_ref();
+        if hours.is_none_or(|hours| hours.include(self.context.scenario.start, self.context.now)) {
             self.switch_on(part);
         } else {
             self.switch_off(part);
         }
-        self.schedule_facsimile_toggle(id);
+        schedule_facsimile_toggle(&mut self.context, id);
     }
 
     /// Switches facsimile `id` on, which starts its waiting faxes, or off, which drops its calls.
@@ -172,12 +157,34 @@ impl Core<'_, '_> {
             let facsimile = &mut self.telephony.facsimiles[id.index()];
             let ready_count = facsimile.waiting.len().min(facsimile.idle_lines as usize);
             for job in facsimile.waiting.drain(..ready_count) {
-                self.queue.push(self.now, SimEvent::Redial { job });
+                self.context.queue.push(self.context.now, SimEvent::Redial { job });
             }
             return;
         }
         for call in self.telephony.calls.ids_where(|call| call.occupies_facsimile(id)) {
             self.drop_call(call, CallEnd::Broken);
         }
+    }
+}
+
+impl Telephony {
+    /// Returns the jobs with a postponed dial at `server`, in dialling order.
+    fn postponed_jobs(&self, server: ServerId) -> Vec<JobId> {
+        let keys = self.postponed.queue.keys();
+        // A key is (opening time, priority, job, server).
+        keys.filter(|queue_key| queue_key.3 == server).map(|queue_key| queue_key.2).collect()
+    }
+}
+
+fn schedule_facsimile_toggle(context: &mut Context<'_>, id: FacsimileId) {
+    let Some(hours) = &context.scenario.facsimiles[id.index()].hours else { return };
+    let start = context.scenario.start;
+    let at = if hours.include(start, context.now) {
+        hours.end(start, context.now)
+    } else {
+        Some(hours.next(start, context.now))
+    };
+    if let Some(at) = at {
+        context.queue.push(at, SimEvent::FacsimileToggle { facsimile: id });
     }
 }

@@ -4,7 +4,9 @@
 //! A server "tracks channels" if it knows when its trunks are full and then waits. Otherwise it
 //! dials regardless, and the network rejects the call.
 
+use super::Telephony;
 use super::call_rates::{CallRateLimit, NextCall};
+use super::line_assignment::request_line_review;
 use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::{JobId, ServerId, TrunkId};
@@ -13,7 +15,7 @@ use crate::protocol::CallEnd;
 use crate::scenario::{RateStage, Scenario, WhenFull};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::{Core, FollowUp, SimEvent};
+use crate::simulation::{Context, Core, FollowUp, SimEvent};
 use crate::units::{Span, Time};
 
 /// The kind of call that occupies a channel.
@@ -399,12 +401,7 @@ impl Core<'_, '_> {
     /// Returns how many more calls `server` believes it can make. Each needs an idle line that is
     /// not reserved, and a channel if the server tracks channels.
     pub(crate) fn spare_lines(&self, server: ServerId) -> u32 {
-        self.sites[server.index()].lines.spare().min(self.telephony.trunks.idle_channels(server))
-    }
-
-    /// Whether both ends of a call from `from` to `to` can get a channel.
-    pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        self.telephony.trunks.has_channels_between(from, to)
+        self.servers[server].lines.spare().min(self.telephony.trunks.idle_channels(server))
     }
 
     /// Selects a trunk of `server` for a call, which needs one channel unless the traffic flow of
@@ -415,7 +412,7 @@ impl Core<'_, '_> {
         usage: ChannelUse,
         job: Option<JobId>,
     ) -> TrunkRoute {
-        let flow = job.map(|job| &self.scenario.traffic[self.faxes.get(job).flow as usize]);
+        let flow = job.map(|job| &self.context.scenario.traffic[self.faxes.get(job).flow as usize]);
         self.telephony.trunks.route(server, usage, flow.map_or(1, |flow| flow.channels))
     }
 
@@ -458,10 +455,11 @@ impl Core<'_, '_> {
         job: Option<JobId>,
     ) -> Option<ChannelGrant> {
         let TrunkRoute::Via(grant) = self.find_trunk_route(server, usage, job) else { return None };
-        self.telephony.trunks.seize(self.now, grant);
+        self.telephony.trunks.seize(self.context.now, grant);
         if usage == ChannelUse::Outgoing {
-            let now = self.now;
-            self.update_call_rate(grant.trunk, &|limit| limit.record_start(now));
+            let now = self.context.now;
+            self.telephony
+                .update_call_rate(&mut self.context, grant.trunk, &|limit| limit.record_start(now));
         }
         Some(grant)
     }
@@ -474,66 +472,23 @@ impl Core<'_, '_> {
     ) -> Option<ChannelGrant> {
         let route = self.find_trunk_route(server, ChannelUse::Outgoing, job);
         let TrunkRoute::Via(grant) = route else { return None };
-        self.telephony.trunks.seize(self.now, grant);
-        self.update_call_rate(grant.trunk, &CallRateLimit::begin_hold);
+        self.telephony.trunks.seize(self.context.now, grant);
+        self.telephony.update_call_rate(&mut self.context, grant.trunk, &CallRateLimit::begin_hold);
         Some(ChannelGrant { is_held: true, ..grant })
-    }
-
-    /// Starts the call for which `grant` was held.
-    pub(super) fn dial_on_held_channels(&mut self, grant: ChannelGrant) -> ChannelGrant {
-        let now = self.now;
-        self.update_call_rate(grant.trunk, &|limit| {
-            limit.end_hold();
-            limit.record_start(now);
-        });
-        ChannelGrant { is_held: false, ..grant }
-    }
-
-    /// Admits another call in place of the one for which `grant` was held, if it was.
-    pub(super) fn cancel_hold(&mut self, grant: ChannelGrant) {
-        if grant.is_held {
-            self.update_call_rate(grant.trunk, &CallRateLimit::end_hold);
-        }
-    }
-
-    /// Applies `change` to the limit on new calls of trunk `id`, if it has one.
-    fn update_call_rate(&mut self, id: TrunkId, change: &dyn Fn(&mut CallRateLimit)) {
-        let Some(limit) = &mut self.telephony.trunks.trunks[id.index()].rate_limit else { return };
-        change(limit);
-        if let NextCall::At(time) = limit.next_call(self.now) {
-            self.queue.push_first(time, SimEvent::TrunkAdmitsCalls { trunk: id });
-        }
-        self.review_call_rate(id);
-    }
-
-    /// Bars outgoing calls from trunk `id` while it is at its limit on new calls. Afterwards, gives
-    /// its channels to the faxes that were held up.
-    pub(crate) fn review_call_rate(&mut self, id: TrunkId) {
-        let trunk = &mut self.telephony.trunks.trunks[id.index()];
-        let next_call = trunk.rate_limit.as_ref().map(|limit| limit.next_call(self.now));
-        let is_throttled = next_call.is_some_and(|it| it != NextCall::Now);
-        if std::mem::replace(&mut trunk.is_throttled, is_throttled) && !is_throttled {
-            self.assign_channels_of(id);
-        }
-    }
-
-    fn assign_channels_of(&mut self, id: TrunkId) {
-        let pool = self.telephony.trunks.pools.of_trunk(id);
-        self.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
     }
 
     /// Recomputes `cut_off`: the servers whose trunks are all down while a peer can still call.
     /// Servers that leave that list can dial again.
     fn update_cut_off_servers(&mut self) {
         let trunks = &self.telephony.trunks;
-        let servers = || (0..self.scenario.servers.len()).map(ServerId::from);
+        let servers = || (0..self.context.scenario.servers.len()).map(ServerId::from);
         let has_trunk_access = |server| trunks.first_if_all_down(server).is_none();
         let has_peer_that_can_call = |server| {
-            if self.assumptions.has_queue || self.assumptions.one_dispatcher {
+            if self.context.assumptions.has_queue || self.context.assumptions.one_dispatcher {
                 servers().any(has_trunk_access)
             } else {
-                self.assumptions.knows_peers
-                    && self.peers.peers_of(server).into_iter().any(has_trunk_access)
+                self.context.assumptions.knows_peers
+                    && self.servers.peers_of(server).into_iter().any(has_trunk_access)
             }
         };
         let cut_off = servers()
@@ -550,7 +505,7 @@ impl Core<'_, '_> {
         self.telephony.trunks.trunks[id.index()].is_up = is_up;
         self.update_cut_off_servers();
         if is_up {
-            return self.assign_channels_of(id);
+            return self.telephony.assign_channels_of(&mut self.context, id);
         }
         for call in self
             .telephony
@@ -560,13 +515,13 @@ impl Core<'_, '_> {
             self.drop_call(call, CallEnd::Broken);
         }
         // Servers that have waited for its channels may now dial blindly on their other trunks.
-        for server in (0..self.scenario.servers.len()).map(ServerId::from) {
+        for server in (0..self.context.scenario.servers.len()).map(ServerId::from) {
             let trunks = &self.telephony.trunks;
             if made_servers_wait
                 && trunks.by_server[server.index()].contains(&id)
                 && !trunks.tracks_channels(server)
             {
-                self.request_line_review(server);
+                request_line_review(&mut self.servers, &mut self.context, server);
             }
         }
     }
@@ -574,41 +529,100 @@ impl Core<'_, '_> {
 
 /// Background calls, such as voice.
 impl Core<'_, '_> {
-    pub(crate) fn start_background_calls(&mut self) {
-        for trunk in 0..self.telephony.trunks.trunks.len() {
-            self.schedule_background_call(trunk.into());
+    pub(crate) fn on_background_call_end(&mut self, id: TrunkId) {
+        self.release_channels([Some(ChannelGrant::new(id, ChannelUse::Background, 1)), None]);
+    }
+}
+
+impl Telephony {
+    /// Whether both ends of a call from `from` to `to` can get a channel.
+    pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
+        self.trunks.has_channels_between(from, to)
+    }
+
+    /// Starts the call for which `grant` was held.
+    pub(super) fn dial_on_held_channels(
+        &mut self,
+        context: &mut Context<'_>,
+        grant: ChannelGrant,
+    ) -> ChannelGrant {
+        let now = context.now;
+        self.update_call_rate(context, grant.trunk, &|limit| {
+            limit.end_hold();
+            limit.record_start(now);
+        });
+        ChannelGrant { is_held: false, ..grant }
+    }
+
+    /// Admits another call in place of the one for which `grant` was held, if it was.
+    pub(super) fn cancel_hold(&mut self, context: &mut Context<'_>, grant: ChannelGrant) {
+        if grant.is_held {
+            self.update_call_rate(context, grant.trunk, &CallRateLimit::end_hold);
         }
     }
 
-    fn schedule_background_call(&mut self, id: TrunkId) {
-        let Some(background) = &mut self.telephony.trunks.trunks[id.index()].background else {
+    /// Applies `change` to the limit on new calls of trunk `id`, if it has one.
+    fn update_call_rate(
+        &mut self,
+        context: &mut Context<'_>,
+        id: TrunkId,
+        change: &dyn Fn(&mut CallRateLimit),
+    ) {
+        let Some(limit) = &mut self.trunks.trunks[id.index()].rate_limit else { return };
+        change(limit);
+        if let NextCall::At(time) = limit.next_call(context.now) {
+            context.queue.push_first(time, SimEvent::TrunkAdmitsCalls { trunk: id });
+        }
+        self.review_call_rate(context, id);
+    }
+
+    /// Bars outgoing calls from trunk `id` while it is at its limit on new calls. Afterwards, gives
+    /// its channels to the faxes that were held up.
+    pub(crate) fn review_call_rate(&mut self, context: &mut Context<'_>, id: TrunkId) {
+        let trunk = &mut self.trunks.trunks[id.index()];
+        let next_call = trunk.rate_limit.as_ref().map(|limit| limit.next_call(context.now));
+        let is_throttled = next_call.is_some_and(|next| next != NextCall::Now);
+        if std::mem::replace(&mut trunk.is_throttled, is_throttled) && !is_throttled {
+            self.assign_channels_of(context, id);
+        }
+    }
+
+    fn assign_channels_of(&self, context: &mut Context<'_>, id: TrunkId) {
+        let pool = self.trunks.pools.of_trunk(id);
+        context.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
+    }
+
+    pub(crate) fn start_background_calls(&mut self, context: &mut Context<'_>) {
+        for trunk in 0..self.trunks.trunks.len() {
+            self.schedule_background_call(context, trunk.into());
+        }
+    }
+
+    fn schedule_background_call(&mut self, context: &mut Context<'_>, id: TrunkId) {
+        let Some(background) = &mut self.trunks.trunks[id.index()].background else {
             return;
         };
         let BackgroundCalls { stages, period, stream } = background;
-        if let Some(at) = next_poisson_arrival(self.now, 1.0, stages, *period, stream) {
-            self.queue.push(at, SimEvent::BackgroundCall { trunk: id });
+        if let Some(at) = next_poisson_arrival(context.now, 1.0, stages, *period, stream) {
+            context.queue.push(at, SimEvent::BackgroundCall { trunk: id });
         }
     }
 
     /// Handles the arrival of a background call, which is lost if no channel is idle.
-    pub(crate) fn on_background_call(&mut self, id: TrunkId) {
-        self.schedule_background_call(id);
-        let trunk = &mut self.telephony.trunks.trunks[id.index()];
+    pub(crate) fn on_background_call(&mut self, context: &mut Context<'_>, id: TrunkId) {
+        self.schedule_background_call(context, id);
+        let trunk = &mut self.trunks.trunks[id.index()];
         if trunk.idle(ChannelUse::Background) == 0 {
             return;
         }
-        let mean = self.scenario.trunks[id.index()].other_call_time.as_secs_f64();
+        let mean = context.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
         let holding_secs = Distribution::Exponential { mean }.sample(&mut background.stream);
         let grant = ChannelGrant::new(id, ChannelUse::Background, 1);
-        self.telephony.trunks.seize(self.now, grant);
-        self.queue.push(
-            self.now + Span::from_secs_f64(holding_secs),
+        self.trunks.seize(context.now, grant);
+        context.queue.push(
+            context.now + Span::from_secs_f64(holding_secs),
             SimEvent::BackgroundCallEnd { trunk: id },
         );
-    }
-
-    pub(crate) fn on_background_call_end(&mut self, id: TrunkId) {
-        self.release_channels([Some(ChannelGrant::new(id, ChannelUse::Background, 1)), None]);
     }
 }

@@ -60,7 +60,7 @@ impl Core<'_, '_> {
         job: JobId,
         batch: Option<Batch>,
     ) -> bool {
-        let duration = self.sites[server.index()].behaviour.turnaround_before_dial;
+        let duration = self.servers[server].behaviour.turnaround_before_dial;
         if duration == Span::ZERO {
             return false;
         }
@@ -68,12 +68,12 @@ impl Core<'_, '_> {
         if has_channel && self.spend_credit(server, job) {
             return false;
         }
-        self.suspend_dial_wait(job);
+        self.faxes.suspend_dial_wait(self.context.now, job);
         self.set_time_cause_at(server, job, Cause::Call);
         let purpose = Purpose::BeforeDial(PendingDial { job: self.faxes.reference(job), batch });
-        self.sites[server.index()].dial_preparations.pending += 1;
+        self.servers[server].dial_preparations.pending += 1;
         if let Some(id) = self.advance_turnaround_for(server, job).filter(|_| has_channel) {
-            self.sites[server.index()].dial_preparations.in_advance -= 1;
+            self.servers[server].dial_preparations.in_advance -= 1;
             self.telephony.turnarounds[id].purpose = purpose;
             self.offer_idle_line(server);
         } else {
@@ -85,7 +85,7 @@ impl Core<'_, '_> {
     /// Returns the turnaround in advance that ends first, among those that began after `job` became
     /// due.
     fn advance_turnaround_for(&self, server: ServerId, job: JobId) -> Option<u32> {
-        if self.sites[server.index()].dial_preparations.in_advance == 0 {
+        if self.servers[server].dial_preparations.in_advance == 0 {
             return None;
         }
         let due = self.faxes.get(job).due;
@@ -96,17 +96,17 @@ impl Core<'_, '_> {
     }
 
     fn lacks_channels(&self, server: ServerId, job: JobId) -> bool {
-        let channels = self.scenario.traffic[self.faxes.get(job).flow as usize].channels;
+        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
         self.telephony.trunks_are_full(server, channels)
     }
 
     /// Starts the turnaround after the finished `call` with ID `call_id`. Returns whether its line
     /// stays busy.
     pub(super) fn start_turnaround_after_call(&mut self, call: &Call, call_id: u32) -> bool {
-        let site = &mut self.sites[call.server.index()];
+        let site = &mut self.servers[call.server];
         let after_sending = site.behaviour.turnaround_after_sending;
         if call.kind == CallKind::Outgoing && after_sending > Span::ZERO {
-            site.lines.stop_answering_until(call.line, self.now + after_sending);
+            site.lines.stop_answering_until(call.line, self.context.now + after_sending);
         }
         let duration = site.behaviour.turnaround_after_receiving;
         let is_needed = duration > Span::ZERO
@@ -125,8 +125,8 @@ impl Core<'_, '_> {
 
     /// Starts the turnaround of all lines of `server`, which is restarting.
     pub(crate) fn start_turnarounds_after_restart(&mut self, server: ServerId) {
-        let duration = self.sites[server.index()].behaviour.turnaround_after_restart;
-        while duration > Span::ZERO && self.sites[server.index()].lines.idle() > 0 {
+        let duration = self.servers[server].behaviour.turnaround_after_restart;
+        while duration > Span::ZERO && self.servers[server].lines.idle() > 0 {
             self.start_turnaround_on_idle_line(server, duration, Purpose::AfterRestart);
         }
     }
@@ -138,15 +138,15 @@ impl Core<'_, '_> {
         purpose: Purpose,
     ) {
         let token = FIRST_TOKEN + self.telephony.turnarounds.next_id();
-        let line = self.sites[server.index()].lines.seize_lowest(self.now, token);
+        let line = self.servers[server].lines.seize_lowest(self.context.now, token);
         self.add_turnaround(server, line.expect("a line is idle"), duration, purpose);
     }
 
     fn add_turnaround(&mut self, server: ServerId, line: u32, duration: Span, purpose: Purpose) {
         let event = SimEvent::TurnaroundEnds { turnaround: self.telephony.turnarounds.next_id() };
         // Like the end of a call, this frees its line for a call that starts at the same time.
-        let end_event = self.queue.push_first(self.now + duration, event);
-        let started_at = self.now;
+        let end_event = self.context.queue.push_first(self.context.now + duration, event);
+        let started_at = self.context.now;
         self.telephony.turnarounds.add(Turnaround { server, line, started_at, end_event, purpose });
         self.report_turnaround(TurnaroundEvent { server, started_at, is_over: false });
     }
@@ -162,10 +162,14 @@ impl Core<'_, '_> {
         self.report_turnaround(TurnaroundEvent { server, started_at, is_over: true });
         match &turnaround.purpose {
             Purpose::BeforeDial(dial) => {
-                self.sites[server.index()].dial_preparations.pending -= 1;
-                self.resume_dial_wait(dial.job.id(), self.now.since(started_at));
+                self.servers[server].dial_preparations.pending -= 1;
+                self.faxes.resume_dial_wait(
+                    self.context.now,
+                    dial.job.id(),
+                    self.context.now.since(started_at),
+                );
             }
-            Purpose::InAdvance => self.sites[server.index()].dial_preparations.in_advance -= 1,
+            Purpose::InAdvance => self.servers[server].dial_preparations.in_advance -= 1,
             Purpose::AfterReceiving | Purpose::AfterRestart => {}
         }
         turnaround
@@ -178,14 +182,14 @@ impl Core<'_, '_> {
             Purpose::BeforeDial(PendingDial { job, batch }) => {
                 let job = job.id();
                 if self.can_dial_after_turnaround(server, job) {
-                    let call_id = self.next_call_id();
-                    self.sites[server.index()].lines.reassign(line, token, call_id);
+                    let call_id = self.telephony.next_call_id();
+                    self.servers[server].lines.reassign(line, token, call_id);
                     self.dial_or_hold((server, line), job, batch);
                     return self.start_advance_turnarounds(server);
                 }
                 self.release_destination(server, job);
             }
-            Purpose::InAdvance => self.sites[server.index()].dial_preparations.credits += 1,
+            Purpose::InAdvance => self.servers[server].dial_preparations.credits += 1,
             Purpose::AfterReceiving | Purpose::AfterRestart => {}
         }
         self.free_line(server, line, token);
@@ -200,16 +204,16 @@ impl Core<'_, '_> {
         if !self.lacks_channels(server, job) {
             return true;
         }
-        self.sites[server.index()].dial_preparations.credits += 1;
+        self.servers[server].dial_preparations.credits += 1;
         self.faxes.get_mut(job).was_queued = true;
         self.record_blocked_call(server, job, true);
         self.set_time_cause_at(server, job, Cause::Channel);
-        self.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
+        self.context.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
         false
     }
 
     fn free_line(&mut self, server: ServerId, line: u32, token: u32) {
-        self.sites[server.index()].lines.release(self.now, line, token);
+        self.servers[server].lines.release(self.context.now, line, token);
         self.offer_freed_line(server);
     }
 
@@ -221,9 +225,9 @@ impl Core<'_, '_> {
     /// Ends a turnaround early. Returns the job whose dial it cancels, if any.
     fn abort_turnaround(&mut self, id: u32) -> Option<JobRef> {
         let Turnaround { server, line, end_event, purpose, .. } = self.remove_turnaround(id);
-        self.queue.cancel(end_event);
+        self.context.queue.cancel(end_event);
         // The line may have failed.
-        if self.sites[server.index()].lines.line(line) == LineState::Busy(FIRST_TOKEN + id) {
+        if self.servers[server].lines.line(line) == LineState::Busy(FIRST_TOKEN + id) {
             self.free_line(server, line, FIRST_TOKEN + id);
         }
         let Purpose::BeforeDial(dial) = purpose else { return None };
@@ -238,7 +242,7 @@ impl Core<'_, '_> {
         };
         if let Some(job) = self.abort_turnaround(id) {
             self.record_line_wait(server, job.id());
-            self.enqueue_input(
+            self.context.enqueue_input(
                 server,
                 Input::CallEnded { job: job.id(), end: CallEnd::NotDialled },
             );
@@ -250,7 +254,7 @@ impl Core<'_, '_> {
         let is_target = |turnaround: &Turnaround| matches!(&turnaround.purpose, Purpose::BeforeDial(dial) if dial.job.id() == job);
         for id in self.telephony.turnarounds.ids_of_server_where(server, is_target) {
             self.abort_turnaround(id);
-            self.enqueue_input(server, Input::CallEnded { job, end: CallEnd::Broken });
+            self.context.enqueue_input(server, Input::CallEnded { job, end: CallEnd::Broken });
         }
     }
 
@@ -258,14 +262,14 @@ impl Core<'_, '_> {
     /// pending dials are handed back to the server's node as calls that were never made. Otherwise
     /// they are reported as calls that ended with `end`.
     pub(super) fn abort_all_turnarounds(&mut self, server: ServerId, end: CallEnd) {
-        self.sites[server.index()].dial_preparations.credits = 0;
+        self.servers[server].dial_preparations.credits = 0;
         for id in self.telephony.turnarounds.ids_of_server_where(server, |_| true) {
             let Some(job) = self.abort_turnaround(id) else { continue };
             self.record_line_wait(server, job.id());
-            if self.assumptions.takes_back_dials {
+            if self.context.assumptions.takes_back_dials {
                 self.dispatch_event(server, station::Event::DialReturned(job.id()));
             } else {
-                self.enqueue_input(server, Input::CallEnded { job: job.id(), end });
+                self.context.enqueue_input(server, Input::CallEnded { job: job.id(), end });
             }
         }
     }

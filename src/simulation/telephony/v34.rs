@@ -1,9 +1,10 @@
 //! Decides whether a call uses V.34 (Super G3). That takes V.34 at both ends and on every trunk of
 //! the call; otherwise the call uses the best older mode, with no time lost.
 
+use super::Telephony;
 use super::calls::{CallKind, RemoteEnd};
 use super::trunks::ChannelGrant;
-use crate::engine::{KeyedStreams, RandomStreams};
+use crate::engine::{Digest, KeyedStreams, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::V34Rate;
 use crate::scenario::Scenario;
@@ -52,23 +53,32 @@ impl Core<'_, '_> {
         let remote_rate = match (kind, remote) {
             (CallKind::Outgoing, _) if self.retry_modem(server, job?).is_some() => None,
             (CallKind::Handover(_), RemoteEnd::Server(peer, _)) => support.of_server(peer),
-            (_, RemoteEnd::Facsimile(facsimile, true)) => self.sample_machine(facsimile, job?),
+            (_, RemoteEnd::Facsimile(facsimile, true)) => {
+                self.telephony.sample_machine(&mut self.context.digest, facsimile, job?)
+            }
             // A call without pages is over sooner if it skips V.34's line probing and training.
             _ => None,
         };
         Some(own_rate.min(remote_rate?))
     }
+}
 
+impl Telephony {
     /// Returns the V.34 rate of the machine at the far end of `job`, if it has V.34. The sample
     /// depends on the job alone, so every attempt meets the same machine, under every policy.
-    fn sample_machine(&mut self, facsimile: FacsimileId, job: JobId) -> Option<V34Rate> {
-        let (rate, share) = self.telephony.v34.facsimiles[facsimile.index()]?;
+    fn sample_machine(
+        &self,
+        digest: &mut Digest,
+        facsimile: FacsimileId,
+        job: JobId,
+    ) -> Option<V34Rate> {
+        let (rate, share) = self.v34.facsimiles[facsimile.index()]?;
         if share >= 1.0 {
             return Some(rate);
         }
-        let mut stream = self.telephony.v34.machine.at(u64::from(job.0), 1);
+        let mut stream = self.v34.machine.at(u64::from(job.0), 1);
         let sample = stream.unit_open();
-        stream.fold_into(&mut self.digest);
+        stream.fold_into(digest);
         (sample < share).then_some(rate)
     }
 }

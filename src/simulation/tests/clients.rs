@@ -68,7 +68,7 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     script.fail(scenario::Part::Server(S14));
     // Server 14 (index 0) never restarts. The job is not lost, because the terminal still has the
     // document.
-    script.sim.state.sites[0].is_permanently_down = true;
+    script.sim.state.servers[S14].is_permanently_down = true;
     script.sim.core_mut().unpin_journal_jobs(S14);
     script.sim.core_mut().settle_lost_jobs();
     assert_eq!(script.sim.state.faxes.get(OUTGOING_JOB).outcome, None);

@@ -51,7 +51,7 @@ fn aborting_one_transfer_leaves_the_other_running() {
             (S16, transfer_ended(S14, INCOMING_JOB, 2, false)),
         ]
     );
-    assert_eq!(script.sim.state.sites[2].station.storage.used().get(), 0);
+    assert_eq!(script.sim.state.servers[S16].station.storage.used().get(), 0);
     script.run_until(900);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
@@ -65,17 +65,17 @@ fn stored_copy_survives_an_aborted_newer_transfer() {
     let octets = script.stored_octets(S15, INCOMING_JOB);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(
-        script.sim.state.sites[1].station.storage.used().get(),
+        script.sim.state.servers[S15].station.storage.used().get(),
         2 * octets,
         "both copies use space"
     );
     script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
-    assert_eq!(script.sim.state.sites[1].station.storage.used().get(), octets);
+    assert_eq!(script.sim.state.servers[S15].station.storage.used().get(), octets);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
     script.send_document(S14, S15, INCOMING_JOB, (3, HandoverPurpose::Help), Medium::Lan);
     script.run_until(1_800);
     assert_eq!(
-        script.sim.state.sites[1].station.storage.used().get(),
+        script.sim.state.servers[S15].station.storage.used().get(),
         octets,
         "the new copy replaces the old one"
     );
@@ -161,13 +161,13 @@ fn handover_call_drops_when_the_helper_fails() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     script.run_until(330);
     assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
-    assert!(script.sim.state.sites[1].lines.busy() == 1);
+    assert!(script.sim.state.servers[S15].lines.busy() == 1);
     // `Unit` is the server's fax modem.
     script.fail(scenario::Part::Unit(S15));
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
-    assert!(script.sim.state.sites[1].station.storage.used().get() == 0);
+    assert!(script.sim.state.servers[S15].station.storage.used().get() == 0);
 }
 
 #[test]

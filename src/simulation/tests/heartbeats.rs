@@ -34,13 +34,16 @@ fn heartbeat_is_not_traced_or_hashed_as_an_ordinary_message() {
     script.run_until(20);
     let (heartbeats_before, digest_before) = (
         heartbeat_count(&script),
-        script.sim.state.digest.get(crate::engine::DigestLevel::Messages),
+        script.sim.state.context.digest.get(crate::engine::DigestLevel::Messages),
     );
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     assert_eq!(heartbeat_count(&script), heartbeats_before + 1);
-    assert_eq!(script.sim.state.digest.get(crate::engine::DigestLevel::Messages), digest_before);
+    assert_eq!(
+        script.sim.state.context.digest.get(crate::engine::DigestLevel::Messages),
+        digest_before
+    );
     let is_departure = |event: &&TraceEvent| matches!(event, TraceEvent::Departure(_));
     assert_eq!(script.sim.state.observer.0.iter().filter(is_departure).count(), 0);
 }
@@ -128,7 +131,7 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
 /// duration in whole seconds. The simulation must be at second 20. A call that is not answered
 /// lasts 4 s, the default call setup time.
 fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
-    let started_at = script.sim.state.now;
+    let started_at = script.sim.state.context.now;
     script.inputs.clear();
     script.execute(S14, heartbeat_to(S15, Medium::Pstn));
     for second in 20..60 {
@@ -137,7 +140,10 @@ fn heartbeat_call(script: &mut ScriptedRun) -> (CallEnd, u64) {
             _ => None,
         });
         if let Some(end) = end {
-            return (end, script.sim.state.now.since(started_at).as_nanos() / 1_000_000_000);
+            return (
+                end,
+                script.sim.state.context.now.since(started_at).as_nanos() / 1_000_000_000,
+            );
         }
         script.run_until(second);
     }
@@ -155,7 +161,10 @@ fn running_peer_answers() {
         "heartbeat messages are delivered only over the LAN"
     );
     // Both lines of both servers are idle again.
-    assert_eq!(script.sim.state.sites[0].lines.idle() + script.sim.state.sites[1].lines.idle(), 4);
+    assert_eq!(
+        script.sim.state.servers[S14].lines.idle() + script.sim.state.servers[S15].lines.idle(),
+        4
+    );
 }
 
 #[test]
@@ -176,7 +185,7 @@ fn peer_without_an_idle_line_gives_a_busy_signal() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     // Occupy the only line of server 15, with an arbitrary call ID.
-    script.sim.state.sites[1].lines.seize(script.sim.state.now, 99);
+    script.sim.state.servers[S15].lines.seize(script.sim.state.context.now, 99);
     assert_eq!(heartbeat_call(&mut script), (CallEnd::Busy, 4));
 }
 

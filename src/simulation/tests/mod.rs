@@ -148,12 +148,12 @@ impl<'s> ScriptedRun<'s> {
     /// of delivered. Heartbeat and failure detection timers are not recorded, nor are inputs for
     /// stopped servers. Then audits the accounting of disks and reservations.
     fn run_follow_ups(&mut self) {
-        while let Some(follow_up) = self.sim.state.follow_ups.pop_front() {
+        while let Some(follow_up) = self.sim.state.context.follow_ups.pop_front() {
             match follow_up {
                 FollowUp::Step(server, input) => {
                     let is_heartbeat_timer =
                         matches!(input, Input::Elapsed(Timer::Heartbeat | Timer::Silence(_)));
-                    if self.sim.state.sites[server.index()].is_up() && !is_heartbeat_timer {
+                    if self.sim.state.servers[server].is_up() && !is_heartbeat_timer {
                         self.inputs.push((server, input));
                     }
                 }
@@ -164,10 +164,7 @@ impl<'s> ScriptedRun<'s> {
             }
         }
         self.sim.core_mut().remove_unreferenced_jobs();
-        for site in &self.sim.state.sites {
-            site.station.storage.audit();
-            site.audit_reservations();
-        }
+        self.sim.state.servers.audit();
     }
 
     /// Runs until `seconds` after the start.
@@ -176,7 +173,7 @@ impl<'s> ScriptedRun<'s> {
         while self.sim.core_mut().handle_next_event(end) {
             self.run_follow_ups();
         }
-        self.sim.state.now = end;
+        self.sim.state.context.now = end;
     }
 
     /// Takes the recorded inputs, omitting notifications of LAN congestion and of a resource (such
@@ -198,7 +195,7 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn stored_octets(&self, server: ServerId, job: JobId) -> u64 {
-        self.sim.state.sites[server.index()].station.storage.stored_size(job).get()
+        self.sim.state.servers[server].station.storage.stored_size(job).get()
     }
 
     /// Returns the servers that hold the complete document of `job`.
@@ -220,7 +217,7 @@ impl<'s> ScriptedRun<'s> {
     /// Runs until a page of `INCOMING_JOB` arrives, and returns whether it is the last.
     fn await_page(&mut self) -> bool {
         for _ in 0..600 {
-            let second = self.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+            let second = self.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
             self.run_until(second + 1);
             let is_last_page = self.inputs.iter().find_map(|(_, input)| match *input {
                 Input::Page { last, .. } => Some(last),
@@ -268,7 +265,7 @@ impl<'s> ScriptedRun<'s> {
         };
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };
         self.execute(server, Output::Reserve { parts, subject, room: Octets::new(space) });
-        let second = self.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        let second = self.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
         self.run_until(second + 1);
     }
 }

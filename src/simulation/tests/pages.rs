@@ -42,7 +42,7 @@ fn redial_resends_only_unconfirmed_pages() {
         script.take_inputs(),
         [(S14, Input::CallEnded { job: INCOMING_JOB, end: CallEnd::Broken })]
     );
-    let now_secs = script.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    let now_secs = script.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
     script.run_until(now_secs + 70);
     assert!(matches!(script.take_inputs()[..], [(S14, Input::Ringing { .. })]));
     script.execute(S14, Output::Answer(INCOMING_JOB));
@@ -68,7 +68,7 @@ fn redial_resends_all_pages_if_none_were_kept() {
     script.receive_all_but(1);
     script.execute(S14, Output::HangUp(INCOMING_JOB));
     script.execute(S14, Output::Discard(INCOMING_JOB));
-    let now_secs = script.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    let now_secs = script.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
     script.run_until(now_secs + 70);
     script.inputs.clear();
     script.execute(S14, Output::Answer(INCOMING_JOB));
@@ -89,7 +89,7 @@ fn page_relayed_over_the_lan_waits_for_explicit_confirmation() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.inputs.clear();
     script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
-    let now_secs = script.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+    let now_secs = script.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
     script.run_until(now_secs + 5);
     let inputs = script.take_inputs();
     assert_eq!(inputs[0], (S14, Input::Relayed(INCOMING_JOB)));
@@ -116,7 +116,7 @@ fn pages_are_relayed_in_a_handover_call() {
         assert_eq!(script.await_page(), last);
         script.inputs.clear();
         script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
-        let now_secs = script.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        let now_secs = script.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
         script.run_until(now_secs + 50);
         assert!(script.take_inputs().contains(&(S14, Input::Relayed(INCOMING_JOB))), "{last}");
         script.execute(S14, Output::Confirm(INCOMING_JOB));
@@ -152,7 +152,7 @@ fn document_size_in_a_diagnosis_counts_the_pending_page_once() {
         script.inputs.clear();
         script
             .execute(S14, Output::Diagnose { parts, subject: DiagnosisReason::Job(INCOMING_JOB) });
-        let now_secs = script.sim.state.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
+        let now_secs = script.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
         script.run_until(now_secs + 1);
         sizes.extend(script.take_inputs().iter().filter_map(|(_, input)| match input {
             Input::Diagnosed { findings, .. } => Some(findings.size.get()),

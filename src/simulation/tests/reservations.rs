@@ -54,7 +54,7 @@ fn reservation_is_all_or_nothing() {
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 2_000_000);
     assert_eq!(take_diagnosis_result(&mut script).unusable, Parts::of(&[Part::Storage]));
-    assert_eq!(script.sim.state.sites[1].lines.spare(), 2);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 2);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn new_reservation_replaces_the_previous_one() {
         script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
         assert!(take_diagnosis_result(&mut script).unusable.is_empty());
     }
-    assert_eq!(script.sim.state.sites[1].station.storage.free().get(), (1 << 20) - 700_000);
+    assert_eq!(script.sim.state.servers[S15].station.storage.free().get(), (1 << 20) - 700_000);
 }
 
 #[test]
@@ -77,8 +77,8 @@ fn release_frees_resources_and_notifies_the_protocol() {
     script.inputs.clear();
     script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [(S15, Input::Usable(Part::Line))]);
-    assert_eq!(script.sim.state.sites[1].lines.spare(), 1);
-    assert_eq!(script.sim.state.sites[1].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 1);
+    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
     script.inputs.clear();
     script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [], "a second release has no effect");
@@ -90,10 +90,10 @@ fn crash_ends_every_reservation() {
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     script.reserve(S15, S14, OUTGOING_JOB, RequestTopic::LineUse, 0);
-    assert_eq!(script.sim.state.sites[1].lines.spare(), 0);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 0);
     script.fail(scenario::Part::Server(S15));
-    assert_eq!(script.sim.state.sites[1].lines.spare(), 2);
-    assert_eq!(script.sim.state.sites[1].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 2);
+    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
 }
 
 #[test]
@@ -103,8 +103,8 @@ fn disk_failure_ends_only_space_reservations() {
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     script.fail(scenario::Part::Storage(S15));
     script.repair(scenario::Part::Storage(S15));
-    assert_eq!(script.sim.state.sites[1].lines.spare(), 1);
-    assert_eq!(script.sim.state.sites[1].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 1);
+    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
 }
 
 #[test]
@@ -119,10 +119,10 @@ fn reserved_line_is_used_only_to_dial_its_job() {
     script.execute(S15, Output::Dial { job: OUTGOING_JOB, to: FAX });
     assert_eq!(script.take_inputs(), []);
     assert_eq!(
-        (script.sim.state.sites[1].lines.busy(), script.sim.state.sites[1].lines.spare()),
+        (script.sim.state.servers[S15].lines.busy(), script.sim.state.servers[S15].lines.spare()),
         (1, 0)
     );
-    assert!(script.sim.state.sites[1].station.volatile.promises.is_empty());
+    assert!(script.sim.state.servers[S15].station.volatile.promises.is_empty());
 }
 
 #[test]
@@ -132,9 +132,9 @@ fn handover_call_uses_its_reserved_line() {
     script.receive_all_but(0);
     script.run_until(300);
     script.reserve(S15, S14, INCOMING_JOB, RequestTopic::LineUse, 0);
-    assert!(script.sim.state.sites[1].lines.spare() == 0);
+    assert!(script.sim.state.servers[S15].lines.spare() == 0);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
-    assert_eq!(script.sim.state.sites[1].lines.busy(), 1);
+    assert_eq!(script.sim.state.servers[S15].lines.busy(), 1);
     script.inputs.clear();
     script.run_until(600);
     let inputs = script.take_inputs();
@@ -159,5 +159,5 @@ fn document_uses_its_reserved_space() {
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(320);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15, S16]);
-    assert_eq!(script.sim.state.sites[1].station.storage.free().get(), 2_000);
+    assert_eq!(script.sim.state.servers[S15].station.storage.free().get(), 2_000);
 }

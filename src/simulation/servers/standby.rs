@@ -3,15 +3,16 @@
 //! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
 //! After a failback it is drained again, and finishes or hands over what it has.
 
-use super::{Core, FollowUp, SimEvent};
+use super::Servers;
 use crate::ids::{Part, ServerId};
 use crate::protocol::Input;
 use crate::scenario::Scenario;
+use crate::simulation::{Context, Core, FollowUp, SimEvent};
 use crate::units::Time;
 
 /// The state of one standby server.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct StandbyState {
+pub(crate) struct StandbyState {
     server: ServerId,
     phase: Phase,
 }
@@ -42,25 +43,25 @@ fn is_out_of_service(server: ServerId, down: &[Part]) -> bool {
 /// The rules of a switchover. `down` lists the parts that are down.
 impl StandbyState {
     /// Returns the standbys of `scenario`, all idle.
-    pub(super) fn all_idle(scenario: &Scenario) -> Vec<Self> {
+    pub(crate) fn all_idle(scenario: &Scenario) -> Vec<Self> {
         let servers = (0..scenario.servers.len()).map(ServerId::from);
         let standbys = servers.filter(|&server| scenario.standby(server).is_some());
         standbys.map(|server| Self { server, phase: Phase::Idle }).collect()
     }
 
     /// Returns the primary and this standby, if it has taken over.
-    pub(super) const fn takeover(&self) -> Option<(ServerId, ServerId)> {
+    pub(crate) const fn takeover(&self) -> Option<(ServerId, ServerId)> {
         if let Phase::Active { primary } = self.phase { Some((primary, self.server)) } else { None }
     }
 
     /// Returns the end of the switchover in progress.
-    pub(super) const fn ready_at(&self) -> Option<Time> {
+    pub(crate) const fn ready_at(&self) -> Option<Time> {
         if let Phase::Starting { ready_at, .. } = self.phase { Some(ready_at) } else { None }
     }
 
     /// Makes the standby idle if its primary is back or it has failed itself. Returns whether that
     /// ends a takeover.
-    pub(super) fn release_if_due(&mut self, down: &[Part]) -> bool {
+    pub(crate) fn release_if_due(&mut self, down: &[Part]) -> bool {
         let is_needed = self.phase.primary().is_some_and(|it| is_out_of_service(it, down));
         if is_needed && !is_out_of_service(self.server, down) {
             return false;
@@ -70,7 +71,7 @@ impl StandbyState {
 
     /// Starts the switchover of the standby at `index` if it is idle and a primary needs it.
     /// Returns the time at which that switchover will end.
-    pub(super) fn start_if_needed(
+    pub(crate) fn start_if_needed(
         (standbys, index): (&mut [Self], usize),
         scenario: &Scenario,
         now: Time,
@@ -89,7 +90,7 @@ impl StandbyState {
     }
 
     /// Completes a switchover that is due, and returns whether there was one.
-    pub(super) fn activate_if_due(&mut self, now: Time) -> bool {
+    pub(crate) fn activate_if_due(&mut self, now: Time) -> bool {
         match self.phase {
             Phase::Starting { primary, ready_at } if ready_at <= now => {
                 self.phase = Phase::Active { primary };
@@ -101,44 +102,14 @@ impl StandbyState {
 }
 
 impl Core<'_, '_> {
-    /// Makes every standby idle, at the start of the run.
-    pub(super) fn park_standbys(&mut self) {
-        self.standbys = StandbyState::all_idle(self.scenario);
-        for StandbyState { server, .. } in self.standbys.clone() {
-            self.sites[server.index()].active_drains += 1;
-            self.enqueue_input(server, Input::Drain(true));
-        }
-    }
-
-    /// Returns the server that has the calls and clients of `server`: the standby that has taken
-    /// over from it, or else that server itself.
-    pub(crate) fn acting_server(&self, server: ServerId) -> ServerId {
-        let replaces = |it: &&StandbyState| it.phase == Phase::Active { primary: server };
-        self.standbys.iter().find(replaces).map_or(server, |it| it.server)
-    }
-
-    /// Returns whether `server` is a standby that has not taken over.
-    pub(crate) fn is_idle_standby(&self, server: ServerId) -> bool {
-        let mut standbys = self.standbys.iter();
-        standbys.any(|it| it.server == server && !matches!(it.phase, Phase::Active { .. }))
-    }
-
-    /// Lets standbys and health checks see the start or end of an outage, once all its effects
-    /// have been applied.
-    pub(crate) fn request_redundancy_review(&mut self) {
-        if !self.standbys.is_empty() || !self.scenario.load_balancers().is_empty() {
-            self.follow_ups.push_back(FollowUp::ReviewRedundancy);
-        }
-    }
-
     /// Brings standbys and health checks up to date with the state of the servers.
     #[cold]
-    pub(super) fn review_redundancy(&mut self) {
+    pub(crate) fn review_redundancy(&mut self) {
         // Release standbys first, so that another one can replace one that has failed.
-        for index in 0..self.standbys.len() {
+        for index in 0..self.servers.standbys.len() {
             self.release_standby_if_due(index);
         }
-        for index in 0..self.standbys.len() {
+        for index in 0..self.servers.standbys.len() {
             self.advance_switchover(index);
         }
         self.run_health_checks();
@@ -146,10 +117,10 @@ impl Core<'_, '_> {
     }
 
     fn release_standby_if_due(&mut self, index: usize) {
-        let server = self.standbys[index].server;
-        if self.standbys[index].release_if_due(self.outages.down()) {
-            self.sites[server.index()].active_drains += 1;
-            self.enqueue_input(server, Input::Drain(true));
+        let server = self.servers.standbys[index].server;
+        if self.servers.standbys[index].release_if_due(self.outages.down()) {
+            self.servers[server].active_drains += 1;
+            self.context.enqueue_input(server, Input::Drain(true));
             self.return_postponed_dials(server);
             self.redirect_queued_submissions();
         }
@@ -158,15 +129,16 @@ impl Core<'_, '_> {
     /// Starts the switchover of an idle standby if a primary needs it, and completes one that is
     /// due.
     fn advance_switchover(&mut self, index: usize) {
-        let (server, now, down) = (self.standbys[index].server, self.now, self.outages.down());
-        let standby = (&mut self.standbys[..], index);
-        let ready_at = StandbyState::start_if_needed(standby, self.scenario, now, down);
+        let (server, now, down) =
+            (self.servers.standbys[index].server, self.context.now, self.outages.down());
+        let standby = (&mut self.servers.standbys[..], index);
+        let ready_at = StandbyState::start_if_needed(standby, self.context.scenario, now, down);
         if let Some(ready_at) = ready_at.filter(|&it| it > now) {
-            self.queue.push(ready_at, SimEvent::SwitchoverDue);
+            self.context.queue.push(ready_at, SimEvent::SwitchoverDue);
         }
-        if self.standbys[index].activate_if_due(now) {
-            self.sites[server.index()].active_drains -= 1;
-            self.enqueue_input(server, Input::Drain(false));
+        if self.servers.standbys[index].activate_if_due(now) {
+            self.servers[server].active_drains -= 1;
+            self.context.enqueue_input(server, Input::Drain(false));
             self.offer_lines_to_dispatcher(server);
             self.notify_space_freed(server);
             self.redirect_queued_submissions();
@@ -175,8 +147,42 @@ impl Core<'_, '_> {
 
     /// Completes the effects of one part's failure or repair, before the next part of the same
     /// fault. Standbys react only to the whole fault, so that they follow their own preference.
-    pub(super) fn finish_part_of_joint_fault(&mut self) {
-        self.follow_ups.retain(|it| !matches!(it, FollowUp::ReviewRedundancy));
+    pub(crate) fn finish_part_of_joint_fault(&mut self) {
+        self.context.follow_ups.retain(|it| !matches!(it, FollowUp::ReviewRedundancy));
         self.run_follow_ups();
+    }
+}
+
+impl Servers<'_> {
+    /// Makes every standby idle, at the start of the run.
+    pub(crate) fn park_standbys(&mut self, context: &mut Context<'_>) {
+        self.standbys = StandbyState::all_idle(context.scenario);
+        for StandbyState { server, .. } in self.standbys.clone() {
+            self[server].active_drains += 1;
+            context.enqueue_input(server, Input::Drain(true));
+        }
+    }
+
+    /// Returns the server that has the calls and clients of `server`: the standby that has taken
+    /// over from it, or else that server itself.
+    pub(crate) fn acting_server(&self, server: ServerId) -> ServerId {
+        let replaces = |standby: &&StandbyState| standby.phase == Phase::Active { primary: server };
+        self.standbys.iter().find(replaces).map_or(server, |standby| standby.server)
+    }
+
+    /// Returns whether `server` is a standby that has not taken over.
+    pub(crate) fn is_idle_standby(&self, server: ServerId) -> bool {
+        let mut standbys = self.standbys.iter();
+        standbys.any(|standby| {
+            standby.server == server && !matches!(standby.phase, Phase::Active { .. })
+        })
+    }
+
+    /// Lets standbys and health checks see the start or end of an outage, once all its effects
+    /// have been applied.
+    pub(crate) fn request_redundancy_review(&self, context: &mut Context<'_>) {
+        if !self.standbys.is_empty() || !context.scenario.load_balancers().is_empty() {
+            context.follow_ups.push_back(FollowUp::ReviewRedundancy);
+        }
     }
 }

@@ -1,0 +1,93 @@
+//! Which servers can take a client, a document or a call at present.
+
+use super::Servers;
+use crate::ids::ServerId;
+use crate::network::facsimile::{Capabilities, negotiate};
+use crate::protocol::{CallEnd, Input};
+use crate::simulation::Context;
+use crate::simulation::observer::DialOutcome;
+use crate::station::SpaceLevel;
+use crate::units::{Octets, Time};
+
+impl Servers<'_> {
+    /// Returns whether the disk of `server` is up, and its free space would stay above the
+    /// low-water mark after storing `octets` more.
+    pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
+        self.storage(server).is_up()
+            && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
+    }
+
+    /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.
+    pub(crate) fn is_peer_available(&self, server: ServerId, peer: ServerId) -> bool {
+        self[peer].accepts_jobs() && !self[server].unreachable_peers.contains(&peer)
+    }
+
+    /// Returns the size of the largest document that can be submitted to `server`. The document
+    /// must fit on the server's own disk. It must also fit on the disk of the shared queue if there
+    /// is one, or else on some peer's disk if the protocol keeps a second copy.
+    pub(crate) fn max_document_size(&self, context: &Context<'_>, server: ServerId) -> Octets {
+        let capacity = |server: ServerId| self.storage(server).capacity();
+        let own_capacity = capacity(server);
+        if context.assumptions.has_queue {
+            own_capacity.min(capacity(context.scenario.queue_id()))
+        } else if context.assumptions.copies > 1 {
+            own_capacity.min(self[server].max_peer_capacity)
+        } else {
+            own_capacity
+        }
+    }
+
+    /// Reports the result of a heartbeat call to the caller. If the call did not complete, the
+    /// report depends on the current state of the two servers. It is `NotDialled` if the caller
+    /// cannot call, `Broken` if the peer cannot be called, and otherwise `Busy`.
+    pub(crate) fn on_heartbeat_call_ended(
+        &self,
+        context: &mut Context<'_>,
+        from: ServerId,
+        to: ServerId,
+        end: CallEnd,
+    ) {
+        let peer = &self[to];
+        let reported_end = if end == CallEnd::Complete {
+            CallEnd::Complete
+        } else if !self[from].can_call() {
+            CallEnd::NotDialled
+        } else if !peer.can_call() || peer.lines.in_service() == 0 {
+            CallEnd::Broken
+        } else {
+            CallEnd::Busy
+        };
+        context.enqueue_input(from, Input::PeerCalled { peer: to, end: reported_end });
+    }
+
+    /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
+    /// protocols that are told about session errors, which the patent's protocol is not.
+    pub(crate) fn refuses_connections(&self, context: &Context<'_>, server: ServerId) -> bool {
+        context.reports_how_transfers_end() && !self[server].is_up()
+    }
+
+    /// Returns the most free space on any server that accepts jobs.
+    pub(super) fn max_free_space(&self) -> Octets {
+        let sites = self.iter().filter(|site| site.accepts_jobs());
+        sites.map(|site| site.station.storage.free()).max().unwrap_or_default()
+    }
+
+    /// Returns the outcome of a call to `server`, given that it does not answer.
+    pub(crate) fn dial_outcome_at(&self, now: Time, server: ServerId) -> DialOutcome {
+        match self.can_be_called(server) {
+            false => DialOutcome::Nobody,
+            true if self[server].lines.lowest_answering(now).is_some() => DialOutcome::NoChannel,
+            true => DialOutcome::NoLine,
+        }
+    }
+
+    /// Whether `server` is in service for callers, although its lines may all be busy.
+    pub(crate) fn can_be_called(&self, server: ServerId) -> bool {
+        let site = &self[server];
+        site.accepts_jobs() && site.can_call() && site.lines.in_service() > 0
+    }
+
+    pub(crate) fn capabilities_between(&self, from: ServerId, to: ServerId) -> Capabilities {
+        negotiate(self[from].capabilities, self[to].capabilities)
+    }
+}
