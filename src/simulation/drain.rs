@@ -71,7 +71,7 @@ impl Core<'_, '_> {
                 if is_last_drain && self.servers[server].is_up() {
                     self.context.enqueue_input(server, Input::Drain(false));
                     self.offer_lines_to_dispatcher(server);
-                    self.notify_space_freed(server);
+                    self.servers.notify_space_freed(&mut self.context, server);
                     self.redirect_queued_submissions();
                 } else if *self.faults.stopped_by_drain_mut(index) {
                     self.switch_on(part);
@@ -86,7 +86,7 @@ impl Core<'_, '_> {
     /// stops (`safe`).
     fn is_server_empty(&self, server: ServerId) -> bool {
         let site = &self.servers[server];
-        let view = self.node(server).view_of(server);
+        let view = self.servers.node(server).view_of(server);
         site.is_responsive()
             && view.jobs == view.mirrored + view.safe
             // `promised` counts the reservations that the server holds for its peers.

@@ -206,8 +206,8 @@ impl Core<'_, '_> {
                 FaultSchedule::Outputs { numbers, .. } => {
                     // A central dispatcher, which controls all servers as one pool, never fails.
                     // Such a run therefore has no crash points.
-                    if let (scenario::Part::Server(server), false) =
-                        (fault.part, self.context.assumptions.one_dispatcher)
+                    if let scenario::Part::Server(server) = fault.part
+                        && self.servers.can_nodes_fail()
                     {
                         let crash_points = self.faults.crash_points.entry(server).or_default();
                         crash_points.pending.extend(numbers.iter().map(|&number| (number, index)));
@@ -229,8 +229,8 @@ impl Core<'_, '_> {
         // A paused server hangs and later resumes without restarting. The central dispatcher of the
         // `ideal-pool` policy cannot be paused, so under that policy such a fault stops the server
         // instead.
-        if let (Some(server), Some(duration), false) =
-            (fault.paused_server(), repair_after, self.context.assumptions.one_dispatcher)
+        if let (Some(server), Some(duration)) = (fault.paused_server(), repair_after)
+            && self.servers.can_nodes_fail()
         {
             self.context
                 .queue
@@ -658,7 +658,7 @@ impl Core<'_, '_> {
         let congested = self.lans.model().is_congested(site.lan);
         self.dispatch_event(server, station::Event::Restarted { congested, draining });
         self.offer_lines_to_dispatcher(server);
-        self.notify_space_freed(server);
+        self.servers.notify_space_freed(&mut self.context, server);
         self.redirect_queued_submissions();
     }
 }

@@ -97,7 +97,7 @@ impl Core<'_, '_> {
         self.context.follow_ups.push_back(super::FollowUp::JournalReplayed(server));
         self.offer_all_idle_lines(server);
         self.offer_lines_to_dispatcher(server);
-        self.notify_space_freed(server);
+        self.servers.notify_space_freed(&mut self.context, server);
         self.redirect_queued_submissions();
         self.run_follow_ups();
     }

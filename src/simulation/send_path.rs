@@ -12,7 +12,7 @@ use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
 use super::lans::sessions::Payload;
 use super::observer::{Departure, TraceEvent};
 use super::servers::site;
-use super::telephony::batches::Batch;
+use super::telephony::batches::{Batch, open_batch};
 use super::telephony::calls::{
     Call, CallKind, CallStage, ChannelSource, FarEndResponse, RemoteEnd,
 };
@@ -131,8 +131,9 @@ impl Core<'_, '_> {
     /// If `server` has only relayed the call, the owner is one of the holders.
     fn has_second_copy(&self, server: ServerId, id: JobId) -> bool {
         let holders = &self.faxes.get(id).holders;
-        let has_mirror =
-            |&it: &ServerId| self.node(it).counts_on(id).is_some_and(|it| holders.contains(&it));
+        let has_mirror = |&it: &ServerId| {
+            self.servers.node(it).counts_on(id).is_some_and(|it| holders.contains(&it))
+        };
         if holders.contains(&server) { has_mirror(&server) } else { holders.iter().any(has_mirror) }
     }
 
@@ -168,8 +169,8 @@ impl Core<'_, '_> {
         if !self.servers[server].slowed_by.is_empty() {
             self.faxes.get_mut(job).attribution.affected_by = Some(ids::Part::Imaging(server));
         }
-        if self.context.assumptions.one_dispatcher && self.faxes.has_shared_image(job) {
-            let is_encoded = self.is_encoded_at(self.holding_server(job).unwrap_or(server), job);
+        if self.servers.dispatcher().is_some() && self.faxes.has_shared_image(job) {
+            let is_encoded = self.is_encoded_at(self.disk_for(server, job), job);
             self.dispatch_event(server, station::Event::EncodeForPool { job, is_encoded });
         } else {
             self.dispatch_event(server, station::Event::Output(&Output::Code(job)));
@@ -214,7 +215,7 @@ impl Core<'_, '_> {
         // A server records its wait for a line when it tries to dial. With a central dispatcher or
         // in the shared queue, there is no such attempt while the job waits, so record the wait
         // here.
-        if self.context.assumptions.one_dispatcher || self.context.is_shared_queue(server) {
+        if self.servers.queues_for_all(&self.context, server) {
             self.record_line_wait(server, id);
         }
         let now = self.context.now;
@@ -245,7 +246,7 @@ impl Core<'_, '_> {
 
     /// Seizes an idle line for `job`, and dials at once or after the line's turnaround.
     pub(super) fn call_facsimile(&mut self, server: ServerId, job: JobId, to: FacsimileId) {
-        let batch = self.open_batch(server, to);
+        let batch = open_batch(&mut self.servers, &mut self.context, server, to);
         if self.start_turnaround_before_dial(server, job, batch) {
             return;
         }
@@ -270,7 +271,7 @@ impl Core<'_, '_> {
         }
         let fax = self.faxes.get_mut(job);
         (fax.dials, fax.was_queued, fax.has_found_no_channel) = (fax.dials + 1, false, false);
-        if self.context.assumptions.has_queue || self.context.assumptions.one_dispatcher {
+        if self.servers.have_common_queue(&self.context) {
             fax.calls.continue_from_queue(server, &self.servers[server].behaviour);
         }
     }

@@ -67,7 +67,7 @@ impl Core<'_, '_> {
         let lacks_channel = self.servers[calling_server].lines.spare() > 0
             && self.telephony.trunks_are_full(calling_server, channels);
         // A central dispatcher knows better than to try the call.
-        if lacks_channel && self.context.assumptions.one_dispatcher {
+        if lacks_channel && self.servers.dispatcher().is_some() {
             self.record_blocked_call(calling_server, id, true);
         }
         self.set_time_cause_at(

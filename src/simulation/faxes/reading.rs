@@ -38,7 +38,7 @@ impl Core<'_, '_> {
     /// uses and to the servers that answer its fax number. Skips servers to which a poll is still
     /// in transit. Then schedules the next poll.
     pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
-        let current_server = self.server_for_terminal(terminal);
+        let current_server = self.servers.server_for_terminal(&self.context, terminal);
         let answering_servers = &self.context.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);

@@ -73,7 +73,7 @@ impl Core<'_, '_> {
         self.submit_document_to(peer, job);
         self.faxes.get_mut(job).is_referred = false;
         // Other submissions may have been queued behind this one, so let them try again.
-        self.notify_space_freed(server);
+        self.servers.notify_space_freed(&mut self.context, server);
     }
 
     /// Returns the server to which `job` should be submitted in place of `server`, if the fax can

@@ -82,7 +82,7 @@ impl Core<'_, '_> {
         if job.has_no_copy() && cause != Cause::Reader {
             return failed;
         }
-        let stuck_on_server = || self.blocking_server(job);
+        let stuck_on_server = || self.servers.blocking_server(job);
         match cause {
             Cause::Call => match job.call {
                 Some(call) => self.telephony.call(call).and_then(|call| call.failed_part),
@@ -118,17 +118,6 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy
-    /// are unresponsive, this is the first of them. Otherwise it is the server responsible for the
-    /// next step, if that one is unresponsive and there is no central dispatcher.
-    fn blocking_server(&self, job: &Job) -> Option<Part> {
-        let is_unresponsive = |&server: &ServerId| !self.servers[server].is_responsive();
-        let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
-        let down_responsible_server = Some(&job.attribution.server)
-            .filter(|it| !self.context.assumptions.one_dispatcher && is_unresponsive(it));
-        down_holder.or(down_responsible_server).map(|&server| Part::Server(server))
-    }
-
     /// Returns the failed part that prevents `server` from making or receiving any call.
     pub(crate) fn failure_to_call(&self, server: ServerId) -> Option<Part> {
         let site = &self.servers[server];
@@ -148,7 +137,7 @@ impl Core<'_, '_> {
     /// at `server`. Normally only `server` is eligible. With a central dispatcher, or if `server`
     /// is the shared queue, all servers are.
     fn failure_to_dial(&self, server: ServerId) -> Option<Part> {
-        if !self.context.assumptions.one_dispatcher && !self.context.is_shared_queue(server) {
+        if !self.servers.queues_for_all(&self.context, server) {
             return self.failure_to_call(server);
         }
         let mut first_failure = None;
@@ -171,7 +160,8 @@ impl Core<'_, '_> {
         let down_server =
             || self.outages.part_if_down(Part::Server(server)).filter(|_| is_uploading);
         let queue = self.context.assumptions.has_queue.then(|| self.context.scenario.queue_id());
-        self.blocking_server(job)
+        self.servers
+            .blocking_server(job)
             .or_else(down_server)
             .or_else(|| {
                 self.outages.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty())

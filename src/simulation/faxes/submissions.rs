@@ -16,7 +16,7 @@ impl Core<'_, '_> {
         let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
         self.drop_transfers(vec![token]);
         // Other submissions may have been queued behind this one, so let them try again.
-        self.notify_space_freed(server);
+        self.servers.notify_space_freed(&mut self.context, server);
     }
 
     pub(crate) fn resubmit_if_needed(&mut self, id: JobId) {

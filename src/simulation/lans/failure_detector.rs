@@ -269,7 +269,7 @@ impl Core<'_, '_> {
             if self.lans.heartbeats.next_send[from.index()] != Some(at) {
                 continue;
             }
-            if let Some(message) = self.node(from).heartbeat() {
+            if let Some(message) = self.servers.node(from).heartbeat() {
                 self.send_batched_heartbeats(from, message);
             } else {
                 // The node no longer provides a fixed heartbeat to send on its behalf. Fire its
@@ -306,7 +306,7 @@ impl Core<'_, '_> {
         };
         if self.observer.needs_heartbeats_in_order()
             || !servers.iter().all(&mut is_steady)
-            || servers.iter().any(|&from| self.node(from).heartbeat().is_none())
+            || servers.iter().any(|&from| self.servers.node(from).heartbeat().is_none())
         {
             return false;
         }
@@ -431,7 +431,7 @@ impl Core<'_, '_> {
         subscribers.retain(|&to| {
             // `heeds` tells whether the heartbeat would do more than restart the silence timer.
             let needs_heartbeat =
-                self.servers[to].is_up() && self.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
+                self.servers[to].is_up() && self.servers.node(to).heeds(from, &MAXIMAL_HEARTBEAT);
             if needs_heartbeat {
                 self.deliver_message(Node::Server(from), Node::Server(to), message);
             } else {

@@ -145,22 +145,10 @@ impl Core<'_, '_> {
         }
         let payload = self.lans.sessions.get(token).payload;
         self.set_transfer_cause(payload.job(), &payload.message(), Cause::Storage);
-        if is_submission && self.context.assumptions.one_dispatcher {
+        if is_submission && self.servers.dispatcher().is_some() {
             return self.queue_in_pool(server, token, priority);
         }
         self.servers[server].admission_queue.push(session_id, token, is_submission, priority);
-    }
-
-    /// Takes a document out of the admission queue of `server`, if it is there.
-    fn leave_admission_queue(&mut self, server: ServerId, session_id: Direction, token: u32) {
-        let queue = &mut self.servers[server].admission_queue;
-        if !(self.context.assumptions.one_dispatcher
-            && self.lans.sessions.get(token).is_submission())
-        {
-            queue.remove(session_id, token);
-        } else if let Some(sequence) = self.pool_queue.remove(token, queue) {
-            self.lans.sessions.set_sequence(token, sequence);
-        }
     }
 
     /// Returns whether a document must wait behind others in the admission queue of `server`.
@@ -200,9 +188,7 @@ impl Core<'_, '_> {
 
     /// Admits as many queued documents as fit on the server's disk.
     fn admit_queued_documents(&mut self, server: ServerId) {
-        if self.context.assumptions.one_dispatcher {
-            self.pool_queue.apply_moves(server, &mut self.servers[server].admission_queue);
-        }
+        self.servers.refresh_admission_queue(server);
         let mut previous_rank = None;
         // The priority of a submission that did not fit, if there has been one.
         let mut blocked_priority = None;
@@ -219,7 +205,12 @@ impl Core<'_, '_> {
             let is_eligible = !self.is_resubmission(token)
                 || !self.servers[server].admission_queue.has_submission_before(rank);
             if is_eligible && self.try_allocate_space(server, from, payload.job(), octets) {
-                self.leave_admission_queue(server, session_id, token);
+                self.servers.leave_admission_queue(
+                    &mut self.lans.sessions,
+                    server,
+                    session_id,
+                    token,
+                );
                 self.admit_transfer(token);
             } else if rank.0 && is_eligible {
                 blocked_priority = Some(rank.1);
@@ -285,7 +276,7 @@ impl Core<'_, '_> {
     /// Redirects submissions queued at a server that takes no uploads, if their clients would now
     /// choose another.
     pub(crate) fn redirect_queued_submissions(&mut self) {
-        if self.context.assumptions.one_dispatcher {
+        if self.servers.dispatcher().is_some() {
             return self.redirect_pool_submissions();
         }
         let should_redirect = |&(job, token): &(JobId, u32)| match self.lans.sessions.get(token).to
@@ -501,7 +492,7 @@ impl Core<'_, '_> {
             });
         }
         let server = server_id(to).filter(|_| payload.is_document())?;
-        self.leave_admission_queue(server, session_id, token);
+        self.servers.leave_admission_queue(&mut self.lans.sessions, server, session_id, token);
         was_admitted.then_some(server)
     }
 
@@ -538,13 +529,6 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Signals that space was freed at `server`, or that its admission queue may be able to
-    /// advance. Waiting work resumes after the other actions pending at this instant.
-    pub(crate) fn notify_space_freed(&mut self, server: ServerId) {
-        self.pool_bounds.on_space_freed();
-        self.context.follow_ups.push_back(FollowUp::SpaceFreed(server));
-    }
-
     /// Resumes the documents, received pages and server work that were waiting for space.
     pub(crate) fn on_space_freed(&mut self, server: ServerId) {
         if !self.servers[server].is_up() {
@@ -558,7 +542,7 @@ impl Core<'_, '_> {
                 self.try_store_handover_page(call);
             }
         }
-        if self.context.assumptions.one_dispatcher {
+        if self.servers.dispatcher().is_some() {
             self.on_pool_space_freed(server);
         } else {
             self.dispatch_event(server, station::Event::SpaceAvailable);

@@ -138,12 +138,13 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns a responsive server that considers itself the job's owner.
     pub(crate) fn owner_of(&self, job: JobId) -> Option<ServerId> {
         let mut servers = (0..self.state.context.scenario.servers.len()).map(ServerId::from);
-        servers.find(|&server| self.is_responsive(server) && self.core().node(server).owns(job))
+        servers
+            .find(|&server| self.is_responsive(server) && self.state.servers.node(server).owns(job))
     }
 
     /// Returns the job's mirror: the peer that `server` relies on to hold the second copy.
     pub(crate) fn mirror_of(&self, server: ServerId, job: JobId) -> Option<ServerId> {
-        self.core().node(server).counts_on(job)
+        self.state.servers.node(server).counts_on(job)
     }
 
     /// Returns the server at which a client's fax is waiting for a line, a trunk, disk space or a

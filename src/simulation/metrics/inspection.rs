@@ -142,7 +142,7 @@ impl<O: Observer> Simulation<'_, O> {
         self.state.servers.ids().map(|id| {
             let site = &self.state.servers[id];
             ServerFacts {
-                view: self.core().node(id).view_of(id),
+                view: self.state.servers.node(id).view_of(id),
                 stored: site.station.storage.used(),
                 sets_aside: !site.station.volatile.promises.is_empty(),
             }
@@ -151,15 +151,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
-        let has_dispatcher = self.state.context.assumptions.one_dispatcher;
-        let count = if has_dispatcher { 1 } else { self.state.servers.len() };
-        (0..count).map(ServerId::from).map(move |id| {
-            NodeState::new(
-                id,
-                self.core().node(id),
-                has_dispatcher || self.state.servers[id].is_up(),
-            )
-        })
+        self.state.servers.node_states()
     }
 
     /// Returns whether `server` stores all or part of the job's document.
@@ -189,9 +181,8 @@ impl<O: Observer> Simulation<'_, O> {
     pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
         let job = self.state.faxes.get(job);
         let call = &self.state.telephony[job.call?];
-        let is_usable_holder = |server: &ServerId| {
-            self.state.context.assumptions.one_dispatcher || *server == call.server
-        };
+        let is_usable_holder =
+            |&holder: &ServerId| self.state.servers.have_same_node(holder, call.server);
         let has_document = job.holders.iter().any(is_usable_holder);
         (call.kind == CallKind::Outgoing && !has_document).then_some(call.server)
     }

@@ -451,7 +451,7 @@ impl ResourceMetrics {
             },
             lines_none_busy: mean(site.lines.none_busy_integral(now)),
             lines_all_busy: mean(site.lines.all_busy_integral(now)),
-            waiting_mean: (simulation.node(ServerId(0)).waiting_for_line())
+            waiting_mean: (simulation.servers.node(ServerId(0)).waiting_for_line())
                 .map(|_| mean(site.waiting_for_line.integral(now))),
             availability: mean(site.uptime.integral(now)),
             low_space_fraction: mean(site.occupancy.low_space.integral(now)),

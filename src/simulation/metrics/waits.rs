@@ -43,13 +43,13 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// line, and those that are queued for a number that has become free.
     pub(crate) fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
         let (faxes, scenario) = (&self.0.faxes, self.0.context.scenario);
-        let destinations = &self.0.controlling_site(server).station.destinations;
+        let destinations = &self.0.servers.controlling_site(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);
         waiting.retain(|&job| {
             let to = faxes.get(job).facsimile;
             destinations.calls(to) < scenario.facsimiles[to.index()].lines
         });
-        let node = self.0.node(server);
+        let node = self.0.servers.node(server);
         if node.waiting_for_line() != Some(0) {
             waiting.extend(faxes.iter().map(|job| job.id).filter(|&job| node.waits_for_line(job)));
         }
@@ -58,7 +58,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the number of faxes that the shared queue has yet to assign to a server.
     pub(crate) fn faxes_in_shared_queue(&self) -> usize {
-        self.0.node(self.0.context.scenario.queue_id()).view().waiting_for_line
+        self.0.servers.node(self.0.context.scenario.queue_id()).view().waiting_for_line
     }
 
     /// Returns the size, as bitmaps, of the largest outgoing fax that the shared queue holds.

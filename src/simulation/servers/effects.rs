@@ -90,7 +90,7 @@ impl Core<'_, '_> {
             }
             StationEffect::PartialDeleted((job, None)) => self.release_store_space(server, job),
             StationEffect::Lost(job) => self.on_document_lost_with_disk(server, job),
-            StationEffect::SpaceFreed => self.notify_space_freed(server),
+            StationEffect::SpaceFreed => self.servers.notify_space_freed(&mut self.context, server),
             StationEffect::SharedStoreFull => {
                 self.servers.wait_for_store_space(self.context.scenario, server)
             }

@@ -23,7 +23,7 @@ use crate::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
     find_wrong_address,
 };
-use crate::systems::{DynNode, Rules};
+use crate::systems::Rules;
 use crate::units::{Octets, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -41,9 +41,6 @@ pub(crate) struct StepState {
     /// nested event. The effects of that event are applied before the remaining effects of the
     /// outer one.
     pub(super) effects: Vec<StationEffect<EventKey>>,
-    /// The station that currently holds the dispatcher of an ideal pool. In an ideal pool, one
-    /// central dispatcher controls all servers. It moves to whichever station is handling an event.
-    dispatcher_host: ServerId,
 }
 
 impl StepState {
@@ -63,7 +60,6 @@ impl StepState {
             checks_addresses: matches!(rules, Rules::Registered(_)),
             actions,
             effects,
-            dispatcher_host: ServerId(0),
         }
     }
 
@@ -94,9 +90,7 @@ impl Core<'_, '_> {
     )]
     #[inline(always)]
     pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, EventKey>) {
-        if self.context.assumptions.one_dispatcher {
-            self.move_dispatcher_to(server);
-        }
+        self.servers.bring_node_to(server);
         let shared_store_space =
             self.context.shared_store_of(server).map(|store| self.servers.storage(store).free());
         let Self { context, servers, step_state, faxes, telephony, .. } = self;
@@ -124,30 +118,6 @@ impl Core<'_, '_> {
         }
     }
 
-    #[cold]
-    fn move_dispatcher_to(&mut self, to: ServerId) {
-        let from = std::mem::replace(&mut self.step_state.dispatcher_host, to);
-        if let Ok([from, to]) = self.servers.sites.get_disjoint_mut([from.index(), to.index()]) {
-            to.station.swap_dispatcher(&mut from.station);
-        }
-    }
-
-    /// Returns the site that holds the node of `server` and its queues of faxes for each
-    /// destination. This is the server's own site, except in an ideal pool, where it is the
-    /// dispatcher's current host.
-    pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
-        &self.servers[if self.context.assumptions.one_dispatcher {
-            self.step_state.dispatcher_host
-        } else {
-            server
-        }]
-    }
-
-    /// Returns the node of `server`, or the dispatcher in an ideal pool.
-    pub(crate) fn node(&self, server: ServerId) -> &DynNode {
-        self.controlling_site(server).station.node()
-    }
-
     /// Passes `input` to the node of `server` and executes the resulting actions.
     pub(crate) fn step_node(&mut self, server: ServerId, input: Input) {
         self.step_node_with(server, &input);
@@ -157,8 +127,7 @@ impl Core<'_, '_> {
     #[inline(always)]
     pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
         let site = &self.servers[server];
-        if site.is_responsive() && !site.reorders_dials && !self.context.assumptions.one_dispatcher
-        {
+        if site.is_responsive() && !site.reorders_dials && self.servers.dispatcher().is_none() {
             self.run_step(server, input);
         } else {
             self.prepare_and_run_step(server, *input);
@@ -171,13 +140,10 @@ impl Core<'_, '_> {
         if self.servers[server].pause.is_some() && self.defer_input_if_paused(server, input) {
             return;
         }
-        // The ideal pool's dispatcher also receives inputs for servers that are down.
-        if self.servers[server].is_up() || self.context.assumptions.one_dispatcher {
+        if self.servers.is_node_up(server) {
             let reorders_dials = self.servers[server].reorders_dials;
             let input = if reorders_dials { self.direct_line_offer(server, input) } else { input };
-            if self.context.assumptions.one_dispatcher {
-                self.move_dispatcher_to(server);
-            }
+            self.servers.bring_node_to(server);
             self.run_step(server, &input);
         }
     }
@@ -205,7 +171,7 @@ impl Core<'_, '_> {
             }
             self.step_state.actions.truncate(first_action);
         }
-        let waiting = self.node(server).waiting_for_line();
+        let waiting = self.servers.node(server).waiting_for_line();
         let site = &mut self.servers[server];
         if let Some(waiting) = waiting {
             site.waiting_for_line.set(self.context.now, waiting as u64);
@@ -314,7 +280,7 @@ impl Core<'_, '_> {
             }
             Output::Answer(job) => return self.answer_call(job),
             Output::Code(job) => return self.request_encoding(server, job),
-            Output::Store { job, .. } if self.context.assumptions.one_dispatcher => {
+            Output::Store { job, .. } if self.servers.dispatcher().is_some() => {
                 return self.store_page_in_pool(server, job);
             }
             Output::Dial { job, .. } => {

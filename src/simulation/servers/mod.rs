@@ -5,16 +5,16 @@
 //! `events` passes events to a station, and `effects` applies the resulting effects to the models.
 //! `site` holds the state of one server. The other modules cover `timers`, the `pages` of a call,
 //! transfers to peers (`handover`), broadcast images (`shared_images`), the disk of the shared
-//! queue (`shared_store`) and the baseline with a central dispatcher (`ideal_pool`, with its
-//! waiting documents in `pool_queue`).
+//! queue (`shared_store`), `imaging`, the `standby` servers and the baseline with a central
+//! `dispatcher`. `readiness` and `line_queues` answer the questions of the other subsystems.
 
+mod dispatcher;
 pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
-pub(crate) mod ideal_pool;
 mod imaging;
+mod line_queues;
 pub(crate) mod pages;
-pub(crate) mod pool_queue;
 mod readiness;
 pub(crate) mod shared_images;
 pub(crate) mod shared_store;
@@ -28,8 +28,8 @@ use slab::Slab;
 
 use smallvec::SmallVec;
 
-use super::Context;
 use super::faxes::references::JobRef;
+use super::{Context, FollowUp};
 use crate::ids::{LanId, ServerId};
 use crate::protocol::{Node, ServerSetup};
 use crate::scenario;
@@ -37,6 +37,7 @@ use crate::scenario::{PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;
+use dispatcher::Dispatcher;
 use site::Site;
 use standby::StandbyState;
 
@@ -46,6 +47,7 @@ pub(crate) struct Servers<'s> {
     sites: Vec<Site>,
     peers: PeerTopology<'s>,
     standbys: Vec<StandbyState>,
+    dispatcher: Option<Box<Dispatcher>>,
     /// Diagnoses in progress. Each has its request, the incarnation of its server (the number of
     /// times that the server has stopped), and a reference that keeps its job in memory.
     diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
@@ -71,7 +73,9 @@ impl<'s> Servers<'s> {
                 site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
-        Self { sites, peers, standbys: Vec::new(), diagnoses: Slab::new() }
+        let dispatcher =
+            rules.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
+        Self { sites, peers, dispatcher, standbys: Vec::new(), diagnoses: Slab::new() }
     }
 
     /// Returns the number of sites, which includes the shared queue.
@@ -150,7 +154,7 @@ impl<'s> Servers<'s> {
     ) -> Option<usize> {
         if affected == server {
             Some(1)
-        } else if context.assumptions.has_queue || context.assumptions.one_dispatcher {
+        } else if self.have_common_queue(context) {
             Some(context.scenario.servers.len())
         } else if context.assumptions.knows_peers {
             let of_affected = self.peers.group_size_with(affected, server);
@@ -173,13 +177,18 @@ impl<'s> Servers<'s> {
         &self[server].station.storage
     }
 
-    /// Iterates over all servers, starting with `preferred`.
-    pub(crate) fn servers_starting_with<'a>(
-        &self,
-        preferred: &'a [ServerId],
-    ) -> impl Iterator<Item = ServerId> + 'a {
-        let others = self.ids();
-        preferred.iter().copied().chain(others.filter(|server| !preferred.contains(server)))
+    /// Signals that space was freed at `server`, or that its admission queue may be able to
+    /// advance. Waiting work resumes after the other actions pending at this instant.
+    pub(crate) fn notify_space_freed(&self, context: &mut Context<'_>, server: ServerId) {
+        if let Some(dispatcher) = &self.dispatcher {
+            dispatcher.on_space_freed();
+        }
+        context.follow_ups.push_back(FollowUp::SpaceFreed(server));
+    }
+
+    /// Returns the node of `server`, or the dispatcher in an ideal pool.
+    pub(crate) fn node(&self, server: ServerId) -> &DynNode {
+        self.controlling_site(server).station.node()
     }
 }
 

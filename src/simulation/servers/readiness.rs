@@ -1,10 +1,11 @@
 //! Which servers can take a client, a document or a call at present.
 
 use super::Servers;
-use crate::ids::ServerId;
+use crate::ids::{Part, ServerId, TerminalId};
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{CallEnd, Input};
 use crate::simulation::Context;
+use crate::simulation::faxes::jobs::Job;
 use crate::simulation::observer::DialOutcome;
 use crate::station::SpaceLevel;
 use crate::units::{Octets, Time};
@@ -89,5 +90,39 @@ impl Servers<'_> {
 
     pub(crate) fn capabilities_between(&self, from: ServerId, to: ServerId) -> Capabilities {
         negotiate(self[from].capabilities, self[to].capabilities)
+    }
+
+    /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy
+    /// are unresponsive, this is the first of them. Otherwise it is the server responsible for the
+    /// next step, if that one is unresponsive and there is no central dispatcher.
+    pub(crate) fn blocking_server(&self, job: &Job) -> Option<Part> {
+        let is_unresponsive = |&server: &ServerId| !self[server].is_responsive();
+        let down_holder = job.holders.first().filter(|_| job.holders.iter().all(is_unresponsive));
+        let down_responsible_server = Some(&job.attribution.server)
+            .filter(|server| self.can_nodes_fail() && is_unresponsive(server));
+        down_holder.or(down_responsible_server).map(|&server| Part::Server(server))
+    }
+
+    /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
+    /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
+    /// also considers the servers outside that list. If no server accepts jobs, or clients do not
+    /// fail over, it is the first server in the list. A standby that has taken over counts in its
+    /// primary's place.
+    pub(crate) fn server_for_terminal(
+        &self,
+        context: &Context<'_>,
+        terminal: TerminalId,
+    ) -> ServerId {
+        let servers = &context.scenario.terminals[terminal.index()].servers;
+        let accepts_jobs = |&server: &ServerId| self[server].accepts_jobs();
+        let acting = |server| self.acting_server(server);
+        let available = if let Some(dispatcher) = self.dispatcher() {
+            dispatcher.servers_starting_with(servers).map(acting).find(accepts_jobs)
+        } else if context.assumptions.clients_go_on {
+            servers.iter().copied().map(acting).find(accepts_jobs)
+        } else {
+            None
+        };
+        available.unwrap_or_else(|| acting(servers[0]))
     }
 }

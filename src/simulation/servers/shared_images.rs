@@ -98,11 +98,7 @@ impl Core<'_, '_> {
     /// Replaces the stored bitmap of job `id` with the encoded form that the server `encoder`
     /// produced.
     pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
-        let holder = if self.context.assumptions.one_dispatcher {
-            self.holding_server(id).unwrap_or(encoder)
-        } else {
-            encoder
-        };
+        let holder = self.disk_for(encoder, id);
         let (storage, legs) = (self.servers.storage(holder), self.faxes.get(id).image_group);
         if !storage.has(storage.image_holder(legs.first, id)) {
             return;

@@ -84,9 +84,6 @@ pub(crate) struct Site {
     /// If this site is the shared queue, the servers waiting for space on its disk.
     pub(crate) store_waiters: Vec<ServerId>,
     pub(crate) is_permanently_down: bool,
-    /// In an ideal pool, whether the dispatcher is evacuating the server because it or its disk is
-    /// about to fail.
-    pub(crate) is_about_to_fail: bool,
     /// While the server is down or paused, keeps in memory the jobs that its journal (its durable
     /// log) may mention.
     pub(crate) journal_pin: Option<JournalPin>,
@@ -147,7 +144,6 @@ impl Site {
             calls_awaiting_space: Vec::new(),
             store_waiters: Vec::new(),
             is_permanently_down: false,
-            is_about_to_fail: false,
             journal_pin: None,
             lost_documents: Vec::new(),
             known_facsimiles: BTreeSet::new(),

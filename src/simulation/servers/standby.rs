@@ -140,7 +140,7 @@ impl Core<'_, '_> {
             self.servers[server].active_drains -= 1;
             self.context.enqueue_input(server, Input::Drain(false));
             self.offer_lines_to_dispatcher(server);
-            self.notify_space_freed(server);
+            self.servers.notify_space_freed(&mut self.context, server);
             self.redirect_queued_submissions();
         }
     }

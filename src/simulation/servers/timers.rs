@@ -114,7 +114,7 @@ impl Core<'_, '_> {
             Timer::Redial(job) if self.context.is_shared_queue(server) => {
                 self.start_dial_wait(server, job)
             }
-            Timer::Redial(job) if self.context.assumptions.one_dispatcher => {
+            Timer::Redial(job) if self.servers.queues_for_all(&self.context, server) => {
                 self.record_line_wait(server, job);
             }
             _ => {}

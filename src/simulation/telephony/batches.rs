@@ -9,8 +9,10 @@ use super::trunks::ChannelGrant;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::V34Rate;
 use crate::protocol::CallEnd;
-use crate::simulation::Core;
+use crate::simulation::servers::Servers;
+use crate::simulation::telephony::dial_order::dial_waiting_faxes_for;
 use crate::simulation::telephony::schedules::next_window_opening;
+use crate::simulation::{Context, Core};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -38,23 +40,18 @@ pub(super) struct Continuation {
 }
 
 impl Core<'_, '_> {
-    /// Opens a batch for a call to `to` that has just got a line, if `server` batches such calls.
-    pub(crate) fn open_batch(&mut self, server: ServerId, to: FacsimileId) -> Option<Batch> {
-        let remaining = self.servers[server].behaviour.faxes_per_call - 1;
-        if remaining == 0 || self.context.scenario.facsimiles[to.index()].lines > 1 {
-            return None;
-        }
-        self.dial_waiting_faxes_for(server, to);
-        Some(Batch { closes_at: self.context.now + SCHEDULER_DELAY, remaining })
-    }
-
     /// Collects the faxes that have become ready since the batch of the call was opened. Called
     /// when the last page of the current fax is confirmed.
     pub(crate) fn refill_batch(&mut self, call_id: u32) {
         self.fetch_following_fax(call_id);
         let call = &self.telephony[call_id];
         if call.batch.is_some_and(|batch| batch.remaining > 0) {
-            self.dial_waiting_faxes_for(call.server, self.faxes.get(call.job()).facsimile);
+            dial_waiting_faxes_for(
+                &mut self.servers,
+                &mut self.context,
+                call.server,
+                self.faxes.get(call.job()).facsimile,
+            );
         }
     }
 
@@ -122,7 +119,22 @@ impl Core<'_, '_> {
                 && channels(job.flow) == channels(current.flow)
                 && next_window_opening(self.context.scenario, job, self.context.now).is_none()
         };
-        let destinations = &self.controlling_site(call.server).station.destinations;
+        let destinations = &self.servers.controlling_site(call.server).station.destinations;
         destinations.queued_for(current.facsimile).find(can_join).map(|(job, _)| (job, rest))
     }
+}
+
+/// Opens a batch for a call to `to` that has just got a line, if `server` batches such calls.
+pub(crate) fn open_batch(
+    servers: &mut Servers<'_>,
+    context: &mut Context<'_>,
+    server: ServerId,
+    to: FacsimileId,
+) -> Option<Batch> {
+    let remaining = servers[server].behaviour.faxes_per_call - 1;
+    if remaining == 0 || context.scenario.facsimiles[to.index()].lines > 1 {
+        return None;
+    }
+    dial_waiting_faxes_for(servers, context, server, to);
+    Some(Batch { closes_at: context.now + SCHEDULER_DELAY, remaining })
 }

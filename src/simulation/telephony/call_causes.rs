@@ -193,15 +193,13 @@ impl Core<'_, '_> {
         });
         // The servers outside the hunt group that the call could go to: all of them under a central
         // dispatcher, and otherwise the failover peers if the whole group is down.
-        let alternatives: Vec<_> = if self.context.assumptions.one_dispatcher {
-            let others = self.servers.servers_starting_with(hunt_group).skip(hunt_group.len());
-            others.filter(|&server| !self.servers.is_idle_standby(server)).collect()
+        let (alternatives, tries_alternatives) = if let Some(dispatcher) = self.servers.dispatcher()
+        {
+            (dispatcher.overflow_servers(&self.servers, hunt_group), true)
         } else {
-            self.peers_for_call(id, route)
+            (self.peers_for_call(id, route), self.context.scenario.failover)
         };
         let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
-        let tries_alternatives =
-            self.context.scenario.failover || self.context.assumptions.one_dispatcher;
         let tried = if tries_alternatives { &alternatives[..] } else { &[] };
         // The servers that the call tried and that were able to answer calls.
         let working = hunt_group.iter().chain(tried).filter(is_working);

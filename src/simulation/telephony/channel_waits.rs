@@ -88,17 +88,6 @@ impl Core<'_, '_> {
             && self.admission(server).is_overcommitted()
     }
 
-    /// Returns the number of faxes in the queue from which `server` dials.
-    fn queued_faxes(&self, server: ServerId) -> u32 {
-        let queue = if self.context.assumptions.has_queue {
-            self.context.scenario.queue_id()
-        } else {
-            server
-        };
-        let node = self.node(queue);
-        node.waiting_for_line().unwrap_or_else(|| node.view().waiting_for_line) as u32
-    }
-
     /// Spends a credit on the dial of `job`, for which a channel is idle, and returns whether it
     /// did. No fax is dialled sooner than one turnaround after it became due.
     pub(super) fn spend_credit(&mut self, server: ServerId, job: JobId) -> bool {
@@ -110,7 +99,7 @@ impl Core<'_, '_> {
         let has_waited =
             fax.due.max(fax.arrived) + site.behaviour.turnaround_before_dial <= self.context.now;
         // Credits are left over if their faxes have expired or gone to a peer.
-        let still_needed = self.queued_faxes(server);
+        let still_needed = self.servers.queued_faxes(&self.context, server);
         let credits = &mut self.servers[server].dial_preparations.credits;
         *credits = if has_waited { *credits - 1 } else { still_needed.min(*credits) };
         has_waited
@@ -125,7 +114,8 @@ impl Core<'_, '_> {
             return;
         }
         let DialPreparations { in_advance, credits, .. } = site.dial_preparations;
-        let unprepared = self.queued_faxes(server).saturating_sub(in_advance + credits);
+        let unprepared =
+            self.servers.queued_faxes(&self.context, server).saturating_sub(in_advance + credits);
         for _ in 0..unprepared.min(self.admission(server).surplus_lines()) {
             self.servers[server].dial_preparations.in_advance += 1;
             self.start_turnaround_on_idle_line(server, duration, Purpose::InAdvance);

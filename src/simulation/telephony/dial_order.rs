@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{Input, Part, Timer};
-use crate::simulation::{Core, FollowUp};
+use crate::simulation::servers::Servers;
+use crate::simulation::{Context, Core, FollowUp};
 
 /// Faxes with a higher priority value are bulk faxes.
 const LAST_NORMAL_PRIORITY: u8 = 190;
@@ -54,14 +55,8 @@ impl LineWaiters {
 }
 
 impl Core<'_, '_> {
-    /// Returns the index for the node of `server`. An ideal pool has one node for all servers.
-    fn line_waiters(&mut self, server: ServerId) -> &mut LineWaiters {
-        let index = if self.context.assumptions.one_dispatcher { ServerId(0) } else { server };
-        &mut self.servers[index].line_waiters
-    }
-
     fn is_waiting_for_line(&self, server: ServerId, job: JobId) -> bool {
-        self.faxes.is_alive(job) && self.node(server).waits_for_line(job)
+        self.faxes.is_alive(job) && self.servers.node(server).waits_for_line(job)
     }
 
     /// Updates the index after the node of `server` has handled an input that concerns `job`.
@@ -69,23 +64,24 @@ impl Core<'_, '_> {
         if self.is_waiting_for_line(server, job) {
             let fax = self.faxes.get(job);
             let (priority, to) = (fax.dial_priority, fax.facsimile);
-            self.line_waiters(server).insert(job, priority, to);
+            self.servers.line_waiters(server).insert(job, priority, to);
         } else {
-            self.line_waiters(server).remove(job);
+            self.servers.line_waiters(server).remove(job);
         }
     }
 
     /// Returns the current priority and the ID of the fax that should get the next line.
     fn most_urgent_waiter(&mut self, server: ServerId) -> Option<(u8, JobId)> {
         let indexed = loop {
-            match self.line_waiters(server).by_priority.first().copied() {
+            match self.servers.line_waiters(server).by_priority.first().copied() {
                 Some((_, job)) if !self.is_waiting_for_line(server, job) => {
-                    self.line_waiters(server).remove(job);
+                    self.servers.line_waiters(server).remove(job);
                 }
                 first => break first,
             }
         };
-        let next = self.node(server).next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
+        let next =
+            self.servers.node(server).next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
         let next = next.map(|(_, job)| (self.faxes.get(job).dial_priority, job));
         indexed.into_iter().chain(next).min()
     }
@@ -99,26 +95,16 @@ impl Core<'_, '_> {
         {
             return input;
         }
-        let next = self.node(server).next_for_line().map(|(_, job)| job);
+        let next = self.servers.node(server).next_for_line().map(|(_, job)| job);
         match self.most_urgent_waiter(server) {
             Some((_, job)) if Some(job) != next => Input::Elapsed(Timer::Redial(job)),
             _ => input,
         }
     }
 
-    /// Asks the node to dial its waiting faxes for `to`, which the server is calling. They then
-    /// wait for that number instead of a line.
-    pub(super) fn dial_waiting_faxes_for(&mut self, server: ServerId, to: FacsimileId) {
-        let range = (to, JobId(0))..=(to, JobId(u32::MAX));
-        let waiters = self.line_waiters(server).by_number.range(range);
-        for job in waiters.map(|&(_, job)| job).collect::<Vec<_>>() {
-            self.context.follow_ups.push_back(FollowUp::DialOutOfTurn(server, job));
-        }
-    }
-
     pub(crate) fn dial_out_of_turn(&mut self, server: ServerId, job: JobId) {
         if !self.is_waiting_for_line(server, job) {
-            self.line_waiters(server).remove(job);
+            self.servers.line_waiters(server).remove(job);
         } else if self.servers[server].can_call() {
             self.step_node(server, Input::Elapsed(Timer::Redial(job)));
         }
@@ -129,7 +115,7 @@ impl Core<'_, '_> {
     /// line. Otherwise a fax would lose its turn by waiting for a batch or a retry.
     pub(crate) fn dial_after_call(&mut self, server: ServerId, job: JobId) {
         let to = self.faxes.get(job).facsimile;
-        let queued = self.controlling_site(server).station.destinations.first(to);
+        let queued = self.servers.controlling_site(server).station.destinations.first(to);
         let queued = queued.map(|job| (self.faxes.get(job).dial_priority, job));
         let waiter = self.most_urgent_waiter(server);
         let is_first = queued.is_some_and(|queued| waiter.is_none_or(|waiter| queued < waiter));
@@ -140,6 +126,21 @@ impl Core<'_, '_> {
             self.offer_freed_line(server);
             self.release_hold_without_retry(server, job);
         }
+    }
+}
+
+/// Asks the node to dial its waiting faxes for `to`, which the server is calling. They then
+/// wait for that number instead of a line.
+pub(super) fn dial_waiting_faxes_for(
+    servers: &mut Servers<'_>,
+    context: &mut Context<'_>,
+    server: ServerId,
+    to: FacsimileId,
+) {
+    let range = (to, JobId(0))..=(to, JobId(u32::MAX));
+    let waiters = servers.line_waiters(server).by_number.range(range);
+    for job in waiters.map(|&(_, job)| job).collect::<Vec<_>>() {
+        context.follow_ups.push_back(FollowUp::DialOutOfTurn(server, job));
     }
 }
 

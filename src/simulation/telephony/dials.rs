@@ -38,11 +38,10 @@ impl Core<'_, '_> {
                 .unwrap_or(DialOutcome::Nobody)
         };
         match best_outcome(route.last_resorts()) {
-            DialOutcome::Nobody if self.context.assumptions.one_dispatcher => {
-                (0..self.servers.len())
-                    .map(|it| self.servers.dial_outcome_at(self.context.now, it.into()))
-                    .max()
-            }
+            DialOutcome::Nobody if let Some(dispatcher) = self.servers.dispatcher() => dispatcher
+                .servers()
+                .map(|server| self.servers.dial_outcome_at(self.context.now, server))
+                .max(),
             DialOutcome::Nobody if self.context.scenario.failover => {
                 Some(best_outcome(&self.peers_for_call(id, route)))
             }

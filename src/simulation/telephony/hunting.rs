@@ -4,43 +4,23 @@
 
 use super::load_balancing::HuntRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId};
 use crate::simulation::Core;
 
 impl Core<'_, '_> {
-    /// Returns the server that `terminal` currently uses. If clients fail over, this is the first
-    /// in its list that accepts jobs. An ideal pool, where one dispatcher controls all servers,
-    /// also considers the servers outside that list. If no server accepts jobs, or clients do not
-    /// fail over, it is the first server in the list. A standby that has taken over counts in its
-    /// primary's place.
-    pub(crate) fn server_for_terminal(&self, terminal: TerminalId) -> ServerId {
-        let servers = &self.context.scenario.terminals[terminal.index()].servers;
-        let accepts_jobs = |&server: &ServerId| self.servers[server].accepts_jobs();
-        let acting = |server| self.servers.acting_server(server);
-        let available = if self.context.assumptions.one_dispatcher {
-            self.servers.servers_starting_with(servers).map(acting).find(accepts_jobs)
-        } else if self.context.assumptions.clients_go_on {
-            servers.iter().copied().map(acting).find(accepts_jobs)
-        } else {
-            None
-        };
-        available.unwrap_or_else(|| acting(servers[0]))
-    }
-
     /// Returns the server to which job `id` would be submitted now.
     pub(crate) fn submission_server(&self, id: JobId) -> ServerId {
         let job = self.faxes.get(id);
-        let terminal = job.submitted_for;
-        if !self.context.assumptions.one_dispatcher {
-            let server = self.server_for_terminal(terminal);
-            let server = if !self.context.scenario.failover || self.servers[server].accepts_jobs() {
-                server
-            } else {
-                self.failover_peers(server, id).first().copied().unwrap_or(server)
-            };
-            return self.server_with_capacity(server, id);
+        if let Some(dispatcher) = self.servers.dispatcher() {
+            return dispatcher.submission_server(self.context.scenario, &self.servers, job);
         }
-        self.pool_submission_server(id)
+        let server = self.servers.server_for_terminal(&self.context, job.submitted_for);
+        let server = if !self.context.scenario.failover || self.servers[server].accepts_jobs() {
+            server
+        } else {
+            self.failover_peers(server, id).first().copied().unwrap_or(server)
+        };
+        self.server_with_capacity(server, id)
     }
 
     /// Returns the peers of `server` that accept jobs, in the order in which the client or caller
@@ -84,7 +64,7 @@ impl Core<'_, '_> {
             Some(server) if !self.context.assumptions.has_queue && self.servers[server].is_up() => {
                 server
             }
-            _ => self.server_for_terminal(job.terminal),
+            _ => self.servers.server_for_terminal(&self.context, job.terminal),
         }
     }
 
@@ -126,8 +106,10 @@ impl Core<'_, '_> {
             Some((server, line))
         };
         let mut found = route.servers().iter().find_map(|&server| try_server(self, server));
-        if found.is_none() && self.context.assumptions.one_dispatcher {
-            found = (0..self.servers.len()).find_map(|server| try_server(self, server.into()));
+        if found.is_none()
+            && let Some(dispatcher) = self.servers.dispatcher()
+        {
+            found = dispatcher.servers().find_map(|server| try_server(self, server));
         }
         if found.is_some() {
             return found;

@@ -57,7 +57,7 @@ impl Core<'_, '_> {
     /// queued for a number.
     pub(super) fn offer_freed_line(&mut self, server: ServerId) {
         self.offer_idle_line(server);
-        self.wake_destination_queue(server);
+        self.servers.wake_destination_queue(&mut self.context, server);
     }
 
     /// Offers an idle line to the node of `server`, if the server could use it. Without a channel,
@@ -85,7 +85,7 @@ impl Core<'_, '_> {
             self.step_node(server, Input::Usable(Part::Line));
             let probes = &mut self.servers[server].waiting_probes;
             *probes = probes.saturating_sub(served_probes);
-            if self.servers[server].lines.spare() > 0 && self.may_want_line(server) {
+            if self.servers[server].lines.spare() > 0 && self.servers.may_want_line(server) {
                 request_line_review(&mut self.servers, &mut self.context, server);
             }
         } else {
@@ -119,16 +119,14 @@ impl Core<'_, '_> {
     /// idle, those behind it get their turn.
     pub(crate) fn on_destination_free(&mut self, server: ServerId, to: FacsimileId) {
         self.dispatch_event(server, station::Event::DestinationAvailable(to));
-        if self.destination_awaiting_line(server).is_none() {
+        if self.servers.destination_awaiting_line(server).is_none() {
             return;
         }
         // The servers of a pool share the queue, so the next fax may be another one's.
-        let pool_size = if self.context.assumptions.one_dispatcher {
-            self.context.scenario.servers.len()
-        } else {
-            0
-        };
-        let idle = (0..pool_size).map(ServerId::from).find(|&it| self.can_start_dial(it));
+        let idle = self
+            .servers
+            .dispatcher()
+            .and_then(|dispatcher| dispatcher.servers().find(|&other| self.can_start_dial(other)));
         request_line_review(&mut self.servers, &mut self.context, idle.unwrap_or(server));
     }
 
@@ -137,7 +135,7 @@ impl Core<'_, '_> {
     /// has lost its line before the dial.
     #[cold]
     pub(crate) fn review_lines_for_next_fax(&mut self, server: ServerId) {
-        let node = self.node(server);
+        let node = self.servers.node(server);
         let next = node.next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
         let Some((_, job)) = next else { return };
         let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
@@ -167,7 +165,7 @@ impl Core<'_, '_> {
             return self.context.follow_ups.push_back(FollowUp::ReviewLines(server));
         }
         self.servers[server].line_reviews.is_queued = false;
-        if !self.can_start_dial(server) || !self.may_want_line(server) {
+        if !self.can_start_dial(server) || !self.servers.may_want_line(server) {
             return;
         }
         let (event, demand) = ((self.context.now, self.event_count), self.line_demand(server));
@@ -177,8 +175,9 @@ impl Core<'_, '_> {
     }
 
     fn line_demand(&self, server: ServerId) -> LineDemand {
-        let (node, station) = (self.node(server), &self.controlling_site(server).station);
-        let destination = self.destination_awaiting_line(server);
+        let (node, station) =
+            (self.servers.node(server), &self.servers.controlling_site(server).station);
+        let destination = self.servers.destination_awaiting_line(server);
         LineDemand {
             spare_lines: self.spare_lines(server),
             waiting_faxes: node.waiting_for_line(),
@@ -199,9 +198,9 @@ impl Core<'_, '_> {
         // The servers that made no use of a line that they were offered.
         let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
         while let Some(next) = self.next_server_for_line(server, &declined) {
-            let (waiting_before, spare_before) = self.waiting_faxes_and_spare_lines(next);
+            let (waiting_before, spare_before) = self.servers.waiting_faxes_and_spare_lines(next);
             self.step_node(next, Input::Usable(Part::Line));
-            let (waiting, spare) = self.waiting_faxes_and_spare_lines(next);
+            let (waiting, spare) = self.servers.waiting_faxes_and_spare_lines(next);
             if waiting >= waiting_before && spare >= spare_before {
                 declined.push(next);
             }
@@ -209,27 +208,15 @@ impl Core<'_, '_> {
         for index in 0..self.telephony.competing_servers(&server).len() {
             let server = self.telephony.competing_servers(&server)[index];
             if self.can_start_dial(server) {
-                self.wake_destination_queue(server);
+                self.servers.wake_destination_queue(&mut self.context, server);
             }
         }
-    }
-
-    fn waiting_faxes_and_spare_lines(&self, server: ServerId) -> (Option<usize>, u32) {
-        (self.node(server).waiting_for_line(), self.servers[server].lines.spare())
     }
 
     fn can_start_dial(&self, server: ServerId) -> bool {
         self.servers[server].can_call()
             && self.spare_lines(server) > 0
             && !self.is_overcommitted(server)
-    }
-
-    /// Whether a further offer of a line could make a difference to `server`. A dispatcher must
-    /// learn of every idle line, whereas a worker of a shared queue counts its lines after any offer.
-    fn may_want_line(&self, server: ServerId) -> bool {
-        let waiting = self.node(server).waiting_for_line();
-        waiting.map_or(self.context.assumptions.one_dispatcher, |waiting| waiting > 0)
-            || self.destination_awaiting_line(server).is_some()
     }
 
     /// Returns the server whose fax gets the next line and channel, among `first` and those that
@@ -241,7 +228,7 @@ impl Core<'_, '_> {
         let is_candidate = |&(_, &server): &(usize, &ServerId)| {
             self.can_start_dial(server)
                 && (server == first || trunks.tracks_channels(server))
-                && self.node(server).waiting_for_line() != Some(0)
+                && self.servers.node(server).waiting_for_line() != Some(0)
                 && !declined.contains(&server)
         };
         let rank = |&(index, &server): &(usize, &ServerId)| {
@@ -259,7 +246,7 @@ impl Core<'_, '_> {
     /// protocol cannot report this but dials by priority, offers a line to a clone of the server's
     /// protocol node to find out.
     fn next_job_for_line(&self, server: ServerId) -> Option<(u8, JobId)> {
-        let node = self.node(server);
+        let node = self.servers.node(server);
         node.next_for_line().or_else(|| {
             let mut copy = self.context.assumptions.dials_by_priority.then(|| node.clone())?;
             let mut outputs = Vec::new();
@@ -267,17 +254,6 @@ impl Core<'_, '_> {
             let job = outputs.iter().find_map(Output::job)?;
             Some((self.faxes.get(job).options.priority, job))
         })
-    }
-
-    /// Returns a free number whose queued faxes are waiting for a line of `server`.
-    fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {
-        self.controlling_site(server).station.destinations.first_awaiting_line()
-    }
-
-    fn wake_destination_queue(&mut self, server: ServerId) {
-        if let Some(to) = self.destination_awaiting_line(server) {
-            self.context.follow_ups.push_back(FollowUp::DestinationFree(server, to));
-        }
     }
 }
 

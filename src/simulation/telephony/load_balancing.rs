@@ -177,11 +177,8 @@ impl<'s> Core<'s, '_> {
     /// Returns the balancer behind the number that job `id` has dialled. An ideal pool has none,
     /// because its dispatcher finds any free line.
     fn dialled_balancer(&self, id: JobId) -> Option<usize> {
-        let balancers = self
-            .telephony
-            .balancers
-            .as_ref()
-            .filter(|_| !self.context.assumptions.one_dispatcher)?;
+        let balancers =
+            self.telephony.balancers.as_ref().filter(|_| self.servers.dispatcher().is_none())?;
         let job = self.faxes.get(id);
         let alternatives = &balancers.by_traffic[job.flow as usize];
         match dialled_number_index(alternatives.len(), job.dials) {

@@ -92,7 +92,7 @@ impl Core<'_, '_> {
         let first_dial = self.telephony.postponed.opens_at.range((id, ServerId(0))..).next();
         let server = match first_dial {
             Some((&(job, waiting_server), _))
-                if job == id && self.context.assumptions.one_dispatcher =>
+                if job == id && self.servers.have_same_node(server, waiting_server) =>
             {
                 waiting_server
             }

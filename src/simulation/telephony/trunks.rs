@@ -484,7 +484,7 @@ impl Core<'_, '_> {
         let servers = || (0..self.context.scenario.servers.len()).map(ServerId::from);
         let has_trunk_access = |server| trunks.first_if_all_down(server).is_none();
         let has_peer_that_can_call = |server| {
-            if self.context.assumptions.has_queue || self.context.assumptions.one_dispatcher {
+            if self.servers.have_common_queue(&self.context) {
                 servers().any(has_trunk_access)
             } else {
                 self.context.assumptions.knows_peers

@@ -18,38 +18,38 @@ use crate::simulation::lans::admission::AdmissionQueue;
 use crate::units::Octets;
 
 /// A waiting document: its job, and the token of its transfer.
-pub(crate) type Submission = (JobId, u32);
+pub(super) type Submission = (JobId, u32);
 
 /// The properties that the documents of a group share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct GroupKey {
-    pub(crate) server: ServerId,
-    pub(crate) session_id: Direction,
+pub(super) struct GroupKey {
+    pub(super) server: ServerId,
+    pub(super) session_id: Direction,
     /// The terminal whose list of servers applies.
-    pub(crate) submitted_for: TerminalId,
-    pub(crate) priority: u8,
-    pub(crate) size: Octets,
+    pub(super) submitted_for: TerminalId,
+    pub(super) priority: u8,
+    pub(super) size: Octets,
     /// The number of outages that had begun when the documents were queued. Until the next one,
     /// submitting them again without success changes only their position. `None` if it may have
     /// other effects even then.
-    pub(crate) outage_count: Option<u64>,
+    pub(super) outage_count: Option<u64>,
 }
 
 /// One pass over the waiting documents, in which each job has two sequence numbers of its own.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Pass {
+pub(super) struct Pass {
     /// The last sequence number that was used before the pass.
-    pub(crate) base: u64,
+    pub(super) base: u64,
 }
 
 impl Pass {
     /// Returns the sequence number of a transfer that the pass creates for `job`.
-    pub(crate) fn transfer_sequence(self, job: JobId) -> u64 {
+    pub(super) fn transfer_sequence(self, job: JobId) -> u64 {
         self.base + 2 * u64::from(job.0)
     }
 
     /// Returns the sequence number with which that transfer enters a queue.
-    pub(crate) fn queue_sequence(self, job: JobId) -> u64 {
+    pub(super) fn queue_sequence(self, job: JobId) -> u64 {
         self.transfer_sequence(job) + 1
     }
 }
@@ -95,19 +95,19 @@ impl Group {
 }
 
 /// Identifies a group for as long as it has documents.
-pub(crate) type GroupId = usize;
+pub(super) type GroupId = usize;
 
 /// The waiting documents of all servers. The `queue` that a method takes is that of the server at
 /// which the documents wait.
 #[derive(Debug, Default)]
-pub(crate) struct PoolQueue {
+pub(super) struct PoolQueue {
     groups: Slab<Group>,
     by_server: FastMap<ServerId, BTreeMap<GroupKey, GroupId>>,
     by_token: FastMap<u32, (GroupId, JobId)>,
 }
 
 impl PoolQueue {
-    pub(crate) fn push(
+    pub(super) fn push(
         &mut self,
         key: GroupKey,
         submission: Submission,
@@ -128,7 +128,7 @@ impl PoolQueue {
 
     /// Removes a document if it is waiting. If its group has moved since it entered, returns the
     /// sequence number that its transfer would have got from being submitted again.
-    pub(crate) fn remove(&mut self, token: u32, queue: &mut AdmissionQueue) -> Option<u64> {
+    pub(super) fn remove(&mut self, token: u32, queue: &mut AdmissionQueue) -> Option<u64> {
         let (id, job) = self.by_token.remove(&token)?;
         let group = &mut self.groups[id];
         let sequence = group.members.remove(&(job, token)).expect("the document is a member");
@@ -143,7 +143,7 @@ impl PoolQueue {
     }
 
     /// Moves all documents of a group to the positions that `pass` has for them.
-    pub(crate) fn move_to_back(&mut self, id: GroupId, pass: Pass) {
+    pub(super) fn move_to_back(&mut self, id: GroupId, pass: Pass) {
         let group = &mut self.groups[id];
         if !group.unmoved.is_empty() {
             group.unmoved.clear();
@@ -152,26 +152,26 @@ impl PoolQueue {
     }
 
     /// Brings the order of `queue` up to date with the moves of the groups at `server`.
-    pub(crate) fn apply_moves(&mut self, server: ServerId, queue: &mut AdmissionQueue) {
+    pub(super) fn apply_moves(&mut self, server: ServerId, queue: &mut AdmissionQueue) {
         for &id in self.by_server.get(&server).into_iter().flat_map(BTreeMap::values) {
             self.groups[id].list_first(queue);
         }
     }
 
-    pub(crate) fn groups(&self) -> impl Iterator<Item = (GroupId, &GroupKey)> {
+    pub(super) fn groups(&self) -> impl Iterator<Item = (GroupId, &GroupKey)> {
         self.groups.iter().map(|(id, group)| (id, &group.key))
     }
 
-    pub(crate) fn key(&self, id: GroupId) -> &GroupKey {
+    pub(super) fn key(&self, id: GroupId) -> &GroupKey {
         &self.groups[id].key
     }
 
-    pub(crate) fn oldest(&self, id: GroupId) -> Submission {
+    pub(super) fn oldest(&self, id: GroupId) -> Submission {
         *self.groups[id].members.first_key_value().expect("a group has a document").0
     }
 
     /// Returns the oldest document of a group that is newer than `submission`.
-    pub(crate) fn next_after(&self, id: GroupId, submission: Submission) -> Option<Submission> {
+    pub(super) fn next_after(&self, id: GroupId, submission: Submission) -> Option<Submission> {
         let newer = (Bound::Excluded(submission), Bound::Unbounded);
         self.groups[id].members.range(newer).next().map(|(next, _)| *next)
     }

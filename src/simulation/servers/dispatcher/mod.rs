@@ -1,0 +1,133 @@
+//! The ideal pool, a baseline in which one omniscient dispatcher controls all servers.
+//!
+//! `nodes` answers the questions that depend on whether each server has a node of its own.
+//! `submissions` assigns the clients' documents to servers, and keeps those that find no space in
+//! `queue`. `documents` moves stored documents between disks, instantly and at no cost.
+
+mod documents;
+mod nodes;
+mod queue;
+mod submissions;
+
+use std::cell::Cell;
+
+use super::Servers;
+use crate::ids::ServerId;
+use crate::protocol::Part;
+use crate::scenario;
+use crate::simulation::Core;
+use crate::simulation::telephony::dial_order::LineWaiters;
+use crate::station::Event;
+use crate::units::Octets;
+use queue::PoolQueue;
+
+/// The simulator's side of a central dispatcher. A run has one if its protocol declares
+/// [`one_dispatcher`](crate::protocol::Assumptions::one_dispatcher).
+#[derive(Debug)]
+pub(crate) struct Dispatcher {
+    server_count: usize,
+    /// The station that currently holds the dispatcher's node. The node moves to whichever station
+    /// is handling an event.
+    host: ServerId,
+    /// The server that is being evacuated, because it or its disk is about to fail.
+    evacuated: Option<ServerId>,
+    line_waiters: LineWaiters,
+    queue: PoolQueue,
+    bounds: SpaceBounds,
+}
+
+/// Cached bounds that avoid repeated searches for space in a full pool.
+#[derive(Debug)]
+struct SpaceBounds {
+    /// An upper bound on the free space of any server that accepts jobs. Reset to the maximum value
+    /// whenever space is freed.
+    max_free: Cell<Octets>,
+    /// A lower bound on the size of the documents waiting at their terminals.
+    min_waiting_size: Cell<Octets>,
+    /// Whether every document waiting at its terminal is queued for its fallback server, the one
+    /// used when no server has space.
+    all_at_fallback: Cell<bool>,
+}
+
+impl Dispatcher {
+    pub(super) fn new(server_count: usize) -> Self {
+        Self {
+            server_count,
+            host: ServerId(0),
+            evacuated: None,
+            line_waiters: LineWaiters::default(),
+            queue: PoolQueue::default(),
+            bounds: SpaceBounds {
+                max_free: Cell::new(Octets::new(u64::MAX)),
+                min_waiting_size: Cell::new(Octets::ZERO),
+                all_at_fallback: Cell::new(false),
+            },
+        }
+    }
+
+    /// Iterates over the servers of the pool. Any of them may take a call or a fax.
+    pub(crate) fn servers(&self) -> impl Iterator<Item = ServerId> + use<> {
+        (0..self.server_count).map(ServerId::from)
+    }
+
+    /// Iterates over the servers of the pool, starting with `preferred`.
+    pub(super) fn servers_starting_with(
+        &self,
+        preferred: &[ServerId],
+    ) -> impl Iterator<Item = ServerId> {
+        preferred.iter().copied().chain(self.servers().filter(|server| !preferred.contains(server)))
+    }
+
+    /// Returns the servers outside `hunt_group` to which its calls overflow.
+    pub(crate) fn overflow_servers(
+        &self,
+        servers: &Servers<'_>,
+        hunt_group: &[ServerId],
+    ) -> Vec<ServerId> {
+        let others = self.servers().filter(|server| !hunt_group.contains(server));
+        others.filter(|&server| !servers.is_idle_standby(server)).collect()
+    }
+
+    pub(super) fn on_space_freed(&self) {
+        self.bounds.max_free.set(Octets::new(u64::MAX));
+    }
+}
+
+impl Servers<'_> {
+    /// Returns the dispatcher, if the servers are an ideal pool.
+    pub(crate) fn dispatcher(&self) -> Option<&Dispatcher> {
+        self.dispatcher.as_deref()
+    }
+
+    /// Returns the dispatcher of servers that are known to be an ideal pool.
+    fn expect_dispatcher(&mut self) -> &mut Dispatcher {
+        self.dispatcher.as_mut().expect("the servers are an ideal pool")
+    }
+}
+
+impl Core<'_, '_> {
+    /// In an ideal pool, offers the dispatcher each idle line of a server that returns to service.
+    /// This reuses `Event::UnitRepaired`, the event for a repaired fax board.
+    pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
+        if self.servers.dispatcher.is_some() && self.servers[server].can_call() {
+            self.dispatch_event(server, Event::UnitRepaired);
+        }
+    }
+
+    /// In an ideal pool, lets the dispatcher act just before `part` fails.
+    pub(crate) fn anticipate_fault(&mut self, part: scenario::Part) {
+        let (server, part) = match part {
+            scenario::Part::Server(server) => (server, None),
+            scenario::Part::Storage(server) => (server, Some(Part::Storage)),
+            scenario::Part::Imaging(server) => (server, Some(Part::Imaging)),
+            _ => return,
+        };
+        if let Some(dispatcher) = &mut self.servers.dispatcher {
+            // The evacuation frees space on the server, which must not attract other documents.
+            dispatcher.evacuated = (part != Some(Part::Imaging)).then_some(server);
+            self.step_dispatcher_before_fault(server, part);
+            self.run_follow_ups();
+            self.servers.expect_dispatcher().evacuated = None;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! The faxes that wait for a line of a server, in its node or in the queue for their number.
+
+use super::Servers;
+use crate::ids::{FacsimileId, ServerId};
+use crate::simulation::{Context, FollowUp};
+
+impl Servers<'_> {
+    /// Returns the number of faxes in the queue from which `server` dials.
+    pub(crate) fn queued_faxes(&self, context: &Context<'_>, server: ServerId) -> u32 {
+        let queue =
+            if context.assumptions.has_queue { context.scenario.queue_id() } else { server };
+        let node = self.node(queue);
+        node.waiting_for_line().unwrap_or_else(|| node.view().waiting_for_line) as u32
+    }
+
+    pub(crate) fn waiting_faxes_and_spare_lines(&self, server: ServerId) -> (Option<usize>, u32) {
+        (self.node(server).waiting_for_line(), self[server].lines.spare())
+    }
+
+    /// Whether a further offer of a line could make a difference to `server`. A dispatcher must
+    /// learn of every idle line, whereas a worker of a shared queue counts its lines after any offer.
+    pub(crate) fn may_want_line(&self, server: ServerId) -> bool {
+        let waiting = self.node(server).waiting_for_line();
+        waiting.map_or(self.dispatcher().is_some(), |waiting| waiting > 0)
+            || self.destination_awaiting_line(server).is_some()
+    }
+
+    /// Returns a free number whose queued faxes are waiting for a line of `server`.
+    pub(crate) fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {
+        self.controlling_site(server).station.destinations.first_awaiting_line()
+    }
+
+    pub(crate) fn wake_destination_queue(&self, context: &mut Context<'_>, server: ServerId) {
+        if let Some(to) = self.destination_awaiting_line(server) {
+            context.follow_ups.push_back(FollowUp::DestinationFree(server, to));
+        }
+    }
+}
