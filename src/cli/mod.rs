@@ -121,7 +121,10 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
 
 /// Parses `arguments` and runs the subcommand that they name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
-    let arguments: Vec<_> = arguments.into_iter().collect();
+    run_command_line(arguments.into_iter().collect())
+}
+
+fn run_command_line(arguments: Vec<OsString>) -> Exit {
     #[cfg(windows)]
     if arguments.len() == 1 && output::window::is_sole_console_process() {
         return output::window::run_prompt();

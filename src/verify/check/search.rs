@@ -353,7 +353,7 @@ impl<'a> Worker<'a> {
         let mut successors = Successors::default();
         let state = &parent.state;
         let mut step_index = 0;
-        system.steps_with_buffer(state, actions, |Step { crash, action, then, .. }, next| {
+        system.steps_with_buffer(state, actions, &mut |Step { crash, action, then, .. }, next| {
             for action in [crash, Some(action), then].into_iter().flatten() {
                 successors.coverage.record(&action, &state.world);
             }

@@ -326,8 +326,8 @@ impl System {
 
     /// Calls `visit` with every enabled step and its successor state, in an order that depends only
     /// on `state`.
-    pub fn steps(&self, state: &State, visit: impl FnMut(Step, State)) {
-        self.steps_with_buffer(state, &mut Vec::new(), visit);
+    pub fn steps(&self, state: &State, mut visit: impl FnMut(Step, State)) {
+        self.steps_with_buffer(state, &mut Vec::new(), &mut visit);
     }
 
     /// Like [`System::steps`], reusing `actions` as a scratch buffer.
@@ -335,10 +335,10 @@ impl System {
         &self,
         state: &State,
         actions: &mut Vec<Action>,
-        mut visit: impl FnMut(Step, State),
+        visit: &mut dyn FnMut(Step, State),
     ) {
         state.world.enabled_into(actions);
-        let heartbeat_is_due = self.visit_heartbeats(state, &mut visit);
+        let heartbeat_is_due = self.visit_heartbeats(state, visit);
         let pending = PendingWork::new(&state.world, actions, heartbeat_is_due);
         for &action in actions.iter() {
             let Some((faults, losses)) = remaining_budgets(state, &action, &pending) else {
@@ -351,9 +351,9 @@ impl System {
                 // the plain delivery already covers them.
                 Action::Double(envelope) => {
                     let then = Some(Action::Deliver(envelope));
-                    self.visit_step(&state.world, budgets, (None, action, then), &mut visit);
+                    self.visit_step(&state.world, budgets, (None, action, then), visit);
                 }
-                _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), &mut visit),
+                _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), visit),
             }
         }
     }
@@ -365,7 +365,7 @@ impl System {
         world: &World,
         (faults, losses): (u8, u8),
         (action, then): (Action, Option<Action>),
-        visit: &mut impl FnMut(Step, State),
+        visit: &mut dyn FnMut(Step, State),
     ) {
         self.visit_step(world, (faults, losses), (None, action, then), visit);
         if let Some(faults) = faults.checked_sub(1).filter(|_| world.allows_mid_step_crashes()) {
@@ -382,7 +382,7 @@ impl System {
         world: &World,
         (faults, losses): (u8, u8),
         (crash, action, then): (Option<Action>, Action, Option<Action>),
-        visit: &mut impl FnMut(Step, State),
+        visit: &mut dyn FnMut(Step, State),
     ) {
         let mut choices = ChoiceEnumerator::default();
         loop {
@@ -407,7 +407,7 @@ impl System {
     /// Visits the delivery of each heartbeat that its receiver wants to see. Returns whether one of
     /// them changes the state. A node may want to see all heartbeats, and these must not keep every
     /// slow action waiting.
-    fn visit_heartbeats(&self, state: &State, visit: &mut impl FnMut(Step, State)) -> bool {
+    fn visit_heartbeats(&self, state: &State, visit: &mut dyn FnMut(Step, State)) -> bool {
         let State { world, faults, losses } = state;
         let mut any_has_effect = false;
         for envelope in world.effective_heartbeats() {

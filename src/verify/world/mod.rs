@@ -124,6 +124,9 @@ fn rack(assumptions: &Assumptions, servers: usize) -> Option<[ServerId; 2]> {
     (assumptions.guarantees.spans_domains && servers > 2).then_some([ServerId(0), ServerId(1)])
 }
 
+/// Sees the input and outputs of each server step.
+type StepObserver<'a> = &'a mut dyn FnMut(ServerId, &Input, &[Output]);
+
 impl World {
     /// Creates a world with all servers of `setting` started and none of its jobs submitted yet.
     /// Panics if the protocol uses a central dispatcher.
@@ -173,7 +176,7 @@ impl World {
         for id in 0..world.sites.len() {
             world.enqueue_input(id.into(), Input::Restarted);
         }
-        world.step_until_idle(|_, _, _| {}, &mut |_| 0);
+        world.step_until_idle(&mut |_, _, _| {}, &mut |_| 0);
         world
     }
 
@@ -193,7 +196,7 @@ impl World {
     pub fn apply_with(
         &mut self,
         action: &Action,
-        observer: impl FnMut(ServerId, &Input, &[Output]),
+        mut observer: impl FnMut(ServerId, &Input, &[Output]),
         mut choose: impl FnMut(u32) -> u32,
     ) -> bool {
         let is_enabled = self.is_enabled(action);
@@ -204,7 +207,7 @@ impl World {
             self.pending_crash = Some((server, point));
         } else if is_enabled {
             self.execute(*action);
-            self.step_until_idle(observer, &mut choose);
+            self.step_until_idle(&mut observer, &mut choose);
             self.update_lost_copies();
             let sites = &self.sites;
             self.dials.retain(|job, server| sites[server.index()].station.storage.has(job));
@@ -351,11 +354,7 @@ impl World {
     }
 
     /// Steps the servers until no input is left.
-    fn step_until_idle(
-        &mut self,
-        mut observer: impl FnMut(ServerId, &Input, &[Output]),
-        choose: &mut dyn FnMut(u32) -> u32,
-    ) {
+    fn step_until_idle(&mut self, observer: StepObserver<'_>, choose: &mut dyn FnMut(u32) -> u32) {
         let mut outputs = SmallVec::new();
         // An action can start with many inputs, such as one for each repaired line.
         for _ in 0..MAX_STEPS + self.pending_inputs.len() {
