@@ -33,16 +33,19 @@ impl FingerprintHasher {
         hasher.finish()
     }
 
+    #[inline]
     const fn mix_word(&mut self, word: u64) {
         self.0 = folded_multiply(self.0.rotate_left(23) ^ word, KEYS[0] | 1) ^ word.rotate_left(47);
     }
 }
 
 impl Hasher for FingerprintHasher {
+    #[inline]
     fn finish(&self) -> u64 {
         folded_multiply(self.0 ^ KEYS[1], KEYS[0] | 1)
     }
 
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
         for chunk in bytes.chunks(8) {
             let mut word = [0; 8];
@@ -51,26 +54,32 @@ impl Hasher for FingerprintHasher {
         }
     }
 
+    #[inline]
     fn write_u8(&mut self, value: u8) {
         self.mix_word(value.into());
     }
 
+    #[inline]
     fn write_u16(&mut self, value: u16) {
         self.mix_word(value.into());
     }
 
+    #[inline]
     fn write_u32(&mut self, value: u32) {
         self.mix_word(value.into());
     }
 
+    #[inline]
     fn write_u64(&mut self, value: u64) {
         self.mix_word(value);
     }
 
+    #[inline]
     fn write_usize(&mut self, value: usize) {
         self.mix_word(value as u64);
     }
 
+    #[inline]
     fn write_isize(&mut self, value: isize) {
         self.mix_word(value as u64);
     }

@@ -5,6 +5,7 @@
 //! takes the next free handle. Serialised messages and timers contain the value, not the handle.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{OnceLock, PoisonError, RwLock};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -77,6 +78,10 @@ pub(super) struct StoredValue {
     content: Content,
     /// Unset if the value has only been deserialised, so that its type is known by name alone.
     rewrite: OnceLock<Rewrite>,
+    /// Set once a visit has found no server ID, which spares later ones the way through JSON.
+    has_no_servers: AtomicBool,
+    /// The same for round numbers.
+    has_no_rounds: AtomicBool,
 }
 
 /// A value as journals store it.
@@ -121,7 +126,13 @@ impl Table {
             "the distinct values of custom messages and timers exceed 1 GiB; leave out counters and \
              other parts that never repeat, or shorten the run"
         );
-        let stored = Box::leak(Box::new(StoredValue { handle, content, rewrite: OnceLock::new() }));
+        let stored = Box::leak(Box::new(StoredValue {
+            handle,
+            content,
+            rewrite: OnceLock::new(),
+            has_no_servers: AtomicBool::new(false),
+            has_no_rounds: AtomicBool::new(false),
+        }));
         table.values.insert(handle, stored);
         stored
     }
@@ -193,14 +204,32 @@ impl StoredValue {
         usage: Usage,
         visitor: Visitor<'_>,
     ) -> &'static Self {
+        let has_nothing_to_visit = match visitor {
+            Visitor::Servers(_) => &self.has_no_servers,
+            Visitor::Rounds { .. } => &self.has_no_rounds,
+        };
+        if has_nothing_to_visit.load(Ordering::Relaxed) {
+            return self;
+        }
         let Some(mut value) = self.decode::<T>() else { return self };
+        let mut visits = 0;
         match visitor {
-            Visitor::Servers(visit) => value.servers_mut(visit),
+            Visitor::Servers(visit) => value.servers_mut(&mut |server| {
+                visits += 1;
+                visit(server);
+            }),
             Visitor::Rounds { sender, receiver, visit } => {
-                value.rounds_mut(sender, receiver, visit);
+                value.rounds_mut(sender, receiver, &mut |issuer, round| {
+                    visits += 1;
+                    visit(issuer, round);
+                });
             }
         }
-        Self::intern(usage, &value)
+        let rewritten = Self::intern(usage, &value);
+        if visits == 0 && rewritten.handle == self.handle {
+            has_nothing_to_visit.store(true, Ordering::Relaxed);
+        }
+        rewritten
     }
 }
 
