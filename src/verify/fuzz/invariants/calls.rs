@@ -40,6 +40,7 @@ pub(super) fn find_excess_calls(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Op
 /// This is checked only if the server can know that it never made the call. The protocol must be
 /// told when a requested call is not made (`takes_back_dials`). The run must also have no mid-step
 /// crashes, pauses, disk failures or second copies.
+#[inline]
 pub(super) fn find_doubt_without_call(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
     let knows_if_dialled = observer.takes_back_dials

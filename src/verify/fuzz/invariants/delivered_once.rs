@@ -6,6 +6,7 @@ use super::ObservedRun;
 use crate::simulation::JobFacts;
 use crate::verify::plurals::format_times;
 
+#[inline]
 pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
     let is_duplicate_allowed =

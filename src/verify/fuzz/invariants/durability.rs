@@ -15,6 +15,7 @@ pub(super) fn find_settled_loss(run: &ObservedRun<'_>) -> Option<String> {
 }
 
 /// Reports an accepted job that has no outcome yet, but of which no copy remains.
+#[inline]
 pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let is_gone = job.accepted && job.outcome.is_none() && has_no_copy(run, job);
     (is_gone && !is_loss_allowed(run) && !run.is_result_in_transit(job.id))
@@ -43,6 +44,7 @@ pub(super) fn is_loss_allowed(run: &ObservedRun<'_>) -> bool {
 
 /// Reports an accepted job that the loss of one failure domain would destroy, although nothing has
 /// kept a peer outside the domains of its holders from storing a copy.
+#[inline]
 pub(super) fn find_copies_in_one_domain(
     run: &ObservedRun<'_>,
     job: &JobFacts<'_>,

@@ -27,22 +27,27 @@ use crate::verify::ledger::DOUBT_HAS_CAUSE;
 #[deprecated]
 pub use crate::compat::verify_fuzz_invariants::*;
 
-/// Checks one job and describes the violation, if any.
-type JobCheck = fn(&ObservedRun<'_>, &JobFacts<'_>) -> Option<String>;
+/// Checks the invariants of one job. This runs for every job after every event, so the checks are
+/// called directly, and those of a call only if there is one.
+fn check_job(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Result<(), Violation> {
+    to_result(NO_JOB_LOST, durability::find_violation(run, job))?;
+    to_result(REPORTED_ONCE, reported_once::find_violation(run, job))?;
+    to_result(DELIVERED_ONCE, delivered_once::find_violation(run, job))?;
+    if run.server_in_call(job.id).is_some() {
+        to_result(REQUESTS_ARE_VALID, valid_requests::find_violation(run, job))?;
+        to_result(SEND_WINDOW_RESPECTED, calls::find_call_outside_window(run, job))?;
+        to_result(DIAL_LIMIT_RESPECTED, calls::find_excess_calls(run, job))?;
+    }
+    to_result(DOUBT_HAS_CAUSE, calls::find_doubt_without_call(run, job))?;
+    to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(run, job))
+}
 
-/// The per-job checks, each with the name of its invariant.
-const JOB_CHECKS: [(&str, JobCheck); 8] = [
-    (NO_JOB_LOST, durability::find_violation),
-    (REPORTED_ONCE, reported_once::find_violation),
-    (DELIVERED_ONCE, delivered_once::find_violation),
-    (REQUESTS_ARE_VALID, valid_requests::find_violation),
-    (SEND_WINDOW_RESPECTED, calls::find_call_outside_window),
-    (DIAL_LIMIT_RESPECTED, calls::find_excess_calls),
-    (DOUBT_HAS_CAUSE, calls::find_doubt_without_call),
-    (COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain),
-];
+/// Turns the description that a check returns into a violation of `invariant`.
+fn to_result(invariant: &'static str, description: Option<String>) -> Result<(), Violation> {
+    description.map_or(Ok(()), |what| Err(Violation { law: invariant, what }))
+}
 
-/// Checks the run as a whole and describes the violation, if any. Unlike a `JobCheck`, it also
+/// Checks the run as a whole and describes the violation, if any. Unlike [`check_job`], it also
 /// covers finished jobs, which the simulation has removed from its job list.
 type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
 
@@ -57,16 +62,10 @@ const RUN_CHECKS: [(&str, RunCheck); 5] = [
 /// Checks the invariants that must hold after every event, including the protocol's own.
 pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
     for (invariant, check) in RUN_CHECKS {
-        if let Some(description) = check(run) {
-            return Err(Violation { law: invariant, what: description });
-        }
+        to_result(invariant, check(run))?;
     }
     for job in run.jobs() {
-        for (invariant, check) in JOB_CHECKS {
-            if let Some(description) = check(run, &job) {
-                return Err(Violation { law: invariant, what: description });
-            }
-        }
+        check_job(run, &job)?;
     }
     run.observer().ledger.check()?;
     let Some(protocol) = run.observer().custom_protocol else { return Ok(()) };

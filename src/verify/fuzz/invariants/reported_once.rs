@@ -6,6 +6,7 @@ use super::ObservedRun;
 use crate::protocol::CallResult;
 use crate::simulation::JobFacts;
 
+#[inline]
 pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
     let observer = run.observer();
     // After an outage, one server may know a result of which another can only say that it is unknown.
