@@ -217,3 +217,8 @@ mod trace;
 pub mod units;
 pub mod verify;
 pub mod what_if;
+
+/// The allocator of the `faxsim` executable, with which the unit tests run faster.
+#[cfg(all(test, feature = "cli"))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
