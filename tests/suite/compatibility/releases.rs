@@ -6,12 +6,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use faxsim::record::revision::REVISION;
 use tempfile::TempDir;
 
 use crate::support::{programs, repository};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 4] = ["bd33768", "ce3e518", "46c1795", "69334d15"];
+const RELEASES: [&str; 5] = ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -45,6 +46,10 @@ impl ReleaseFiles {
 
     fn read(&self, name: &str) -> String {
         fs::read_to_string(self.path(name)).expect(name)
+    }
+
+    fn json(&self, name: &str) -> serde_json::Value {
+        serde_json::from_str(&self.read(name)).expect(name)
     }
 
     /// Runs `program` in the folder, asserts that it exits with `exit_code`, and returns its
@@ -160,13 +165,13 @@ fn studies_are_merged_to_the_same_results() {
 
 /// A study's revision is the version number of the simulator's behaviour when its runs were made.
 /// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
-/// more. Every revision that a stored study does record is older than the current one, so `compare`
-/// refuses to extend such a study.
+/// more. It refuses to extend a study that records an older revision.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
     let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
     for files in releases() {
-        let has_old_revision = files.read("study/study.json").contains("\"revision\"");
+        let revision = files.json("study/study.json")["revision"].as_u64();
+        let has_old_revision = revision.is_some_and(|revision| revision < REVISION.into());
         files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
         files.faxsim("merge study", 0);
         // There are two policies, with two stored replications each, or three if the study was
@@ -178,15 +183,43 @@ fn studies_are_extended_unless_their_revision_differs() {
 
 #[test]
 fn failover_folder_is_merged_to_the_same_results() {
-    let files = ReleaseFiles::new("69334d15");
-    let tables = ["failover/failures.csv", "failover/backlog.csv"];
-    let originals = tables.map(|table| files.read(table));
-    for table in tables {
-        fs::remove_file(files.path(table)).expect("the file exists");
+    for (release, folder) in
+        [("69334d15", "failover"), ("980094f6", "failover"), ("980094f6", "decision")]
+    {
+        let files = ReleaseFiles::new(release);
+        let tables = ["failures.csv", "backlog.csv"].map(|table| format!("{folder}/{table}"));
+        let read_tables = || tables.each_ref().map(|table| files.read(table));
+        let originals = read_tables();
+        for table in &tables {
+            fs::remove_file(files.path(table)).expect("the file exists");
+        }
+        // Exit code 1 says that a failure misses a target.
+        files.faxsim(&format!("merge {folder}"), 1);
+        assert_eq!(read_tables(), originals, "{release}/{folder}");
     }
-    // Exit code 1 says that a failure misses a target.
-    files.faxsim("merge failover", 1);
-    assert_eq!(tables.map(|table| files.read(table)), originals);
+}
+
+#[test]
+fn saved_searches_of_every_kind_are_resumed_without_further_runs() {
+    let files = ReleaseFiles::new("980094f6");
+    let plan = "plan busy.toml --replications 10 --target outgoing.delivery_time.mean<=2min";
+    let failover = "failover busy.toml --for 1\u{a0}h --replications 2";
+    let searches = [
+        (plan, "--choose fax.lines=1..3 --out plan", "plan/journal-0-of-1.csv", 0),
+        (plan, "--also 20\u{a0}%\u{a0}more --out capacity", "capacity/plan-runs.jsonl", 0),
+        (
+            plan,
+            "--choose fax.lines=1..3 --choose sip.channels=1..4 --out designs",
+            "designs/plan-runs.jsonl",
+            0,
+        ),
+        (failover, "--report decision", "decision/journal-0-of-1.csv", 1),
+    ];
+    for (command, options, runs, exit_code) in searches {
+        let original = files.read(runs);
+        files.faxsim(&format!("{command} {options}"), exit_code);
+        assert!(files.read(runs) == original, "{runs} has changed");
+    }
 }
 
 /// The stored runs have an older model revision, so a command that made another run would fail.
@@ -287,9 +320,10 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 3] = [
+    let commits: [(_, &[&str]); 4] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
+        ("980094f6", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -299,6 +333,15 @@ fn live_journals_are_replayed() {
         let replayed = files.faxsim("replay live", 0);
         assert!(replayed.contains(&format!(" {step_count} steps")), "{replayed}");
     }
+}
+
+/// These journals name the type of the replicated records by the Rust path that it had then.
+#[test]
+fn journals_with_two_copies_match_the_simulation() {
+    let files = ReleaseFiles::new("980094f6");
+    assert!(files.read("live-two-copies/servers/front/journal").contains("::RecordMessage"));
+    let replayed = files.faxsim("replay live-two-copies", 0);
+    assert!(replayed.contains("match the simulation"), "{replayed}");
 }
 
 /// The servers of this run keep two copies by a protocol that has since been replaced.
@@ -319,8 +362,7 @@ fn only_another_revision_excuses_a_journal_that_cannot_be_reproduced() {
     let files = ReleaseFiles::new("a4aa317");
     let replayed = files.faxsim("replay live --format json", 0);
     assert!(replayed.contains("An earlier model revision wrote it"), "{replayed}");
-    fs::write(files.path("live/revision"), format!("{}\n", faxsim::record::revision::REVISION))
-        .unwrap();
+    fs::write(files.path("live/revision"), format!("{REVISION}\n")).unwrap();
     files.faxsim("replay live", 1);
 }
 
@@ -380,4 +422,25 @@ fn protocol_written_for_69334d15_can_be_run_and_checked() {
     files.run(&program, command_line, 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     files.run(&program, "check --rules ring", 1);
+}
+
+#[test]
+fn protocol_written_for_980094f6_can_be_run_and_checked() {
+    let (files, program) = (ReleaseFiles::new("980094f6"), programs::example("compat-980094f6"));
+    files.run(&program, "run ring.toml --out ring", 0);
+    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
+    files.run(&program, "check --rules ring", 1);
+}
+
+#[test]
+fn python_node_of_980094f6_matches_its_golden_record_and_counterexample() {
+    if !programs::is_installed("python3") {
+        return;
+    }
+    let files = ReleaseFiles::new("980094f6");
+    let node = "--node ring=python3\u{a0}node.py";
+    let passed = files.faxsim(&format!("test ring.toml {node}"), 0);
+    assert!(passed.contains("1 passed"), "{passed}");
+    let replayed = files.faxsim(&format!("replay ring.log {node}"), 1);
+    assert!(replayed.contains("none skipped"), "{replayed}");
 }

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::process::{Command, Stdio};
 use std::time::Duration;
-use std::{env, fs, thread};
+use std::{fs, thread};
 
 use faxsim::scenario::{self, Overrides};
 use faxsim::units::Span;
@@ -12,23 +12,16 @@ use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};
-use crate::support::repository;
+use crate::support::{programs, repository};
 
 const RING: &str = include_str!("../../../../examples/node.py");
 const PYTHON_NODE: &str = "ring=python3 node.py";
-
-/// Returns whether `program` can be run. Tests that need a missing one are skipped, except under CI.
-fn is_installed(program: &str) -> bool {
-    let is_installed = Command::new(program).arg("--version").output().is_ok();
-    assert!(is_installed || env::var_os("CI").is_none(), "{program} must be installed under CI");
-    is_installed
-}
 
 /// Creates a folder with `source` as `node.py`, if Python is installed.
 fn with_node(source: &str) -> Option<TestDir> {
     let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}"));
     fs::write(dir.path("node.py"), source).unwrap();
-    is_installed("python3").then_some(dir)
+    programs::is_installed("python3").then_some(dir)
 }
 
 fn fixed_ring() -> String {
@@ -118,7 +111,9 @@ fn python_and_rust_agree_on_many_scenarios() {
 
 #[test]
 fn javascript_behaves_like_python() {
-    let Some(dir) = with_node(&fixed_ring()).filter(|_| is_installed("node")) else { return };
+    let Some(dir) = with_node(&fixed_ring()).filter(|_| programs::is_installed("node")) else {
+        return;
+    };
     let javascript = format!("ring=node {}", fixture("ring.mjs"));
     dir.run(arguments("check --policy ring", &javascript)).expect_success();
     for scenario in generated_scenarios(1..4) {
