@@ -12,7 +12,7 @@ pub(crate) use statistic::{Comparison, Statistic, Unit, Verdict};
 use self::recorder::CallRecorder;
 use crate::call_logs::{Direction, ObservedCall};
 use crate::scenario::{Overrides, Scenario, ScenarioError, SiteLog, SiteSummary, parse};
-use crate::simulation::{Observer, Simulation};
+use crate::simulation::Simulation;
 use crate::units::{Span, Time};
 
 /// The seeds of the model's runs.

@@ -54,7 +54,7 @@ fn message_loss_affects_one_direction_only() {
     };
     assert_eq!(script.sim.state.observer.0.iter().filter(is_loss).count(), 1);
     // The scenario's only disturbance has affected one message.
-    assert_eq!(script.sim.core_mut().disturbed(), [1]);
+    assert_eq!(script.sim.disturbed(), [1]);
 }
 
 #[test]
