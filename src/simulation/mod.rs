@@ -1,11 +1,14 @@
 //! One simulation run: connects the protocol nodes (the state machine on each server), the network
 //! models and the event engine.
 //!
-//! A [`Simulation`] has four subsystems that own their state: `telephony` (the PSTN and its calls),
-//! `lans` (LAN transfers), `faxes` (jobs and their outcomes) and `faults`. The `servers` connect
-//! them: each server is a [`crate::station`] (a node plus its resources), whose effects update the
-//! subsystems. The cost of handling an event does not depend on the size of the rest of the
-//! network.
+//! A [`Simulation`] has five subsystems that own their state: `telephony` (the PSTN and its calls),
+//! `lans` (LAN transfers), `faxes` (jobs and their outcomes), `faults` and `servers`. Each server
+//! is a [`crate::station`] (a node plus its resources), whose effects update the other subsystems.
+//! The cost of handling an event does not depend on the size of the rest of the network.
+//!
+//! Work within one subsystem is a method of that subsystem, which gets the clock and the event
+//! queue through a `Context`. Work that spans subsystems or notifies the observer is a method of
+//! `Core`, the run with the type of its observer erased.
 //!
 //! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine.
 //!
@@ -229,7 +232,8 @@ struct RunState<'s, O: ?Sized> {
     event_count: u64,
     /// The start of the current measurement period.
     measured_since: Time,
-    /// Sees each event before `observer` does, without the cost of a dynamic call.
+    /// Sees each event before `observer` does, without the cost of a dynamic call. It gets no calls
+    /// of [`Observer::step`] and [`Observer::after_event`].
     collector: Option<Box<MetricsCollector>>,
     /// Whether `observer` needs to be called at all.
     is_observed: bool,

@@ -87,7 +87,7 @@ impl Faxes {
         } else {
             let distribution =
                 context.scenario.documents[job.document as usize].holding_time.as_ref()?;
-            let mut stream = self.job_streams().holding_time.at(u64::from(id.0), 1);
+            let mut stream = self.job_streams.holding_time.at(u64::from(id.0), 1);
             let total = Span::from_secs_f64(distribution.sample(&mut stream));
             stream.fold_into(&mut context.digest);
             self.get_mut(id).call_time = Some(total);
@@ -117,7 +117,7 @@ impl Faxes {
         if spec.busy + spec.no_answer == 0.0 {
             return FarEndResponse::Answer;
         }
-        let mut stream = self.job_streams().far_end_busy.at(u64::from(job.0), attempt);
+        let mut stream = self.job_streams.far_end_busy.at(u64::from(job.0), attempt);
         let sample = stream.unit_open();
         stream.fold_into(digest);
         if sample < spec.busy {

@@ -21,7 +21,7 @@ impl Faxes {
         if is_waiting && job.dials == 0 && job.outcome.is_none() {
             job.is_wait_suspended = true;
             // `false` subtracts one from the number of waiting documents.
-            self.update_waiting(now, false);
+            self.stats.update_waiting(now, false);
         }
     }
 
@@ -30,7 +30,7 @@ impl Faxes {
         let job = self.get_mut(id);
         if std::mem::take(&mut job.is_wait_suspended) {
             job.ready_at = job.ready_at.map(|ready_at| (ready_at + duration).min(now));
-            self.update_waiting(now, true);
+            self.stats.update_waiting(now, true);
         }
     }
 

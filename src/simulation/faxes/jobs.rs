@@ -63,9 +63,9 @@ pub(crate) struct Job {
     /// The pages, as indices into the pages of the document type.
     pub(crate) pages: SmallVec<[u16; 12]>,
     /// The line holding time of a call with all pages, if the scenario or a call log specifies it.
-    pub(crate) call_time: Option<Span>,
+    pub(super) call_time: Option<Span>,
     /// The row of a replayed log that has further [calls](crate::scenario::LoggedCalls) of the job.
-    pub(crate) log_row: Option<u32>,
+    pub(super) log_row: Option<u32>,
     pub(crate) calls: CallHistory,
     /// The encoding of the pages.
     pub(crate) coding: Coding,
@@ -82,7 +82,7 @@ pub(crate) struct Job {
     /// Whether the fax's next call has been counted as one that a trunk could not carry.
     pub(crate) has_found_no_channel: bool,
     /// Whether the wait for the first call is suspended because a line is in turnaround for it.
-    pub(crate) is_wait_suspended: bool,
+    pub(super) is_wait_suspended: bool,
     /// The start of the wait for the first call: when the document was encoded or entered the
     /// shared queue. If a server later fetches the document from that queue and encodes it, this
     /// time is moved later by as long as that takes, which does not count as waiting.
@@ -103,7 +103,7 @@ pub(crate) struct Job {
     /// Whether the job counts towards the backlog.
     pub(crate) is_in_backlog: bool,
     /// The breakdown of the job's time up to [`Job::stored_at`].
-    pub(crate) spent_until_stored: TimeByCause,
+    pub(super) spent_until_stored: TimeByCause,
     pub(crate) attribution: Attribution,
     /// The reason to report if the job ends undelivered.
     pub(crate) failure_reason: Option<FailureReason>,

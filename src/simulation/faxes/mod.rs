@@ -3,6 +3,7 @@
 //!
 //! - `traffic`, `replay` and `multi_recipient` generate jobs, and `day_volumes` makes days differ.
 //! - `jobs` holds the state of each job, and `references` decides when a job can be removed.
+//! - `copies`, `dial_waits`, `calls` and `logged_outcomes` follow a job through disks and calls.
 //! - `submissions`, `referrals` and `reading` model the clients: how they submit faxes, are
 //!   redirected to another server, and fetch received faxes.
 //! - `causes`, `root_causes`, `attribution` and `backlog` attribute delays and failures to their
@@ -61,7 +62,7 @@ pub(crate) struct JobStreams {
     /// Samples whether a fax has a wrong number.
     pub(crate) wrong_number: KeyedStreams,
     /// Samples the call duration, if the document type gives a distribution for it.
-    pub(crate) holding_time: KeyedStreams,
+    holding_time: KeyedStreams,
     /// Samples the peer that a client or caller tries first when its server is unavailable.
     pub(crate) failover_peer: KeyedStreams,
     /// Samples whether and where a call drops.

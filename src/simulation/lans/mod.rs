@@ -104,13 +104,13 @@ impl Lans {
     ) {
         let load = context.scenario.lans[lan.index()].other_traffic[stage as usize].load;
         self.with_lan_model(context, |lans, now, sink| {
-            lans.set_other_traffic(now, lan, load, sink)
+            lans.set_other_traffic(now, lan, load, sink);
         });
     }
 
     /// Returns the failed LAN or bridge on the path between two LANs, if any.
     pub(crate) fn failed_hop(&self, from: LanId, to: LanId) -> Option<Part> {
-        self.model().failed_hop(from, to)
+        self.model.failed_hop(from, to)
     }
 
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.

@@ -26,13 +26,13 @@ use crate::units::Octets;
 pub(crate) struct Transfer {
     pub(crate) from: Node,
     pub(crate) to: Node,
-    pub(crate) octets: Octets,
+    pub(super) octets: Octets,
     pub(crate) payload: Payload,
     /// Keeps the message's job alive.
     job_ref: Option<JobRef>,
     /// Whether only the document's header (the job's metadata) is sent, because the receiver
     /// already has the image.
-    pub(crate) header_only: bool,
+    pub(super) header_only: bool,
     /// The session, identified by its sender and receiver.
     pub(crate) session_id: Direction,
     /// Orders transfers by creation.

@@ -235,7 +235,7 @@ impl Core<'_, '_> {
 
     /// Lets the dispatcher act just before `part` of `server` fails. If `part` is `None`, the whole
     /// server is about to fail.
-    pub(crate) fn step_dispatcher_before_fault(&mut self, server: ServerId, part: Option<Part>) {
+    pub(super) fn step_dispatcher_before_fault(&mut self, server: ServerId, part: Option<Part>) {
         let first_action = self.step_state.actions.len();
         self.dispatch_event(server, Event::FaultImminent(part));
         // This step is not reported to observers, so discard its random choices.

@@ -25,15 +25,13 @@ pub(crate) mod timers;
 use std::ops::{Index, IndexMut};
 
 use slab::Slab;
-
 use smallvec::SmallVec;
 
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
 use crate::ids::{LanId, ServerId};
 use crate::protocol::{Node, ServerSetup};
-use crate::scenario;
-use crate::scenario::{PeerTopology, Scenario};
+use crate::scenario::{self, PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;

@@ -39,7 +39,7 @@ pub(crate) struct Site {
     /// Statistics of the disk space in use.
     pub(crate) occupancy: Occupancy,
     /// The largest disk capacity among the server's peers.
-    pub(crate) max_peer_capacity: Octets,
+    pub(super) max_peer_capacity: Octets,
     pub(crate) imaging: ImageProcessor,
     /// The scheduled end of the current image processing, if any.
     pub(crate) imaging_event: Option<EventKey>,
@@ -47,7 +47,7 @@ pub(crate) struct Site {
     /// processor.
     pub(crate) imaging_jobs: Slab<JobRef>,
     /// Keeps alive the jobs for which the station has data or reservations.
-    pub(crate) job_refs: FastMap<JobId, JobRef>,
+    pub(super) job_refs: FastMap<JobId, JobRef>,
     pub(crate) lines: TrunkGroup,
     pub(crate) behaviour: ServerBehaviour,
     /// Whether the server's behaviour changes the order of its dials.
@@ -55,7 +55,7 @@ pub(crate) struct Site {
     /// The probe calls that have found no line. If there are any, the next line is offered to the
     /// node before any fax.
     pub(crate) waiting_probes: u32,
-    pub(crate) line_waiters: LineWaiters,
+    pub(super) line_waiters: LineWaiters,
     pub(crate) dial_preparations: DialPreparations,
     pub(crate) capabilities: Capabilities,
     /// How long the server takes to check the state of its own resources.
@@ -82,7 +82,7 @@ pub(crate) struct Site {
     /// The IDs of the calls from peers whose current page is waiting for disk space here.
     pub(crate) calls_awaiting_space: Vec<u32>,
     /// If this site is the shared queue, the servers waiting for space on its disk.
-    pub(crate) store_waiters: Vec<ServerId>,
+    pub(super) store_waiters: Vec<ServerId>,
     pub(crate) is_permanently_down: bool,
     /// While the server is down or paused, keeps in memory the jobs that its journal (its durable
     /// log) may mention.

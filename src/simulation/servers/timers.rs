@@ -112,7 +112,7 @@ impl Core<'_, '_> {
         // the fax is now waiting for a line.
         match timer {
             Timer::Redial(job) if self.context.is_shared_queue(server) => {
-                self.start_dial_wait(server, job)
+                self.start_dial_wait(server, job);
             }
             Timer::Redial(job) if self.servers.queues_for_all(&self.context, server) => {
                 self.record_line_wait(server, job);

@@ -56,7 +56,7 @@ pub(crate) struct Call {
     pub(crate) answered_at: Option<Time>,
     pub(crate) stage: CallStage,
     /// The point at which the call will drop by itself, if it will.
-    pub(crate) drop_point: Option<DropPoint>,
+    pub(super) drop_point: Option<DropPoint>,
     /// Set when the call drops by itself, rather than through a failed part.
     pub(super) dropped_by: Option<DropCause>,
     /// The event at which the trunk cuts the call.
@@ -76,7 +76,7 @@ pub(crate) struct Call {
     /// The failed component (such as a trunk or a disk) that blocked or dropped the call.
     pub(crate) failed_part: Option<Part>,
     /// The reason that the server could not store the fax, if it dropped the call for that reason.
-    pub(crate) storage_obstacle: Option<Obstacle>,
+    pub(super) storage_obstacle: Option<Obstacle>,
 }
 
 impl Call {
@@ -167,7 +167,7 @@ pub(crate) enum ChannelSource {
 /// The state of a facsimile, or of a group of identical ones.
 #[derive(Debug)]
 pub(crate) struct FacsimileState {
-    pub(crate) idle_lines: u32,
+    pub(super) idle_lines: u32,
     /// Documents waiting for one of the facsimile's lines.
     pub(crate) waiting: VecDeque<JobId>,
     /// Whether the machine is switched off or out of order.

@@ -37,16 +37,15 @@ impl Core<'_, '_> {
                 .max()
                 .unwrap_or(DialOutcome::Nobody)
         };
-        match best_outcome(route.last_resorts()) {
-            DialOutcome::Nobody if let Some(dispatcher) = self.servers.dispatcher() => dispatcher
-                .servers()
-                .map(|server| self.servers.dial_outcome_at(self.context.now, server))
-                .max(),
-            DialOutcome::Nobody if self.context.scenario.failover => {
-                Some(best_outcome(&self.peers_for_call(id, route)))
-            }
-            outcome => Some(outcome),
+        let outcome = best_outcome(route.last_resorts());
+        if outcome != DialOutcome::Nobody {
+            outcome
+        } else if let Some(dispatcher) = self.servers.dispatcher() {
+            dispatcher.unanswered_dial_outcome(&self.servers, self.context.now)
+        } else if self.context.scenario.failover {
+            best_outcome(&self.peers_for_call(id, route))
+        } else {
+            DialOutcome::Nobody
         }
-        .unwrap_or(DialOutcome::Nobody)
     }
 }

@@ -264,7 +264,7 @@ impl Telephony {
         match input {
             Input::CallEnded { end: CallEnd::NotDialled, .. } => true,
             Input::Usable(Part::Line) => false,
-            _ => self.trunks().has_multi_channel_calls(),
+            _ => self.trunks.has_multi_channel_calls(),
         }
     }
 

@@ -16,9 +16,10 @@ use crate::ids::ServerId;
 use crate::protocol::Part;
 use crate::scenario;
 use crate::simulation::Core;
+use crate::simulation::observer::DialOutcome;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::{Octets, Time};
 use queue::PoolQueue;
 
 /// The simulator's side of a central dispatcher. A run has one if its protocol declares
@@ -86,6 +87,12 @@ impl Dispatcher {
     ) -> Vec<ServerId> {
         let others = self.servers().filter(|server| !hunt_group.contains(server));
         others.filter(|&server| !servers.is_idle_standby(server)).collect()
+    }
+
+    /// Returns the outcome that came closest to an answer, for a call that no server answered.
+    pub(crate) fn unanswered_dial_outcome(&self, servers: &Servers<'_>, now: Time) -> DialOutcome {
+        let outcomes = self.servers().map(|server| servers.dial_outcome_at(now, server));
+        outcomes.max().unwrap_or(DialOutcome::Nobody)
     }
 
     pub(super) fn on_space_freed(&self) {
