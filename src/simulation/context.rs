@@ -63,11 +63,13 @@ impl<'s> Context<'s> {
     }
 
     /// Queues `input` for `server`, behind the other follow-ups of this instant.
+    #[inline]
     pub(super) fn enqueue_input(&mut self, server: ServerId, input: Input) {
         self.follow_ups.push_back(FollowUp::Step(server, input));
     }
 
     /// Whether `server` is the shared queue rather than a fax server.
+    #[inline]
     pub(super) fn is_shared_queue(&self, server: ServerId) -> bool {
         server.index() >= self.scenario.servers.len()
     }
@@ -84,6 +86,7 @@ impl<'s> Context<'s> {
 
     /// Returns the ID of the shared queue if `server` must reserve space in its store. Reservations
     /// are made only if the protocol is told how transfers end.
+    #[inline]
     pub(super) fn shared_store_of(&self, server: ServerId) -> Option<ServerId> {
         (self.assumptions.has_queue && self.reports_how_transfers_end())
             .then(|| self.scenario.queue_id())

@@ -16,6 +16,7 @@ use crate::units::{Octets, Span};
 impl Faxes {
     /// Returns the `Departure` that represents, in the trace, the fax that `call` carries between a
     /// server and a facsimile.
+    #[inline]
     pub(crate) fn fax_departure(&self, call: &Call) -> Departure {
         let (job, server) = (call.job(), Node::Server(call.server));
         let (terminal, facsimile) = (self.get(job).terminal, self.get(job).facsimile);
@@ -39,6 +40,7 @@ impl Faxes {
     /// Whether `server` must keep the pages of a dropped call because the facsimile will send the
     /// rest in its next call. This applies only to a protocol without session feedback (reports of
     /// how calls ended). Such a protocol forgets a dropped call and would delete the pages.
+    #[inline]
     pub(crate) fn keeps_pages_for_next_call(
         &self,
         context: &Context<'_>,
@@ -57,6 +59,7 @@ impl Faxes {
 
     /// Returns whether `job` waits for a call of this `kind`. It does not for a control message, nor
     /// for its second copy once it has been accepted.
+    #[inline]
     pub(crate) fn delays_job(&self, kind: CallKind, job: JobId) -> bool {
         match kind {
             CallKind::Handover(message) => {
@@ -71,6 +74,7 @@ impl Faxes {
 
     /// Returns the holding time for the next call of job `id`, if the scenario specifies one,
     /// scaled to the fraction of pages still to be sent.
+    #[inline]
     pub(crate) fn remaining_holding_time(
         &mut self,
         context: &mut Context<'_>,
@@ -104,6 +108,7 @@ impl Faxes {
     }
 
     /// Samples the facsimile's response to dial number `attempt` of `job`.
+    #[inline]
     pub(crate) fn sample_far_end_response(
         &self,
         digest: &mut Digest,
@@ -131,6 +136,7 @@ impl Faxes {
 
     /// Clears the current call of `job` if it is still `call_id`. A newer call may have replaced
     /// it.
+    #[inline]
     pub(crate) fn detach_call(&mut self, call_id: u32, job: JobId) {
         let current_call = &mut self.get_mut(job).call;
         if *current_call == Some(call_id) {
@@ -139,6 +145,7 @@ impl Faxes {
     }
 
     /// Describes the latest dial for job `id`.
+    #[inline]
     pub(crate) fn latest_dial(
         &self,
         id: JobId,

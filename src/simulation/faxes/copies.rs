@@ -37,12 +37,14 @@ impl Faxes {
         context.send_session_feedback([(to, input)]);
     }
 
+    #[inline]
     pub(crate) fn has_shared_image(&self, id: JobId) -> bool {
         self.get(id).image_group.count > 1
     }
 
     /// Returns the ID of the image of job `id`: that of the first job sharing it, usually `id`
     /// itself.
+    #[inline]
     pub(crate) fn image_id(&self, id: JobId) -> JobId {
         self.get(id).image_group.first
     }

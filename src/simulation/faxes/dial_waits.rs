@@ -7,6 +7,7 @@ use crate::units::{Span, Time};
 impl Faxes {
     /// Ends the wait for the first call: the call starts, a server fetches the job from the shared
     /// queue, or the job ends without a call.
+    #[inline]
     pub(crate) fn end_dial_wait(&mut self, now: Time, id: JobId) {
         self.suspend_dial_wait(now, id);
         self.get_mut(id).is_wait_suspended = false;
@@ -14,6 +15,7 @@ impl Faxes {
 
     /// Suspends the wait for the first call, because a line is in turnaround for it. That is line
     /// time, not waiting time.
+    #[inline]
     pub(crate) fn suspend_dial_wait(&mut self, now: Time, id: JobId) {
         let job = self.get_mut(id);
         let is_waiting =

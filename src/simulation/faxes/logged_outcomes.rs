@@ -27,6 +27,7 @@ impl Faxes {
     }
 
     /// Returns the far end's response to an attempt of `job` that fails in the log.
+    #[inline]
     pub(super) fn logged_response(&self, job: JobId, attempt: u32) -> Option<FarEndResponse> {
         Some(match self.logged_failure(job, attempt)?.result {
             CallResult::Busy => FarEndResponse::Busy,
@@ -37,6 +38,7 @@ impl Faxes {
 
     /// Returns the logged duration of the current attempt of `job`, if that attempt is never
     /// answered and stays in `stage`.
+    #[inline]
     pub(crate) fn logged_dial_time(
         &self,
         kind: CallKind,

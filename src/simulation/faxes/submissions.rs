@@ -28,6 +28,7 @@ impl Core<'_, '_> {
 
 impl Faxes {
     /// Makes the sending terminal release its copy of the document.
+    #[inline]
     pub(crate) fn release_client_copy(&mut self, id: JobId) {
         // `set_submission` returns the previous state.
         if self.set_submission(id, SubmissionState::Released) != SubmissionState::Released {

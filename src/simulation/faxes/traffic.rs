@@ -324,6 +324,7 @@ impl Faxes {
 
     /// If the flow has a finite population of senders, schedules an idle sender's next document
     /// after a think time.
+    #[inline]
     pub(super) fn schedule_after_think_time(&mut self, context: &mut Context<'_>, flow_index: u32) {
         let spec = &context.scenario.traffic[flow_index as usize];
         if let Arrivals::Sources { think_time, .. } = &spec.arrivals {

@@ -69,6 +69,7 @@ impl Lans {
     ///
     /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
     /// Documents submitted by terminals are never disturbed.
+    #[inline]
     fn match_disturbance(
         &mut self,
         context: &Context<'_>,

@@ -114,6 +114,7 @@ impl Lans {
     }
 
     /// Calls `action` with the LAN model, the current time and a sink for the model's events.
+    #[inline]
     pub(crate) fn with_lan_model(
         &mut self,
         context: &mut Context<'_>,

@@ -19,6 +19,7 @@ impl Servers<'_> {
 
     /// Whether a further offer of a line could make a difference to `server`. A dispatcher must
     /// learn of every idle line, whereas a worker of a shared queue counts its lines after any offer.
+    #[inline]
     pub(crate) fn may_want_line(&self, server: ServerId) -> bool {
         let waiting = self.node(server).waiting_for_line();
         waiting.map_or(self.dispatcher().is_some(), |waiting| waiting > 0)
@@ -26,10 +27,12 @@ impl Servers<'_> {
     }
 
     /// Returns a free number whose queued faxes are waiting for a line of `server`.
+    #[inline]
     pub(crate) fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {
         self.controlling_site(server).station.destinations.first_awaiting_line()
     }
 
+    #[inline]
     pub(crate) fn wake_destination_queue(&self, context: &mut Context<'_>, server: ServerId) {
         if let Some(to) = self.destination_awaiting_line(server) {
             context.follow_ups.push_back(FollowUp::DestinationFree(server, to));

@@ -171,12 +171,14 @@ impl<'s> Servers<'s> {
         }
     }
 
+    #[inline]
     pub(crate) fn storage(&self, server: ServerId) -> &Storage {
         &self[server].station.storage
     }
 
     /// Signals that space was freed at `server`, or that its admission queue may be able to
     /// advance. Waiting work resumes after the other actions pending at this instant.
+    #[inline]
     pub(crate) fn notify_space_freed(&self, context: &mut Context<'_>, server: ServerId) {
         if let Some(dispatcher) = &self.dispatcher {
             dispatcher.on_space_freed();
@@ -185,6 +187,7 @@ impl<'s> Servers<'s> {
     }
 
     /// Returns the node of `server`, or the dispatcher in an ideal pool.
+    #[inline]
     pub(crate) fn node(&self, server: ServerId) -> &DynNode {
         self.controlling_site(server).station.node()
     }

@@ -26,6 +26,7 @@ impl Servers<'_> {
     /// Returns the size of the largest document that can be submitted to `server`. The document
     /// must fit on the server's own disk. It must also fit on the disk of the shared queue if there
     /// is one, or else on some peer's disk if the protocol keeps a second copy.
+    #[inline]
     pub(crate) fn max_document_size(&self, context: &Context<'_>, server: ServerId) -> Octets {
         let capacity = |server: ServerId| self.storage(server).capacity();
         let own_capacity = capacity(server);
@@ -63,6 +64,7 @@ impl Servers<'_> {
 
     /// Returns whether transfers to `server` fail immediately because it is down. Applies only to
     /// protocols that are told about session errors, which the patent's protocol is not.
+    #[inline]
     pub(crate) fn refuses_connections(&self, context: &Context<'_>, server: ServerId) -> bool {
         context.reports_how_transfers_end() && !self[server].is_up()
     }
@@ -108,6 +110,7 @@ impl Servers<'_> {
     /// also considers the servers outside that list. If no server accepts jobs, or clients do not
     /// fail over, it is the first server in the list. A standby that has taken over counts in its
     /// primary's place.
+    #[inline]
     pub(crate) fn server_for_terminal(
         &self,
         context: &Context<'_>,

@@ -70,6 +70,7 @@ impl Core<'_, '_> {
 impl Servers<'_> {
     /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
     /// any. Otherwise registers `server` as waiting for space and returns `false`.
+    #[inline]
     fn check_store_space(
         &mut self,
         context: &Context<'_>,
@@ -94,6 +95,7 @@ impl Servers<'_> {
 
     /// Lets the servers waiting for space in `store` retry. The order rotates, so that each gets to
     /// be first.
+    #[inline]
     pub(crate) fn wake_store_waiters(&mut self, context: &mut Context<'_>, store: ServerId) {
         let waiters = &mut self[store].store_waiters;
         if !waiters.is_empty() {

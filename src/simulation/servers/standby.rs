@@ -165,6 +165,7 @@ impl Servers<'_> {
 
     /// Returns the server that has the calls and clients of `server`: the standby that has taken
     /// over from it, or else that server itself.
+    #[inline]
     pub(crate) fn acting_server(&self, server: ServerId) -> ServerId {
         let replaces = |standby: &&StandbyState| standby.phase == Phase::Active { primary: server };
         self.standbys.iter().find(replaces).map_or(server, |standby| standby.server)

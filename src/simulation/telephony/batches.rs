@@ -125,6 +125,7 @@ impl Core<'_, '_> {
 }
 
 /// Opens a batch for a call to `to` that has just got a line, if `server` batches such calls.
+#[inline]
 pub(crate) fn open_batch(
     servers: &mut Servers<'_>,
     context: &mut Context<'_>,

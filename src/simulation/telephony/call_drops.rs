@@ -318,6 +318,7 @@ impl Core<'_, '_> {
 }
 
 /// Returns where the server of `call` will stop, if a crash has left it with a wrong page count.
+#[inline]
 fn lost_position(faxes: &Faxes, call: &Call) -> Option<DropPoint> {
     let last_page = faxes.get(call.job()).calls.stops_after(call.server)?;
     let (page, delay) = match last_page {

@@ -675,6 +675,7 @@ impl Telephony {
     /// Schedules the end of the call's current stage. This event runs before other kinds of event
     /// at the same instant, so that an ending call frees its line for one that starts at the same
     /// time.
+    #[inline]
     pub(crate) fn schedule_call_step(
         &mut self,
         context: &mut Context<'_>,
@@ -688,12 +689,14 @@ impl Telephony {
 
     /// Returns the ID that the next call will get, which is needed to seize lines before the call
     /// exists.
+    #[inline]
     pub(crate) fn next_call_id(&self) -> u32 {
         self.calls.next_id()
     }
 }
 
 /// Returns the first stage of a newly dialled call, and its duration.
+#[inline]
 fn first_stage(
     servers: &Servers<'_>,
     scenario: &Scenario,

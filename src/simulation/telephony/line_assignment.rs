@@ -260,6 +260,7 @@ impl Core<'_, '_> {
 impl Telephony {
     /// Whether a step with `input` may put a fax at the head of the queue while a line that it could
     /// use is idle.
+    #[inline]
     pub(crate) fn may_leave_line_idle(&self, input: &Input) -> bool {
         match input {
             Input::CallEnded { end: CallEnd::NotDialled, .. } => true,

@@ -66,6 +66,7 @@ impl Core<'_, '_> {
 impl Telephony {
     /// Returns the V.34 rate of the machine at the far end of `job`, if it has V.34. The sample
     /// depends on the job alone, so every attempt meets the same machine, under every policy.
+    #[inline]
     fn sample_machine(
         &self,
         digest: &mut Digest,

@@ -31,6 +31,7 @@ impl Servers<'_> {
 
     /// Returns the site that holds the node of `server` and its queues of faxes for each
     /// destination.
+    #[inline]
     pub(crate) fn controlling_site(&self, server: ServerId) -> &Site {
         &self[self.dispatcher().map_or(server, |dispatcher| dispatcher.host)]
     }

@@ -110,6 +110,7 @@ impl Dispatcher {
 
 impl Servers<'_> {
     /// Takes a document out of the admission queue of `server`, if it is there.
+    #[inline]
     pub(crate) fn leave_admission_queue(
         &mut self,
         sessions: &mut Sessions,
