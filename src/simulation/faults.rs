@@ -201,7 +201,7 @@ impl Core<'_, '_> {
                     self.context.queue.push(at, SimEvent::Fault { fault: index });
                 }
                 FaultSchedule::Random { .. } => {
-                    self.faults.schedule_next_failure(&mut self.context, index)
+                    self.faults.schedule_next_failure(&mut self.context, index);
                 }
                 FaultSchedule::Outputs { numbers, .. } => {
                     // A central dispatcher, which controls all servers as one pool, never fails.
@@ -537,12 +537,12 @@ impl Core<'_, '_> {
             scenario::Part::Server(server) => self.stop_server(server),
             scenario::Part::Lan(lan) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-                    lans.set_lan_up(now, lan, false, sink)
+                    lans.set_lan_up(now, lan, false, sink);
                 });
             }
             scenario::Part::Bridge(bridge) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-                    lans.set_bridge_up(now, bridge, false, sink)
+                    lans.set_bridge_up(now, bridge, false, sink);
                 });
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, false),
@@ -571,12 +571,12 @@ impl Core<'_, '_> {
             scenario::Part::Server(server) => self.start_server(server),
             scenario::Part::Lan(lan) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-                    lans.set_lan_up(now, lan, true, sink)
+                    lans.set_lan_up(now, lan, true, sink);
                 });
             }
             scenario::Part::Bridge(bridge) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-                    lans.set_bridge_up(now, bridge, true, sink)
+                    lans.set_bridge_up(now, bridge, true, sink);
                 });
             }
             scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, true),

@@ -467,11 +467,11 @@ impl Core<'_, '_> {
             SimEvent::SpacedArrival { flow } => self.generate_document(flow),
             SimEvent::Lan(event) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-                    lans.handle(now, event, sink)
+                    lans.handle(now, event, sink);
                 });
             }
             SimEvent::BackgroundTraffic { lan, stage } => {
-                self.lans.on_background_traffic(&mut self.context, lan, stage)
+                self.lans.on_background_traffic(&mut self.context, lan, stage);
             }
             SimEvent::CallStep { call } => self.on_call_step(call),
             SimEvent::TurnaroundEnds { turnaround } => self.on_turnaround_ended(turnaround),
@@ -488,11 +488,11 @@ impl Core<'_, '_> {
             SimEvent::SendWindowOpens => self.on_send_window_open(),
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
             SimEvent::BackgroundCall { trunk } => {
-                self.telephony.on_background_call(&mut self.context, trunk)
+                self.telephony.on_background_call(&mut self.context, trunk);
             }
             SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),
             SimEvent::TrunkAdmitsCalls { trunk } => {
-                self.telephony.review_call_rate(&mut self.context, trunk)
+                self.telephony.review_call_rate(&mut self.context, trunk);
             }
             SimEvent::CallTimeLimit { call } => self.on_call_time_limit(call),
             SimEvent::Overdue { job } => self.on_client_expiry(job),
@@ -545,7 +545,7 @@ impl Core<'_, '_> {
                 None => self.on_transfer_arrived(token),
             },
             FollowUp::Congestion(lan, congested) => {
-                self.lans.on_congestion_changed(&mut self.context, lan, congested)
+                self.lans.on_congestion_changed(&mut self.context, lan, congested);
             }
             FollowUp::SpaceFreed(server) => self.on_space_freed(server),
             FollowUp::Resubmit(job) => self.resubmit_if_needed(job),

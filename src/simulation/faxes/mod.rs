@@ -58,7 +58,7 @@ pub(crate) struct JobStreams {
     /// Samples whether and when a remote caller retries.
     redial: KeyedStreams,
     /// Samples whether the remote fax machine is busy or does not answer.
-    pub(crate) far_end_busy: KeyedStreams,
+    far_end_busy: KeyedStreams,
     /// Samples whether a fax has a wrong number.
     pub(crate) wrong_number: KeyedStreams,
     /// Samples the call duration, if the document type gives a distribution for it.

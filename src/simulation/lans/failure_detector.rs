@@ -551,7 +551,7 @@ impl Lans {
                 Some(HeartbeatArrival::ReportedByLan) => {
                     self.with_lan_model(context, |model, now, sink| {
                         model.cancel(now, FIRST_GROUP_TOKEN + index as u32, sink);
-                    })
+                    });
                 }
                 Some(HeartbeatArrival::Implicit(_)) | None => {}
             }

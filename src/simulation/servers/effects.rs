@@ -34,7 +34,7 @@ impl Core<'_, '_> {
                 match input {
                     Input::Coded(job) => self.start_dial_wait(server, job),
                     Input::Usable(Part::Line) => {
-                        request_line_review(&mut self.servers, &mut self.context, server)
+                        request_line_review(&mut self.servers, &mut self.context, server);
                     }
                     Input::Restarted => {
                         self.context.follow_ups.push_back(FollowUp::JournalReplayed(server));
@@ -92,7 +92,7 @@ impl Core<'_, '_> {
             StationEffect::Lost(job) => self.on_document_lost_with_disk(server, job),
             StationEffect::SpaceFreed => self.servers.notify_space_freed(&mut self.context, server),
             StationEffect::SharedStoreFull => {
-                self.servers.wait_for_store_space(self.context.scenario, server)
+                self.servers.wait_for_store_space(self.context.scenario, server);
             }
 
             StationEffect::Answer(job) => self.answer_call(job),

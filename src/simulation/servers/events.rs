@@ -294,7 +294,7 @@ impl Core<'_, '_> {
                 return self.release_holds_of(job);
             }
             Output::Disarm(Timer::Redial(job)) => {
-                self.telephony.review_hold(&mut self.context, server, job)
+                self.telephony.review_hold(&mut self.context, server, job);
             }
             Output::Discard(job)
                 if self.faxes.keeps_pages_for_next_call(&self.context, server, job) =>

@@ -338,10 +338,8 @@ impl Core<'_, '_> {
             // If the call has a fixed length and is not simulated page by page, annotate the trace
             // now. The departure itself is reported only when that time has passed.
             if times.upfront_duration().is_some() {
-                self.annotate(
-                    job,
-                    AnnotationKind::TimedCall(self.faxes.fax_departure(&self.telephony[call_id])),
-                );
+                let departure = self.faxes.fax_departure(&self.telephony[call_id]);
+                self.annotate(job, AnnotationKind::TimedCall(departure));
             }
         }
         if let Some(participants) = self.telephony.calls[call_id].participants() {
