@@ -245,7 +245,7 @@ impl Live {
         // A sweep shows its own progress bar.
         let mut bar = (!self.sweep).then(|| TimeProgress::new(scenario));
         let has_diverged = supervisor.divergence_flag();
-        let mut run = Simulation::new(scenario, &mut *supervisor as &mut dyn Observer);
+        let mut run = Simulation::new(scenario, &mut *supervisor);
         while !has_diverged.get() && !runner::is_interrupted() {
             let until = match self.speed {
                 None => end,

@@ -148,6 +148,11 @@ impl<O: Observer> Simulation<'_, O> {
         })
     }
 
+    /// Returns the IDs of [`Self::servers`], without the cost of describing each.
+    pub(crate) fn server_ids(&self) -> impl Iterator<Item = ServerId> {
+        self.state.servers.ids()
+    }
+
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
         self.state.servers.node_states()

@@ -50,7 +50,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
         return Err(Failure::interrupted());
     }
     let end = end_time(&scenario, &checked_run);
-    let mut simulation = Simulation::new(&scenario, &mut journals as &mut dyn Observer);
+    let mut simulation = Simulation::new(&scenario, &mut journals);
     while simulation.advance(end) {}
     drop(simulation);
     let steps_compared = journals.steps_compared;

@@ -30,8 +30,8 @@ pub(in crate::verify::fuzz) fn has_no_copy(run: &ObservedRun<'_>, job: &JobFacts
 
 /// Returns the number of disks that have failed or belong to permanently crashed servers.
 pub(in crate::verify::fuzz) fn lost_disk_count(run: &ObservedRun<'_>) -> u32 {
-    let servers = (0..run.servers().count()).map(ServerId::from);
-    let dead_server_count = servers.filter(|&server| run.is_gone_for_good(server)).count() as u32;
+    let dead_server_count =
+        run.server_ids().filter(|&server| run.is_gone_for_good(server)).count() as u32;
     run.observer().storages_failed + dead_server_count
 }
 

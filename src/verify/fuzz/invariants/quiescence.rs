@@ -85,7 +85,7 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
         job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
     };
     let stranded_count = run.jobs().filter(is_stranded).count();
-    let has_dead_server = (0..run.servers().count()).any(|id| run.is_gone_for_good(id.into()));
+    let has_dead_server = run.server_ids().any(|server| run.is_gone_for_good(server));
     let servers = run.servers().enumerate().map(|(index, facts)| (ServerId::from(index), facts));
     servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
         let name = run.name_of(id);
