@@ -128,7 +128,8 @@ fn published_transcripts_match_actual_output() {
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
 /// shortened form.
-const TESTED_ELSEWHERE: [&str; 3] = [
+const TESTED_ELSEWHERE: [&str; 4] = [
+    "faxsim compare scenarios/office-1993.toml --report study",
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",
     "faxsim test tests/scenarios/reference --full",
@@ -212,8 +213,10 @@ fn every_documented_command_works() {
     let pages = fs::read_dir(repository().join("docs"))
         .expect("docs")
         .map(|entry| entry.expect("the directory entry is readable").path());
-    let pages: Vec<_> =
+    let mut pages: Vec<_> =
         pages.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
+    // `sizing_guide_commands_print_the_documented_output` runs these, and checks their output too.
+    pages.retain(|page| !page.ends_with("sizing.md"));
     let half = pages.len() / 2;
     std::thread::scope(|scope| {
         for pages_of_thread in [&pages[..half], &pages[half..]] {

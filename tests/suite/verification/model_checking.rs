@@ -20,6 +20,7 @@ use faxsim::verify::log::ChosenAction;
 use faxsim::verify::mutants::MutantSetup;
 use faxsim::verify::walk;
 use faxsim::verify::world::{Action, Budget, Envelope, JobSpec, Payload, Setting, World};
+use rustc_hash::FxHashSet;
 
 fn hardened() -> Rules {
     hardened_with(HardenedSettings::default())
@@ -460,7 +461,7 @@ fn swapping_symmetric_servers_preserves_successors() {
             id_dependent_states += 1;
             return;
         }
-        let expected: HashSet<State> =
+        let expected: FxHashSet<State> =
             successors.iter().map(|(_, next)| swap_servers(next)).collect();
         let actual = successors_of(&system, &swap_servers(state)).into_iter().map(|(_, next)| next);
         assert_eq!(expected, actual.collect());
@@ -494,7 +495,7 @@ fn fingerprints_do_not_collide() {
 /// have no successors.
 fn for_each_state(system: &System, mut visit: impl FnMut(&State, &[(Step, State)])) {
     let mut frontier = system.roots();
-    let mut visited: HashSet<State> = frontier.iter().cloned().collect();
+    let mut visited: FxHashSet<State> = frontier.iter().cloned().collect();
     while let Some(state) = frontier.pop() {
         let is_valid = invariants::check_safety(&state.world).is_ok();
         let successors = if is_valid { successors_of(system, &state) } else { Vec::new() };

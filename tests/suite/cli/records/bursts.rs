@@ -133,18 +133,26 @@ impl Traffic {
 }
 
 /// Returns the fewest lines on which less than 1 % of `calls` are lost.
+///
+/// Each call takes the first free one of unlimited lines. With only `n` lines, exactly those calls
+/// would be lost that go beyond the first `n`, so one pass answers for every `n`.
 fn lines_needed(calls: &[Call]) -> usize {
-    let is_too_few = |lines: &usize| {
-        let (mut free_from, mut lost) = (vec![0.0; *lines], 0);
-        for (start, duration) in calls {
-            match free_from.iter_mut().find(|free_from| **free_from <= *start) {
-                Some(free_from) => *free_from = start + duration,
-                None => lost += 1,
-            }
+    const MAX_LINES: usize = 1_000;
+    let (mut free_from, mut carried) = ([0.0; MAX_LINES], [0; MAX_LINES]);
+    for &(start, duration) in calls {
+        let mut line = 0;
+        while free_from[line] > start {
+            line += 1;
         }
-        lost * 100 >= calls.len()
-    };
-    (0..200).collect::<Vec<_>>().partition_point(is_too_few)
+        free_from[line] = start + duration;
+        carried[line] += 1;
+    }
+    let (mut lines, mut lost) = (0, calls.len());
+    while lost * 100 >= calls.len() {
+        lost -= carried[lines];
+        lines += 1;
+    }
+    lines
 }
 
 /// Returns `calls` as they are dialled if they queue for `lines` lines.
