@@ -1,7 +1,7 @@
 //! The model revision: a number that is incremented whenever a change to the simulator alters the
 //! results of existing scenarios. All stored results carry it, so that results of different models
-//! are never mixed. The tests in `tests/suite/compatibility/revisions.rs` fail if the results change and the number
-//! does not.
+//! are never mixed. The tests in `tests/suite/compatibility/revisions.rs` fail if the results
+//! change and the number does not.
 
 /// The current model revision.
 ///

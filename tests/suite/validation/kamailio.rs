@@ -1,5 +1,5 @@
 //! Compares the routing of hunt groups with calls recorded through a real Kamailio by the script
-//! `measure`. Three servers `a`, `b` and `c` get the same calls in both.
+//! `tests/kamailio/measure`. Three servers `a`, `b` and `c` get the same calls in both.
 
 use faxsim::simulation::{DialOutcome, Observer, TraceEvent};
 use faxsim::units::Time;

@@ -1,4 +1,4 @@
-//! Compares faxsim with a real HylaFAX. The rig in `rig/` stages a scenario on real servers and
+//! Compares faxsim with a real HylaFAX. The rig in `tests/hylafax` stages a scenario on real servers and
 //! records the calls; these tests simulate the same scenario and compare it with the recording.
 //!
 //! The profile's constants were taken from the runs in `calibration/`. The runs in `validation/`

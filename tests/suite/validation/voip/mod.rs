@@ -1,5 +1,5 @@
-//! Compares simulated calls over a lossy trunk with the recorded calls of `validation.csv`, which
-//! were measured after the model's constants were fixed. `README.md` describes the measurements.
+//! Compares simulated calls over a lossy trunk with recorded ones, which were measured after the
+//! model's constants were fixed. `tests/voip/README.md` describes the measurements.
 
 mod study;
 
