@@ -64,6 +64,11 @@ impl Command {
         }
     }
 
+    /// Whether this has the arguments and input of `earlier`, in whichever version of the program.
+    pub(crate) fn repeats(&self, earlier: &Self) -> bool {
+        self.words == earlier.words && self.blake3 == earlier.blake3
+    }
+
     /// Returns the command line, quoted for a shell.
     pub fn line(&self) -> String {
         let args = self.words.iter().map(|arg| shell_quote(arg));

@@ -218,7 +218,7 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
     // An empty command marks an unfinished folder, which any command may replace.
     match origin {
         Some(origin)
-            if !force && !origin.command.words.is_empty() && origin.command != *command =>
+            if !force && !origin.command.words.is_empty() && !command.repeats(&origin.command) =>
         {
             refuse(
                 "contains the output of a different command; choose another folder or use --force",
