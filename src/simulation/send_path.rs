@@ -5,7 +5,7 @@
 //! Between these stages, the [`station`] (a server's protocol node plus its resources) decides what
 //! happens next; see [`effects`](super::servers::effects). Messages and documents cross the LANs in
 //! [`messages`](super::lans::messages). Incoming faxes use the same call handling. Failures are
-//! handled in `submissions`, `calls`, `handover` and `faults`.
+//! handled in `faxes::submissions`, `telephony::calls`, `servers::handover` and `faults`.
 
 use super::faxes::causes::failure_reason_for;
 use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};

@@ -1,4 +1,6 @@
 //! The integration tests, built as one binary so that they are linked once and run in parallel.
+//! Only the files in `standalone` are binaries of their own.
+//!
 //! Tests that are slow, or that check numbers and images in the docs, are ignored by default; the
 //! script `.ci/full` runs them.
 
