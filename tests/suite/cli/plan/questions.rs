@@ -1,4 +1,4 @@
-//! Checks that faxsim gives the known answer to each user question in `tests/fixtures/questions.toml`.
+//! Checks that faxsim gives the known answer to each user question in `tests/questions.toml`.
 
 use std::fs;
 use std::process::Command;
@@ -63,10 +63,9 @@ fn check_question(question: &Question) -> Option<String> {
 #[test]
 #[ignore = "takes a minute or two"]
 fn every_question_gets_the_known_answer() {
-    let file: QuestionFile = toml::from_str(
-        &fs::read_to_string(repository().join("tests/fixtures/questions.toml")).unwrap(),
-    )
-    .unwrap();
+    let file: QuestionFile =
+        toml::from_str(&fs::read_to_string(repository().join("tests/questions.toml")).unwrap())
+            .unwrap();
     let failures: Vec<_> = file.question.iter().filter_map(check_question).collect();
     assert!(
         failures.is_empty(),
