@@ -205,8 +205,8 @@ fn published_hylafax_crashes() {
                 Some(error) => format!("agree | {error:.1} s"),
                 None => "differ | ".to_owned(),
             };
-            let (folder, title) = (run.folder.display(), &run.experiment.title);
-            let link = format!("[{name}](../{folder}/scenario.toml)");
+            let title = &run.experiment.title;
+            let link = format!("[{name}](../tests/hylafax/{kind}/{name}/scenario.toml)");
             writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
         }
         doc_figures::check_section("docs/accuracy.md", &format!("crash-{kind}"), &table);

@@ -4,7 +4,7 @@ use super::comparison::{Comparison, Pair};
 use super::experiment::Profile;
 use super::plot::{self, Panel};
 use super::{CHOPPED, RETRIED, RecordedRun, TIMED, VALIDATION};
-use crate::support::doc_figures;
+use crate::support::{doc_figures, repository};
 
 const PAGE: &str = "docs/accuracy.md";
 
@@ -38,8 +38,9 @@ fn table(runs: &[RecordedRun], compare: impl Fn(&RecordedRun) -> Comparison<'_>)
         }
         let unprofiled = run.compare(Profile::Default).mean_completion_time().error();
         let name = run.folder.file_name().unwrap().display();
+        let folder = run.folder.strip_prefix(repository()).unwrap().display();
         let cells = [
-            format!("[{name}](../{}/scenario.toml)", run.folder.display()),
+            format!("[{name}](../{folder}/scenario.toml)"),
             run.experiment.title.clone(),
             count(comparison.pair(|timeline| timeline.dials.len())),
             delivered,
