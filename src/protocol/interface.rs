@@ -173,8 +173,9 @@ impl CallEnd {
 pub enum Timer {
     /// Timeout for the peers' answers to this job's request for help.
     Answers(JobId),
-    /// Timeout for a peer's answer to the request to transfer this job over the PSTN
-    /// ([`Message::LineUse`]).
+    /// If the node [confirms dials](super::Assumptions::confirms_dials), the driver's notice that it
+    /// holds a line for this job; such a node must not arm it. Otherwise the timeout for a peer's
+    /// answer to [`Message::LineUse`].
     LineUse(JobId),
     /// Time to dial this job's number: for a retry, for a deferred first attempt, or [out of
     /// turn](super::Protocol::waits_for_line).

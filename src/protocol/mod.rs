@@ -75,8 +75,8 @@ pub use message::{
 };
 pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
-pub(crate) use retries::FailedAttempts;
 pub use retries::RetryPolicy;
+pub(crate) use retries::{FailedAttempts, FaxAttempts};
 pub use rules::{PatentSettings, RankedSettings, Rules};
 pub use setup::ServerSetup;
 pub(crate) use truncation::OfferLimits;

@@ -68,7 +68,36 @@ impl FailedAttempts {
         let delay = policy.delay_after(result);
         self.total += 1;
         self.connected += u32::from(!matches!(result, CallResult::Busy | CallResult::NoAnswer));
-        (self.total < policy.dials && self.connected < policy.tries).then_some(delay)
+        self.allows_retry(policy).then_some(delay)
+    }
+
+    const fn allows_retry(self, policy: &RetryPolicy) -> bool {
+        self.total < policy.dials && self.connected < policy.tries
+    }
+}
+
+/// The failed calls of one fax at all servers together. A header has no field for this count, so the
+/// driver keeps it, and lets the fax expire when a server schedules a retry beyond the limits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct FaxAttempts {
+    failures: FailedAttempts,
+    /// Whether some of the failures may be missing from the count of the server that has the fax.
+    has_uncounted: bool,
+}
+
+impl FaxAttempts {
+    pub(crate) fn record(&mut self, result: CallResult, policy: &RetryPolicy) {
+        self.failures.record(result, policy);
+    }
+
+    /// Notes that no single server sees all the failures.
+    pub(crate) const fn hand_over(&mut self) {
+        self.has_uncounted = true;
+    }
+
+    /// Returns whether a limit is reached that the server may not see by itself.
+    pub(crate) const fn needs_expiry(self, policy: &RetryPolicy) -> bool {
+        self.has_uncounted && !self.failures.allows_retry(policy)
     }
 }
 

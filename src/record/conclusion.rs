@@ -112,7 +112,8 @@ impl<'a> FindingsTable<'a> {
         let study_metric = &self.plan.metrics[metric];
         (
             harm_rank(&study_metric.name).unwrap_or(HARM_METRICS.len()),
-            study_metric.better.is_none(),
+            // Servers of different sizes are not meant to carry equal traffic.
+            study_metric.better.is_none() || study_metric.name == "jain.carried",
             metric,
         )
     }

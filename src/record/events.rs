@@ -418,6 +418,8 @@ pub(crate) enum AnnotationKind {
     Call(JobId, CallFact),
     /// This trunk has dropped the call of the [`TraceEvent::CallOver`] that follows.
     DroppedByTrunk(TrunkId),
+    /// A caller has found all lines busy, and one of them was sending the fax of a peer.
+    BlockedByPeerFax,
     /// A fax has got through with errors in a page.
     Damaged(JobId),
     /// A fax is accepted without its second copy.
@@ -438,7 +440,7 @@ pub(crate) enum AnnotationKind {
     },
 }
 
-/// A fact about the calls for a fax.
+/// A fact about the calls, copies or result of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CallFact {
     /// A server has asked its driver to dial.
@@ -449,6 +451,10 @@ pub(crate) enum CallFact {
     Delivered,
     /// The client has got this result for the first time.
     Reported(crate::protocol::CallResult),
+    /// The fax is gone, and its client has no result.
+    NeverReported,
+    /// A disk with the document has failed.
+    CopyLost,
 }
 
 /// The beginning or the end of a turnaround, in which a line is busy before or after a call.

@@ -25,6 +25,8 @@ pub(crate) struct RunFindings {
     pub(crate) disks_filled_by: Option<Cause>,
     /// The parts that went down only with a failure domain, and its name.
     pub(crate) failed_domains: Vec<(Part, String)>,
+    /// The incoming calls that got a busy signal while a line was sending the fax of a peer.
+    pub(crate) blocked_by_peer_faxes: u64,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,
 }

@@ -51,6 +51,8 @@ pub struct ExtendedMetrics {
     pub(crate) referred: u64,
     /// Runs only: faults whose trigger was not reached.
     pub(crate) untriggered_faults: u64,
+    /// Runs only: faxes that were in doubt at least once.
+    pub(crate) faxes_in_doubt: u64,
     /// Runs only: the faxes that were lost, duplicated, failed or late, the outages, and their
     /// causes.
     pub(crate) findings: RunFindings,

@@ -375,7 +375,8 @@ fn describe_value(study_metric: &StudyMetric, value: &str) -> String {
         "abandoned" => format!("has {value} {noun} fail after acceptance on average"),
         "blocked" => format!("blocks {value} of faxes"),
         "late" => format!("has {value} late {noun} on average"),
-        "jain.carried" => format!("has a load-balancing fairness of {value}"),
+        "jain.carried" => format!("has an evenness of carried traffic of {value}"),
+        "jain.line_utilisation" => format!("has a load-balancing fairness of {value}"),
         // The adjective is as long as the name's direction prefix, such as `outgoing.`, so the
         // slice skips that prefix.
         name if &name[direction_adjective(name).len()..] == "delivery_time.mean" => {
@@ -426,7 +427,8 @@ pub(crate) fn metric_heading(name: &str) -> String {
         "delivery_time.p50" => format!("median {direction}delivery time"),
         "delivery_time.p95" => format!("95th percentile {direction}delivery time"),
         "delivery_time.p99" => format!("99th percentile {direction}delivery time"),
-        "jain.carried" => "load-balancing fairness (1 = even)".to_owned(),
+        "jain.carried" => "evenness of carried traffic (1 = equal)".to_owned(),
+        "jain.line_utilisation" => "load-balancing fairness (1 = even)".to_owned(),
         "line.utilisation" => "line utilisation".to_owned(),
         "calls.busy" => "blocking probability".to_owned(),
         "calls.incoming.answered" => "incoming calls answered".to_owned(),

@@ -119,12 +119,29 @@ pub(crate) fn describe_causes(
         .harmful_outages()
         .take(max_outages)
         .map(|it| describe_outage(it, record, findings));
-    harms.chain(outages).collect()
+    harms.chain(describe_lent_lines(findings)).chain(outages).collect()
+}
+
+/// Names the price of load sharing, if callers have paid it.
+fn describe_lent_lines(findings: &RunFindings) -> Option<String> {
+    let has_lost_callers = findings
+        .harms
+        .iter()
+        .any(|harm| matches!(harm.reason, HarmReason::Failure(FailureReason::CallerBusy)));
+    let calls = pluralise(findings.blocked_by_peer_faxes, "incoming call", "incoming calls");
+    (has_lost_callers && findings.blocked_by_peer_faxes > 0).then(|| {
+        format!(
+            "{calls} got a busy signal while lines were sending the faxes of other servers. \
+             Raise `own-lines` to keep lines free for callers; outgoing faxes then wait longer."
+        )
+    })
 }
 
 /// Returns the number of sentences that [`describe_causes`] yields without limits.
 pub(crate) fn cause_count(findings: &RunFindings) -> usize {
-    findings.harms.len() + findings.harmful_outages().count()
+    findings.harms.len()
+        + findings.harmful_outages().count()
+        + usize::from(describe_lent_lines(findings).is_some())
 }
 
 /// Returns whether `component` froze for a while but never went down. One matching entry is enough,

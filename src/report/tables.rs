@@ -393,8 +393,8 @@ impl MetricTables {
 
     fn load_balance_line(&self) -> String {
         format!(
-            "Load balance (Jain's index, 1 is even): carried traffic {}, pages {}, disk {}\n",
-            self.format_metric("jain.carried", format::index),
+            "Load balance (Jain's index, 1 is even): line utilisation {}, pages {}, disk {}\n",
+            self.format_metric("jain.line_utilisation", format::index),
             self.format_metric("jain.pages", format::index),
             self.format_metric("jain.storage", format::index),
         )

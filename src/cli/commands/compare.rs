@@ -53,9 +53,8 @@ const EXAMPLES: &str = "  faxsim compare office.toml
 /// `seed` is the internal name of the `patent` policy, not a random seed.
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
 
-/// The metrics shown by default. `doubled` counts duplicated faxes, and `jain.carried` is Jain's
-/// fairness index of the traffic that the servers carry.
-const DEFAULT_METRICS: [&str; 8] = [
+/// The metrics shown by default. `doubled` counts duplicated faxes.
+const DEFAULT_METRICS: [&str; 9] = [
     "refused",
     "abandoned",
     "lost",
@@ -64,6 +63,7 @@ const DEFAULT_METRICS: [&str; 8] = [
     "takeovers",
     "delivery_time.p95",
     "jain.carried",
+    "jain.line_utilisation",
 ];
 
 /// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard

@@ -477,6 +477,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::DroppedByTrunk(_)
             | AnnotationKind::Damaged(_)
+            | AnnotationKind::BlockedByPeerFax
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::Backlog(_)
             | AnnotationKind::Referred(_) => {}

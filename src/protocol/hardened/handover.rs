@@ -23,7 +23,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let (should_adopt, carries_doubt) = (self.should_evacuate(), !self.is_replicating());
         let is_relay = self.is_replicating() && self.job(id).is_some_and(|job| !job.accepted);
         self.load_progress(id);
-        self.enlist(id, helper);
+        self.enlist_receiver(id, helper);
         self.server.selection_state.record_helper(self.settings.choose, helper);
         // If this server took the job over from `helper`, no takeover notice is needed any more. A
         // peer that has offered to help with the job already knows that it no longer owns the job.
@@ -46,10 +46,20 @@ impl<O: Outbox> StepContext<'_, O> {
         let message = job.document_message(link.round, purpose, carries_doubt);
         let is_outbound = job.as_outbound().is_some();
         self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
+        self.decline_offers(id, 0);
         self.relay_pending_page(id);
         if is_outbound {
             self.trigger_next_inquiry();
         }
+    }
+
+    /// Lets `helper` send the fax from its second copy, because its disk has no space for a transfer.
+    pub(super) fn hand_over_without_document(&mut self, id: JobId, helper: ServerId) {
+        if let Some(inquiry) = self.inquiry(id) {
+            inquiry.offers.retain(|offer| offer.helper != helper);
+        }
+        self.appoint(id, helper, false);
+        self.trigger_next_inquiry();
     }
 
     /// Tells the helper that has the document, or is receiving it, to drop the job.

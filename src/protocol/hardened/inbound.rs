@@ -77,7 +77,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.has_document_of_earlier_call(id) {
             // Like any other fax, a resend is accepted only if it has a second copy.
             let can_confirm =
-                !is_last || self.has_enough_copies(id) || self.can_accept_one_copy(id);
+                !is_last || self.has_enough_copies(id) || self.settings.accept_one_copy;
             return self.out.put(if can_confirm {
                 Output::Store { job: id, confirm: true }
             } else {

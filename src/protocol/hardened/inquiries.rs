@@ -8,12 +8,15 @@
 
 use smallvec::SmallVec;
 
+use super::Mutant;
+use super::job::HandoverLink;
 use super::job::{
     DocumentLocation, HelpOffer, InboundState, InquiryStage, PageState, PeerInquiry,
     RetrievalState, SendPhase, Task,
 };
 use super::{Server, StepContext};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::HandoverSide;
 use crate::protocol::custom_policy::HelpRequest;
 use crate::protocol::interface::{DiagnosisReason, Medium, Outbox, Output, Timer};
 use crate::protocol::message::{FreeCapacity, HandoverId, Message};
@@ -23,7 +26,7 @@ use crate::protocol::selection::Peers;
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the live peers for help with a job that lacks the part `shortage`.
     pub(super) fn request_help(&mut self, id: JobId, shortage: Part) {
-        let peers = self.live_peers().collect();
+        let peers = self.possible_helpers(id, shortage);
         let Server { selection_state, .. } = &*self.server;
         let (ask_now, unasked) =
             selection_state.peers_to_ask(self.settings.choose, shortage, peers, self.out);
@@ -49,6 +52,32 @@ impl<O: Outbox> StepContext<'_, O> {
             PeerInquiry { unasked, ..PeerInquiry::new(round, shortage, Peers::new()) },
         );
         self.send_notices(id, ask_now);
+    }
+
+    /// Returns the peers worth asking. A server that cannot send a fax cannot pass it on in a call
+    /// either, and waiting for a peer off the LAN would keep the lines of the others reserved.
+    fn possible_helpers(&mut self, id: JobId, shortage: Part) -> Peers {
+        let is_evacuation = self.server.draining && shortage == Part::Unit;
+        if self.outbound(id).is_none() || shortage == Part::Storage || is_evacuation {
+            return self.live_peers().collect();
+        }
+        self.server.peers.iter().filter(|peer| peer.is_on_lan()).map(|peer| peer.id).collect()
+    }
+
+    /// Declines the offers of a line after the first `kept`, so that those lines can answer callers.
+    /// Over the PSTN, that would itself take lines, so the offers are left to lapse.
+    pub(super) fn decline_offers(&mut self, id: JobId, kept: usize) {
+        let Some(inquiry) = self.inquiry(id) else { return };
+        if inquiry.shortage == Part::Storage || inquiry.offers.len() <= kept {
+            return;
+        }
+        let round = inquiry.round;
+        let peers: Peers = inquiry.offers.drain(kept..).map(|offer| offer.helper).collect();
+        for peer in peers {
+            if self.has_lan_to(peer) {
+                self.send_void(id, HandoverLink { peer, round }, HandoverSide::Giver);
+            }
+        }
     }
 
     /// Attaches `inquiry` to the job, replacing any earlier one.
@@ -95,23 +124,16 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Closes the job's inquiry and disarms its timers. Unused offers lapse when their leases
-    /// expire.
+    /// Closes the job's inquiry, declines its offers and disarms its timer.
     pub(super) fn cancel_inquiry(&mut self, id: JobId) {
-        match self.close_inquiry(id) {
-            Some(InquiryStage::CollectingOffers | InquiryStage::Claiming) => {
-                self.out.put(Output::Disarm(Timer::Answers(id)));
-            }
-            Some(InquiryStage::RequestingLine(_)) => {
-                self.out.put(Output::Disarm(Timer::LineUse(id)));
-            }
-            Some(
-                InquiryStage::Encoding
-                | InquiryStage::DiagnosingLine
-                | InquiryStage::HandingOver
-                | InquiryStage::NoHelper,
-            )
-            | None => {}
+        self.decline_offers(id, 0);
+        if let Some(
+            InquiryStage::CollectingOffers
+            | InquiryStage::Claiming
+            | InquiryStage::RequestingLine(_),
+        ) = self.close_inquiry(id)
+        {
+            self.out.put(Output::Disarm(Timer::Answers(id)));
         }
     }
 
@@ -159,8 +181,15 @@ impl<O: Outbox> StepContext<'_, O> {
             {
                 self.select_helper(id);
             }
+            InquiryStage::NoHelper | InquiryStage::HandingOver if !self.is_encoding(id) => {
+                self.decline_offers(id, 0);
+            }
             _ => {}
         }
+    }
+
+    fn is_encoding(&mut self, id: JobId) -> bool {
+        self.outbound(id).is_some_and(|outbound| outbound.phase == SendPhase::Encoding)
     }
 
     /// Returns whether the job is only waiting for a local part, so that it can still be handed
@@ -178,6 +207,12 @@ impl<O: Outbox> StepContext<'_, O> {
 
     pub(super) fn on_answer_timeout(&mut self, id: JobId) {
         match self.inquiry(id).map(|inquiry| inquiry.stage) {
+            Some(InquiryStage::RequestingLine(_))
+                if self.has_mutant(Mutant::LineUseTimeIgnored) => {}
+            Some(InquiryStage::RequestingLine(helper)) => {
+                self.on_helper_line_unavailable(id, helper);
+            }
+            _ if self.has_mutant(Mutant::AnswerTimeIgnored) => {}
             Some(InquiryStage::CollectingOffers) => self.on_answers_collected(id),
             Some(InquiryStage::Claiming) => self.send_claim(id, true),
             _ => {}
@@ -208,6 +243,13 @@ impl<O: Outbox> StepContext<'_, O> {
             peer_and_capacity,
             self.out,
         );
+        let best = inquiry.offers[0].helper;
+        // A transfer in a call needs a second line, which only another helper may have.
+        if self.preferred_medium(best) == Medium::Lan {
+            self.decline_offers(id, 1);
+        }
+        let Some(job) = self.job(id) else { return };
+        let Some(inquiry) = &mut job.inquiry else { return };
         match &mut job.task {
             Task::Send(outbound) if !outbound.encoded && shortage != Part::Imaging => {
                 inquiry.stage = InquiryStage::Encoding;
@@ -243,7 +285,17 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_pstn_route = |offer: &&HelpOffer| prefers_pstn && !offer.no_line;
         let pstn_offer = offers.iter().filter(is_usable).find(has_pstn_route);
         let chosen = pstn_offer.or_else(|| offers.iter().find(is_usable)).copied();
-        let Some(offer) = chosen else { return self.on_no_helper(id, shortage) };
+        let Some(offer) = chosen else {
+            self.decline_offers(id, 0);
+            return self.on_no_helper(id, shortage);
+        };
+        let size = self.job(id).map(|job| job.size);
+        if Some(offer.free.memory) < size
+            && self.outbound(id).is_some()
+            && self.server.has_copy_at(id, offer.helper)
+        {
+            return self.hand_over_without_document(id, offer.helper);
+        }
         if !prefers_pstn || offer.no_line || self.preferred_medium(offer.helper) == Medium::Lan {
             return self.hand_over(id, offer.helper, Medium::Lan);
         }
@@ -274,7 +326,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.try_next_offer(id);
         };
         inquiry.stage = InquiryStage::RequestingLine(helper);
-        self.out.put(Output::Arm { timer: Timer::LineUse(id), span: self.settings.answer_time });
+        self.out.put(Output::Arm { timer: Timer::Answers(id), span: self.settings.answer_time });
         self.send(helper, Message::LineUse { job: id, round });
     }
 
@@ -290,18 +342,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if inquiry.stage != InquiryStage::RequestingLine(helper) {
             return;
         }
-        self.out.put(Output::Disarm(Timer::LineUse(id)));
+        self.out.put(Output::Disarm(Timer::Answers(id)));
         if is_usable {
             self.hand_over(id, helper, Medium::Pstn);
         } else {
-            self.on_helper_line_unavailable(id, helper);
-        }
-    }
-
-    pub(super) fn on_line_request_timeout(&mut self, id: JobId) {
-        if let Some(InquiryStage::RequestingLine(helper)) =
-            self.inquiry(id).map(|inquiry| inquiry.stage)
-        {
             self.on_helper_line_unavailable(id, helper);
         }
     }
@@ -365,7 +409,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
                 InquiryStage::Claiming if was_last_awaited => self.finish_claim_without_helper(id),
                 InquiryStage::RequestingLine(helper) if helper == peer => {
-                    self.out.put(Output::Disarm(Timer::LineUse(id)));
+                    self.out.put(Output::Disarm(Timer::Answers(id)));
                     self.try_next_offer(id);
                 }
                 _ => {}

@@ -44,7 +44,7 @@ pub(super) struct HandoverLink {
 /// - An outbound document is stored locally, unless a helper has it or is receiving it, or a peer
 ///   that may have it is being queried.
 /// - An outbound document is encoded before it is dialled or queued for a line.
-/// - Offers are kept only during encoding and the handover, in case the chosen helper refuses.
+/// - An inquiry outlasts the choice of a helper only during encoding and the handover.
 /// - Only the owner receives a document by a call. After a dropped call, the stored pages wait and
 ///   the job is otherwise inactive.
 /// - A terminal retrieves only complete documents.
@@ -135,6 +135,9 @@ pub(super) struct OutboundState {
     /// The result of the last call, until the retry interval has passed.
     #[serde(default)]
     pub(super) pending_retry: Option<CallResult>,
+    /// With two copies and `ask-in-turn`: the former owner, which may have more faxes for this line.
+    #[serde(default)]
+    pub(super) handed_over_by: Option<ServerId>,
 }
 
 /// The phase of an outbound job.
@@ -328,7 +331,7 @@ pub(super) enum InquiryStage {
     /// the patent's fourth embodiment).
     #[serde(rename = "AskingLine")]
     RequestingLine(ServerId),
-    /// The document is in transit. The other offers are kept in case the helper refuses.
+    /// The document is in transit. Other offers of space are kept in case the helper refuses.
     #[serde(rename = "Handing")]
     HandingOver,
     /// No peer helped. A late offer still counts.
@@ -400,6 +403,7 @@ impl Job {
             has_queue_slot: false,
             has_intent: false,
             pending_retry: None,
+            handed_over_by: None,
         };
         Self::new(id, terminal, options, Task::Send(outbound))
     }

@@ -120,6 +120,9 @@ pub(crate) struct Server {
     /// Some peer has other peers than this server has, as with the `neighbours` setting.
     #[serde(default)]
     has_partial_peers: bool,
+    /// The peers of peers that are not this server's own, sorted. It gets no heartbeats from them.
+    #[serde(default)]
+    indirect_peers: Vec<ServerId>,
 }
 
 /// A pending notice that tells a job's former owner of a takeover. This server either is the new
@@ -153,6 +156,7 @@ impl Server {
             intents: replication::Intents::default(),
             isolation: replication::Isolation::default(),
             has_partial_peers: false,
+            indirect_peers: Vec::new(),
         }
     }
 
@@ -328,13 +332,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn on_timer(&mut self, timer: Timer) {
         match timer {
-            Timer::Answers(_) if self.has_mutant(Mutant::AnswerTimeIgnored) => {}
             Timer::Answers(job) => self.on_answer_timeout(job),
-            Timer::LineUse(_) if self.has_mutant(Mutant::LineUseTimeIgnored) => {}
-            Timer::LineUse(job) => {
-                self.on_line_request_timeout(job);
-                self.on_line_held(job);
-            }
+            Timer::LineUse(job) => self.on_line_held(job),
             Timer::Redial(_) if self.has_mutant(Mutant::RedialForgotten) => {}
             Timer::Redial(job) => self.on_redial_timer(job),
             Timer::Expiry(job) => self.on_expired(job),
@@ -345,12 +344,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
                 self.on_retry_timeout(job);
             }
-            Timer::Lease { job, .. } if timer.is_custom() => {
-                if timer == replication::record_timer(job) && !self.has_mutant(Mutant::RetryIgnored)
-                {
-                    self.on_record_timeout(job);
-                }
-            }
+            Timer::Lease { job, .. } if timer.is_custom() => self.on_replication_timer(timer, job),
             Timer::Lease { .. } if self.has_mutant(Mutant::LeaseIgnored) => {}
             Timer::Lease { asker: requester, job } => self.on_lease_expired(requester, job),
             Timer::Heartbeat => self.send_heartbeats(),

@@ -17,12 +17,15 @@ use crate::protocol::{NodeView, Rules, ServerSetup};
 impl Protocol for Server {
     type Settings = Settings;
 
-    fn nodes(_: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+    fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         let mut servers: Vec<_> = layout.servers.iter().cloned().map(Self::new).collect();
         let has_partial_peers =
             layout.servers.iter().any(|it| it.peers.len() + 1 < layout.servers.len());
         for server in &mut servers {
             server.has_partial_peers = has_partial_peers;
+            if has_partial_peers && settings.copies > 1 {
+                server.indirect_peers = peers::indirect_peers(&server.setup, layout.servers);
+            }
             for peer in &mut server.peers {
                 peer.shared_domains = layout.shared_domains(server.setup.id, peer.id);
             }

@@ -330,6 +330,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// now [returned it](crate::protocol::Assumptions::takes_back_dials) without making a call.
     /// A job that waits for a line is dialled out of turn.
     pub(super) fn on_redial_timer(&mut self, id: JobId) {
+        self.note_send_time_passed(id);
         let was_counted = !self.is_replicating();
         if let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) {
             outbound.calls = outbound.calls.saturating_sub(was_counted.into());

@@ -2,15 +2,20 @@
 //!
 //! When a peer's heartbeats stop, the peer is probed with a PSTN call. If it answers or its lines
 //! are busy, its LAN or a bridge is down; otherwise it is dead. Other messages do not count as
-//! signs of life, because they may be delayed.
+//! signs of life, because they may be delayed. Probes take lines from callers, so a server that
+//! has lost several peers calls only those on which a fax depends.
 //!
 //! A job's *owner* deals with the client, and a *helper* processes the job for another server.
 
 use serde::{Deserialize, Serialize};
 
 use super::job::HandoverLink;
+use super::job::Job;
+use super::replication::Bypass;
 use super::{Mutant, StepContext};
 use crate::ids::ServerId;
+use crate::protocol::HandoverPurpose;
+use crate::protocol::ServerSetup;
 use crate::protocol::contract::Protocol;
 use crate::protocol::interface::{
     CallEnd, DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, Output, Timer,
@@ -18,6 +23,11 @@ use crate::protocol::interface::{
 use crate::protocol::message::{HandoverId, HandoverSide, Message};
 use crate::protocol::options::WhenCongested;
 use crate::protocol::parts::{Part, Parts};
+use crate::units::Span;
+
+/// A peer that works alone, and has answered two probes, has had time to send the faxes that it
+/// shares with this server. Further probes come this many times less often.
+const CUT_OFF_PROBE_BACKOFF: u64 = 3;
 
 /// This server's view of one peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -47,6 +57,11 @@ pub(super) struct PeerState {
     /// no fax that it committed alone.
     #[serde(default)]
     pub(super) has_yet_to_vouch: bool,
+    /// The peer may have kept working since its last heartbeat.
+    #[serde(default)]
+    pub(super) was_cut_off: bool,
+    #[serde(default)]
+    pub(super) bypass: Bypass,
 }
 
 /// The failure detector's verdict on a peer.
@@ -73,6 +88,8 @@ impl PeerState {
             is_overdue: false,
             is_slow: false,
             has_yet_to_vouch: false,
+            was_cut_off: false,
+            bypass: Bypass::NONE,
         }
     }
 
@@ -111,6 +128,32 @@ pub(super) fn is_dead(peers: &[PeerState], id: ServerId) -> bool {
     reachability(peers, id) == Some(Reachability::Dead)
 }
 
+pub(super) fn is_on_lan(peers: &[PeerState], id: ServerId) -> bool {
+    reachability(peers, id) == Some(Reachability::Lan)
+}
+
+/// Returns the peers of the peers of `server` that are not its own, sorted.
+pub(super) fn indirect_peers(server: &ServerSetup, all: &[ServerSetup]) -> Vec<ServerId> {
+    let mut found = std::collections::BTreeSet::new();
+    for peer in &server.peers {
+        found.extend(all[peer.index()].peers.iter().copied());
+    }
+    for known in server.peers.iter().chain([&server.id]) {
+        found.remove(known);
+    }
+    found.into_iter().collect()
+}
+
+impl Job {
+    fn depends_on(&self, peer: ServerId) -> bool {
+        let links = [self.delegator, self.helper_link(), self.spare_copy];
+        links.iter().flatten().any(|link| link.peer == peer)
+            || self.inquiry.as_ref().is_some_and(|inquiry| {
+                inquiry.awaited.contains(&peer) || inquiry.late.contains(&peer)
+            })
+    }
+}
+
 impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn peer(&mut self, id: ServerId) -> Option<&mut PeerState> {
         peer_index(&self.server.peers, id).map(|index| &mut self.server.peers[index])
@@ -118,6 +161,10 @@ impl<O: Outbox> StepContext<'_, O> {
 
     pub(super) fn is_dead(&self, id: ServerId) -> bool {
         is_dead(&self.server.peers, id)
+    }
+
+    pub(super) fn has_peer_on_lan(&self) -> bool {
+        self.server.peers.iter().any(PeerState::is_on_lan)
     }
 
     /// Returns the peers that are not considered dead, in order.
@@ -140,7 +187,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// 4 and claim 5 of the patent.
     pub(super) fn medium_for(&self, peer: ServerId, message: &Message) -> Medium {
         let avoids_congestion = match message {
-            Message::Image { .. } | Message::CodedData { .. } => true,
+            Message::Image { header, .. } | Message::CodedData { header, .. } => {
+                !(self.settings.accept_one_copy && header.purpose == HandoverPurpose::Mirror)
+            }
             Message::Notice { .. }
             | Message::Answer { .. }
             | Message::LineUse { .. }
@@ -185,6 +234,7 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.is_slow &= previous == Reachability::Lan;
         peer.is_overdue &= previous == Reachability::Lan;
         peer.has_yet_to_vouch &= !vouches;
+        peer.was_cut_off = false;
         self.server.isolation.set_hears_no_peer(false);
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
@@ -214,7 +264,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if was_on_lan && self.is_replicating() {
-            let hears_no_peer = !self.server.peers.iter().any(PeerState::is_on_lan);
+            let hears_no_peer = !self.has_peer_on_lan();
             self.server.isolation.set_hears_no_peer(hears_no_peer);
             // Find other witnesses, or release the lines that the probe needs.
             self.review_all_jobs();
@@ -222,7 +272,21 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.has_mutant(Mutant::SilenceIsDeath) {
             return self.on_probe_ended(id, CallEnd::Broken);
         }
-        self.probe_peer(id);
+        if self.needs_verdict(id) {
+            self.probe_peer(id);
+        } else if let Some(peer) = self.peer(id) {
+            peer.probe_pending = false;
+        }
+    }
+
+    /// Returns whether a silent peer is worth a call.
+    fn needs_verdict(&self, id: ServerId) -> bool {
+        let server = &*self.server;
+        server.peers.iter().all(|peer| peer.id == id || peer.is_on_lan())
+            || server.draining
+            || self.is_replicating() && self.replication_depends_on(id)
+            || server.takeover_notices.iter().any(|notice| notice.former_owner == id)
+            || server.jobs.iter().any(|job| job.depends_on(id))
     }
 
     /// Sends the probes that were waiting for an idle line.
@@ -276,11 +340,18 @@ impl<O: Outbox> StepContext<'_, O> {
             (Reachability::Pstn, _) => return peer.probe_pending = true,
         };
         let current = peer.reachability;
+        peer.was_cut_off |= current == Reachability::Pstn;
         let is_dead = current == Reachability::Dead;
+        peer.probe_pending &= is_dead;
         if current == previous && !is_dead {
+            if self.is_replicating() && self.settings.accept_one_copy {
+                let span = check_after * CUT_OFF_PROBE_BACKOFF;
+                self.out.put(Output::Arm { timer: Timer::Silence(id), span });
+            }
             return;
         }
-        self.out.put(Output::Arm { timer: Timer::Silence(id), span: check_after });
+        let span = if is_dead { check_after } else { self.staggered(check_after) };
+        self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if current != previous {
             let medium = (!is_dead).then_some(Medium::Pstn);
             self.out.put(Output::Reach { peer: id, way: medium });
@@ -293,6 +364,14 @@ impl<O: Outbox> StepContext<'_, O> {
             _ => self.on_lan_path_down(id),
         }
         self.review_all_jobs();
+    }
+
+    /// Shortens `span` by up to half, by another amount for each server. After a partition, all would
+    /// otherwise repeat their probes at once, and leave callers no line.
+    fn staggered(&self, span: Span) -> Span {
+        const SLOTS: u64 = 16;
+        let slot = u64::from(self.server.setup.id.0) % SLOTS;
+        span.saturating_sub(Span::from_nanos(span.as_nanos() / (2 * SLOTS) * slot))
     }
 
     fn diagnose_modem(&mut self) {
@@ -309,7 +388,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let (check_after, silence_timeout) =
             (self.settings.check_after, self.settings.silence_timeout());
-        let hears_peers = self.server.peers.iter().any(PeerState::is_on_lan);
+        let hears_peers = self.has_peer_on_lan();
         for index in 0..self.server.peers.len() {
             let peer = &mut self.server.peers[index];
             let is_dead = match peer.reachability {

@@ -29,6 +29,7 @@ impl Server {
         for peer in &mut self.peers {
             (peer.reachability, peer.probe_pending) = (Reachability::Lan, false);
             (peer.is_slow, peer.is_overdue, peer.has_yet_to_vouch) = (false, false, false);
+            peer.was_cut_off = false;
         }
     }
 }
@@ -48,6 +49,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         self.recover_replicas();
+        self.review_bypasses();
         for id in self.job_ids() {
             self.recover_job(id);
         }

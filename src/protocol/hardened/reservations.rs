@@ -86,7 +86,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Returns the reservation under which the document of job `id` has arrived.
-    fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
+    pub(super) fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
         self.reservation_in_state(id, ReservationState::Received)
     }
 
@@ -99,10 +99,6 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(reservation) = self.find_reservation(link.peer, id) {
             reservation.state = ReservationState::Relayed;
         }
-    }
-
-    pub(super) fn has_used_reservation(&self, id: JobId) -> bool {
-        self.used_reservation(id).is_some()
     }
 
     /// Returns whether the document of this handover has arrived, and its reservation still holds.
@@ -140,6 +136,15 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.release_offers_for(id);
         true
+    }
+
+    /// Consumes any offer to `owner`, which has passed the job on without sending its document.
+    pub(super) fn use_offer_for_copy(&mut self, owner: ServerId, id: JobId) {
+        if let Some(reservation) = self.find_reservation(owner, id)
+            && reservation.state == ReservationState::Offered
+        {
+            reservation.state = ReservationState::Received;
+        }
     }
 
     /// Releases all other offers for a job whose document has arrived.
@@ -280,6 +285,9 @@ impl<O: Outbox> StepContext<'_, O> {
         round: HandoverId,
         diagnosis: DiagnosisResult,
     ) {
+        if self.settings.copies > 1 {
+            self.server.intents.set_lines(diagnosis.free.lines_in_all);
+        }
         let mut usable = diagnosis.unusable.is_empty();
         match topic {
             RequestTopic::LineUse => {
@@ -292,6 +300,16 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.send(requester, Message::LineUseAnswer { usable, job, round });
             }
             RequestTopic::Trouble(shortage) => {
+                if diagnosis.unusable == Parts::of(&[Part::Storage])
+                    && shortage != Part::Storage
+                    && self.server.stores_copy(job)
+                {
+                    // Copies may fill the disk, and sending this one is what frees space.
+                    let subject =
+                        DiagnosisReason::Peer { asker: requester, about: topic, job, round };
+                    let parts = topic.required_parts().with(Part::Imaging);
+                    return self.out.put(Output::Reserve { parts, subject, room: Octets::ZERO });
+                }
                 // Without a working line, the queue cannot move.
                 let can_offer_slot =
                     diagnosis.free.lines_in_all > 0 && self.can_offer_queue_slot(shortage, job);
@@ -300,8 +318,10 @@ impl<O: Outbox> StepContext<'_, O> {
                     // instead. Disk space is allocated when the document arrives.
                     let subject =
                         DiagnosisReason::Peer { asker: requester, about: topic, job, round };
-                    let (parts, space) = (parts_for_queueing(), Octets::ZERO);
-                    return self.out.put(Output::Reserve { parts, subject, room: space });
+                    let has_copy = self.server.stores_copy(job);
+                    let parts =
+                        if has_copy { Parts::of(&[Part::Unit]) } else { parts_for_queueing() };
+                    return self.out.put(Output::Reserve { parts, subject, room: Octets::ZERO });
                 }
                 let is_slot_offer = can_offer_slot && diagnosis.free.lines == 0;
                 if usable && !is_slot_offer && !self.can_offer(shortage, job) {

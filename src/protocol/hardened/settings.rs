@@ -74,9 +74,9 @@ hardened_settings! { pub struct Section {} mutant: Mutant = Mutant::ALL.iter() }
 
 hardened_settings! {
     pub(crate) struct Settings {
-        /// With `copies = 2`: whether a server whose peers are all down, draining or without a working disk accepts faxes without redundancy, and
-        /// replicates them when a peer is up again. The metric `accepted_with_one_copy` counts these faxes. If false,
-        /// the server accepts no faxes until a peer is up.
+        /// With `copies = 2`: whether a server accepts a fax without redundancy if no peer on the LAN stores it in time, and
+        /// replicates it later. The metric `accepted_with_one_copy` counts these faxes. If false, no fax is accepted
+        /// without its second copy.
         accept_one_copy: bool = false, Bool;
     } mutant: AnyMutant = AnyMutant::all()
 }

@@ -37,8 +37,7 @@ pub(super) enum JobTask {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct OutboundFax {
     pub(super) to: FacsimileId,
-    /// The failed calls that count towards the retry limits: busy and unanswered ones. Dropped
-    /// calls do not count, because they are blamed on the pool's own equipment.
+    /// The busy and unanswered calls.
     pub(super) failures: FailedAttempts,
     /// Whether the fax expired during a call. It then times out if that call fails.
     pub(super) expired_during_call: bool,

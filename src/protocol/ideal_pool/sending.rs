@@ -161,9 +161,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles the end of an outgoing call. A dropped call is blamed on the pool's own equipment,
-    /// so it does not count towards the retry limits. If the call dropped after the last page was
-    /// sent, the fax counts as delivered.
+    /// Handles the end of an outgoing call. A dropped call is dialled again at once; the driver
+    /// counts it unless a failed part dropped it. After the last page, the fax counts as delivered.
     pub(super) fn on_outgoing_call_ended(&mut self, server_id: ServerId, id: JobId, end: CallEnd) {
         if end == CallEnd::NotDialled {
             self.pool.servers[server_id.index()].may_have_line = false;

@@ -7,6 +7,7 @@
 //! Each assignment of a job to a server has a unique number, its round, by which stale replies are
 //! recognised. Bold letters, as in "message **m**", are the one-letter codes of the message types.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
@@ -26,6 +27,9 @@ use crate::units::Span;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct QueueNode {
     servers: Vec<ServerRecord>,
+    /// The servers that have been given a fax, in the order in which they last got or ended one.
+    #[serde(default)]
+    recently_used: Vec<ServerId>,
     jobs: BTreeMap<JobId, QueuedJob>,
     /// The jobs that are waiting to be assigned to a server, as `(priority, job)`. The first is
     /// assigned next.
@@ -150,6 +154,7 @@ impl QueueNode {
         };
         Self {
             servers: setups.iter().map(new_record).collect(),
+            recently_used: Vec::new(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
             finished: JobHistory::default(),
@@ -397,20 +402,29 @@ impl<O: Outbox> QueueStep<'_, O> {
     }
 
     /// Returns the server with the most free lines among those that have not failed to send the
-    /// job. Ties go to the lowest ID.
+    /// job. A tie goes to the one that has been idle longest.
     fn select_server(&mut self, id: JobId) -> Option<ServerId> {
         let failed_servers = self.outbound_job_mut(id)?.failed_servers.clone();
         let servers = self.queue.servers.iter().enumerate();
         let candidates = servers.filter(|(index, server)| {
             server.free_lines > 0 && !failed_servers.contains(&ServerId::from(*index))
         });
-        let (index, _) = candidates.rev().max_by_key(|(_, server)| server.free_lines)?;
+        let last_use =
+            |index| self.queue.recently_used.iter().position(|used| used.index() == index);
+        let (index, _) = candidates
+            .min_by_key(|&(index, server)| (Reverse(server.free_lines), last_use(index)))?;
         Some(index.into())
+    }
+
+    fn mark_used(&mut self, server: ServerId) {
+        self.queue.recently_used.retain(|&other| other != server);
+        self.queue.recently_used.push(server);
     }
 
     fn assign(&mut self, id: JobId, to: ServerId) {
         self.dequeue(id);
         self.queue.servers[to.index()].free_lines -= 1;
+        self.mark_used(to);
         self.queue.last_round += 1;
         let round = self.queue.last_round;
         let Some(outbound) = self.outbound_job_mut(id) else { return };
@@ -513,6 +527,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_result(&mut self, from: ServerId, id: JobId, round: HandoverId, result: CallResult) {
         self.send(from, Message::Acknowledged { job: id, round });
         let is_assignee = self.is_assigned_to(id, from, round);
+        if is_assignee {
+            self.mark_used(from);
+        }
         let Some(outbound) = self.outbound_job_mut(id) else { return };
         let (phase, home) = (outbound.phase, outbound.home.index());
         if matches!(phase, SendPhase::Finished(_)) || !is_assignee && result != CallResult::Sent {

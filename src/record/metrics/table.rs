@@ -195,7 +195,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("heartbeats", Count, NEITHER, "heartbeats sent over the LANs or the PSTN; they are not counted as messages", Run(|r| count(r.heartbeats))),
     row("mirrored", Count, NEITHER, "second copies (replicas) received by a mirror", Run(|r| count(r.mirrored))),
     row("in_doubt", Count, LOWER, "times a fax was in doubt: no server could tell whether the remote fax machine had received it", Run(|r| count(r.in_doubt))),
-    row("accepted_with_one_copy", Count, LOWER, "faxes that a server accepted without a second copy because no peer was available (`accept-one-copy`)", Run(|r| count(r.extended.with_one_copy))),
+    row("accepted_with_one_copy", Count, LOWER, "faxes that a server accepted without a second copy because no peer stored one in time (`accept-one-copy`)", Run(|r| count(r.extended.with_one_copy))),
     row("referred", Count, NEITHER, "times a server without disk space for a client's fax referred the client to a peer", Run(|r| count(r.extended.referred))),
     row("given_up", Count, LOWER, "faxes whose client was told that the outcome is unknown", Run(|r| count(r.given_up))),
     row("adopted", Count, NEITHER, "failover: faxes that a server took over permanently from a dead or drained one", Run(|r| count(r.adopted))),
@@ -206,6 +206,8 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("incoming.undelivered", Count, LOWER, "incoming faxes that were rejected, failed or were lost", Run(|r| undelivered(r.incoming))),
     row("internal.undelivered", Count, LOWER, "internal faxes that were rejected, failed or were lost", Run(|r| undelivered(r.internal))),
     row("untriggered_faults", Count, NEITHER, "scheduled faults whose trigger the run never reached: an output in `before-output`, or the end of a call for a `.hook`", Run(|r| count(r.extended.untriggered_faults))).meaningful_without_jobs(),
+    row("faxes_in_doubt", Count, LOWER, "faxes that were in doubt at least once", Run(|r| count(r.extended.faxes_in_doubt))),
+    row("jain.line_utilisation", Index, HIGHER, "load balance (load balancing): Jain's fairness index of the servers' line utilisation, including any standby; 1 is perfectly even, whatever their sizes", Run(|r| fairness(r.base, jain, |s| s.lines_busy_mean / f64::from(s.lines)))),
 
     row("within(SPAN)", Fraction, HIGHER, "service level: fraction of offered faxes delivered within this time, counted from when a fax may be sent (send-at, hours); rejected, failed, lost and overdue faxes count as misses; a fax for a client counts as delivered once it is completely on a server's disk; a fax still in progress at the end of the run counts with the on-time rate of the faxes that had taken as long", Within(|w| on_time_fraction(w.outgoing + w.incoming + w.internal))).per(Within(|w| count((w.outgoing + w.incoming + w.internal).offered))),
     row("outgoing.within(SPAN)", Fraction, HIGHER, "within(SPAN) for outgoing faxes", Within(|w| on_time_fraction(w.outgoing))).per(Within(|w| count(w.outgoing.offered))),

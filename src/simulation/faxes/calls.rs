@@ -171,7 +171,7 @@ impl Faxes {
         match self.get(job).calls.given_up.filter(|_| self.logged_calls(job).is_none()) {
             Some(FailureReason::Busy) => CallResult::Busy,
             Some(FailureReason::NoAnswer) => CallResult::NoAnswer,
-            Some(FailureReason::Shortened) => CallResult::Broken,
+            Some(FailureReason::Shortened | FailureReason::Broken) => CallResult::Broken,
             _ => CallResult::TimedOut,
         }
     }

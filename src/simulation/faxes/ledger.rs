@@ -12,6 +12,7 @@ use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::AnnotationKind;
+use crate::record::events::CallFact;
 use crate::simulation::Core;
 use crate::simulation::observer::{Settlement, TraceEvent};
 use crate::units::{Span, Time};
@@ -253,6 +254,9 @@ impl Core<'_, '_> {
         let job = self.faxes.get(id);
         if !job.has_result && matches!(job.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
             self.emit_if_counted(job.counted, TraceEvent::NoResult(waited));
+            if waited == Span::MAX {
+                self.annotate(id, AnnotationKind::Call(id, CallFact::NeverReported));
+            }
         }
     }
 

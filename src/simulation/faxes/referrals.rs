@@ -16,6 +16,9 @@ use crate::units::{Octets, Span};
 /// often frees enough space in the meantime by encoding or sending other faxes.
 const REFERRAL_INTERVAL: Span = Span::from_secs(30);
 
+/// Free space for this many faxes is as good as more.
+const AMPLE_FAXES: u64 = 100;
+
 impl Core<'_, '_> {
     /// Refers the faxes waiting at `server` to peers that have space. A fax that fits on no peer
     /// does not hold up the faxes queued behind it. Schedules another attempt if any are left.
@@ -27,17 +30,22 @@ impl Core<'_, '_> {
         // for second copies (replicas of other servers' faxes).
         peers.retain(|&peer| {
             self.servers.is_peer_available(server, peer)
+                && self.failed_link(server, peer).is_none()
                 && self.servers.has_space(peer, Octets::ZERO)
                 && self.servers[peer].can_call()
         });
         if self.servers[server].accepts_jobs() && !peers.is_empty() {
+            let mut spare_lines: Vec<_> = peers
+                .iter()
+                .map(|&peer| (peer, i64::from(self.servers[peer].lines.idle())))
+                .collect();
             for job in self.servers[server]
                 .admission_queue
                 .submissions()
                 .map(|it| self.lans.sessions().get(it).payload.job())
                 .collect::<Vec<_>>()
             {
-                self.refer_to_peer(server, job, &peers);
+                self.refer_to_peer(server, job, &mut spare_lines);
             }
         }
         if self.servers[server].admission_queue.has_submissions() {
@@ -45,8 +53,9 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Redirects a fax's client to the peer with the most free space, if any has enough.
-    fn refer_to_peer(&mut self, server: ServerId, job: JobId, peers: &[ServerId]) {
+    /// Redirects a fax's client to the peer with the most free space, if any has enough. Among
+    /// peers with ample space, it takes one of the `spare_lines` of the peer that has the most.
+    fn refer_to_peer(&mut self, server: ServerId, job: JobId, spare_lines: &mut [(ServerId, i64)]) {
         let client = &self.context.scenario.terminals[self.faxes.get(job).sender.index()];
         if self.lans.model().failed_hop(self.servers[server].lan, client.lan.id()).is_some() {
             // The client cannot be told.
@@ -58,12 +67,12 @@ impl Core<'_, '_> {
                 && ServerChoice::of_sender(self, job).reaches(peer)
                 && octets <= self.servers.max_document_size(&self.context, peer)
         };
-        let best = peers
-            .iter()
-            .copied()
-            .filter(can_store_fax)
-            .min_by_key(|&peer| Reverse(self.servers.storage(peer).free()));
-        let Some(peer) = best else { return };
+        let ample = octets.get().saturating_mul(AMPLE_FAXES);
+        let best = spare_lines.iter_mut().filter(|(peer, _)| can_store_fax(peer)).min_by_key(
+            |(peer, lines)| Reverse((self.servers.storage(*peer).free().get().min(ample), *lines)),
+        );
+        let Some(&mut (peer, ref mut lines)) = best else { return };
+        *lines -= 1;
         let is_waiting = |(_, it): &(u32, &Transfer)| it.is_submission() && !it.is_admitted();
         let Some((token, _)) = self.lans.sessions().document_transfers(job).find(is_waiting) else {
             return;

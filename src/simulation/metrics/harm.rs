@@ -156,6 +156,7 @@ impl HarmCounts {
             disks_filled_by,
             failed_domains: failed_domains.collect(),
             caveats: scenario.caveats(),
+            blocked_by_peer_faxes: 0,
         }
     }
 

@@ -9,6 +9,7 @@ use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Observer, Simulation};
 use crate::station::SpaceLevel;
@@ -87,6 +88,22 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn are_lans_healthy(&self) -> bool {
         !self.state.outages.down().iter().any(|part| part.is_network())
             && !(0..self.state.context.scenario.lans.len()).any(|lan| self.is_congested(lan.into()))
+    }
+
+    /// Returns whether a working route joins two servers, and neither has a congested LAN.
+    pub(crate) fn has_clear_path(&self, first: ServerId, second: ServerId) -> bool {
+        self.core().failed_link(first, second).is_none()
+            && ![first, second]
+                .iter()
+                .any(|&server| self.is_congested(self.state.servers[server].lan))
+    }
+
+    pub(crate) fn does_sender_reach(&self, job: JobId, server: ServerId) -> bool {
+        ServerChoice::of_sender(self.core(), job).reaches(server)
+    }
+
+    pub(crate) fn is_due(&self, job: JobId) -> bool {
+        self.state.faxes.get(job).due <= self.now()
     }
 
     /// Returns whether no disturbance (scheduled loss, duplication or delay) affects messages

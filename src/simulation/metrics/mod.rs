@@ -20,11 +20,13 @@ pub(crate) mod waits;
 pub(crate) mod windows;
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, Takeover, TraceEvent};
 use super::{Core, FinishedRun};
 use crate::engine::{Digest, DigestLevel};
+use crate::ids::JobId;
 use crate::ids::{self, ServerId};
 use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTotals, FailureReason, LatencyBreakdown};
@@ -93,6 +95,8 @@ pub struct MetricsCollector {
     in_doubt: u64,
     /// Faxes that were accepted although no peer held a second copy.
     accepted_with_one_copy: u64,
+    faxes_in_doubt: BTreeSet<JobId>,
+    blocked_by_peer_faxes: u64,
     damaged: u64,
     /// The calls that each trunk has dropped.
     dropped_by_trunk: Vec<u64>,
@@ -168,6 +172,8 @@ impl MetricsCollector {
             mirrored: 0,
             in_doubt: 0,
             accepted_with_one_copy: 0,
+            faxes_in_doubt: BTreeSet::new(),
+            blocked_by_peer_faxes: 0,
             damaged: 0,
             dropped_by_trunk: vec![0; scenario.trunks.len()],
             carried_by_trunk: vec![0; scenario.trunks.len()],
@@ -305,6 +311,7 @@ impl Observer for MetricsCollector {
             | AnnotationKind::Call(..)
             | AnnotationKind::V34Call(_) => {}
             AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
+            AnnotationKind::BlockedByPeerFax => self.blocked_by_peer_faxes += 1,
             AnnotationKind::Damaged(_) => self.damaged += 1,
             AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
             AnnotationKind::Referred(_) => self.referred += 1,
@@ -360,7 +367,10 @@ impl Observer for MetricsCollector {
             }
             TraceEvent::Heartbeat { .. } => self.heartbeats += 1,
             TraceEvent::Mirrored { .. } => self.mirrored += 1,
-            TraceEvent::InDoubt { .. } => self.in_doubt += 1,
+            TraceEvent::InDoubt { job, .. } => {
+                self.in_doubt += 1;
+                self.faxes_in_doubt.insert(job);
+            }
             TraceEvent::GivenUp(_) => self.outcome_unknown += 1,
             TraceEvent::Adopted { .. } => self.adopted += 1,
             TraceEvent::RunsAgain { after, .. } => self.down_time.record(after),
@@ -629,6 +639,8 @@ impl MetricsCollector {
         let record = self.record(resources, scenario, events, digest);
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
         run_metrics.findings.faxes.damaged = self.damaged;
+        run_metrics.findings.blocked_by_peer_faxes = self.blocked_by_peer_faxes;
+        run_metrics.faxes_in_doubt = self.faxes_in_doubt.len() as u64;
         run_metrics.untriggered_faults = resources.untriggered_faults;
         let runs_without_fault = usize::from(resources.untriggered_faults > 0);
         run_metrics

@@ -10,20 +10,17 @@ impl NetworkState<'_, '_> {
     /// Whether a fax that `server` has stored gets the copies that the policy demands.
     pub(super) fn has_second_copy(&self, server: ServerId, direction: Direction) -> bool {
         let Assumptions { copies, accepts_one_copy, .. } = self.model.assumptions;
-        if copies < 2 {
+        if copies < 2 || accepts_one_copy {
             return true;
         }
         let mut peers = self.model.peers_of(server);
         // An outbound fax is not yet rendered, and the caller of an inbound one may not wait.
         let is_copied_by_call =
             || direction == Direction::Internal && self.called_mirror(server).is_some();
-        let declines = |peer| {
-            self.works(Part::Server(peer)) && self.hears(server, peer) && !self.can_store(peer)
-        };
+
         peers.clone().next().is_none()
-            || peers.clone().any(|peer| self.can_store_on(server, peer))
+            || peers.any(|peer| self.can_store_on(server, peer))
             || is_copied_by_call()
-            || accepts_one_copy && peers.all(|peer| self.finds_dead(server, peer) || declines(peer))
     }
 
     /// Returns the peers of `server` in the order in which it offers them copies.

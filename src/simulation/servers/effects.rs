@@ -5,6 +5,7 @@ use super::site::Site;
 use crate::ids::{self, JobId, ServerId};
 use crate::protocol::{CallResult, Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
+use crate::record::events::{AnnotationKind, CallFact};
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
@@ -124,6 +125,7 @@ impl Core<'_, '_> {
 
     fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
         self.servers[server].lost_documents.push(self.faxes.reference(id));
+        self.annotate(id, AnnotationKind::Call(id, CallFact::CopyLost));
         let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
         let disk = Some(ids::Part::Storage(server));

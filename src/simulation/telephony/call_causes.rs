@@ -5,6 +5,7 @@
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use super::load_balancing::HuntRoute;
 use crate::ids::{JobId, Part, ServerId};
+use crate::protocol::PeersTried;
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
@@ -157,6 +158,11 @@ impl Core<'_, '_> {
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, route);
+        if matches!(obstacle, Obstacle::Lines(_) | Obstacle::Channels(_))
+            && route.last_resorts().iter().any(|&server| self.has_lent_line(server))
+        {
+            self.annotate(id, AnnotationKind::BlockedByPeerFax);
+        }
         let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
@@ -166,6 +172,16 @@ impl Core<'_, '_> {
         self.charge_time_to(id, Cause::Caller);
         self.faxes.set_failure_reason(id, failure_reason);
         self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
+    }
+
+    /// Returns whether `server` is sending a fax that it has offered to take from a peer.
+    fn has_lent_line(&self, server: ServerId) -> bool {
+        let is_for_peer = |call: &Call| {
+            call.kind == CallKind::Outgoing && self.faxes.get(call.job()).calls.is_from_peer(server)
+        };
+        let sharing = self.context.assumptions.load_sharing;
+        sharing.is_some_and(|sharing| matches!(sharing.peers, PeersTried::ByOffer(_)))
+            && !self.telephony.calls.ids_of_server_where(server, is_for_peer).is_empty()
     }
 
     fn annotate_unanswered_call(

@@ -4,6 +4,7 @@
 use super::call_drops::DropCause;
 use crate::ids::{ServerId, TrunkId};
 use crate::protocol::CallEnd;
+use crate::protocol::FaxAttempts;
 use crate::record::causes::FailureReason;
 use crate::scenario::{CrashRecovery, ServerBehaviour};
 use crate::units::Time;
@@ -14,6 +15,9 @@ pub(crate) struct CallHistory {
     progress: Option<SendProgress>,
     /// The pages that were delivered when a server last reported a failed call.
     reported_pages: u32,
+    pub(super) attempts: FaxAttempts,
+    /// The first server that has handed the fax over.
+    first_server: Option<ServerId>,
     busy_calls: u32,
     unanswered_calls: u32,
     /// Whether a server has seen one of the fax's outgoing calls drop.
@@ -67,6 +71,8 @@ impl CallHistory {
 
     /// Lets the helper `to` continue with the pages that `from` has not sent.
     pub(crate) fn hand_over(&mut self, from: ServerId, to: ServerId) {
+        self.attempts.hand_over();
+        self.first_server.get_or_insert(from);
         if let Some(progress) = self.progress_of(from) {
             self.progress = Some(SendProgress { server: to, stops_after: None, ..progress });
         }
@@ -79,6 +85,11 @@ impl CallHistory {
             let pages_sent = if behaviour.resumes { self.reported_pages } else { 0 };
             self.progress = Some(SendProgress { server, pages_sent, stops_after: None });
         }
+    }
+
+    /// Returns whether `server` has the fax from a peer.
+    pub(super) fn is_from_peer(&self, server: ServerId) -> bool {
+        self.first_server.is_some_and(|first| first != server)
     }
 
     /// Returns the server whose call for the fax was the last to fail.

@@ -7,10 +7,14 @@ use super::calls::{Call, RemoteEnd};
 use super::dial_order::priority_after_failure;
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::Modem;
+use crate::protocol::{Assumptions, CallResult, RetryPolicy};
 use crate::protocol::{CallEnd, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::CrashRecovery;
 use crate::simulation::Core;
+use crate::simulation::context::Context;
+use crate::simulation::faxes::causes::failure_reason_for;
+use crate::simulation::faxes::jobs::Job;
 use crate::units::Time;
 
 impl Core<'_, '_> {
@@ -50,9 +54,13 @@ impl Core<'_, '_> {
             }
         }
         fax.calls.given_up = logged_reason.or(fax.calls.given_up);
+        let was_given_up = fax.calls.given_up.is_some();
+        let is_last_attempt = !has_crashed && count_attempt(&self.context, fax, call, end);
         // A fax is given up when its retry is scheduled, which a protocol need not do after a
         // dropped call, but must after an unanswered one.
-        if fax.calls.given_up.is_some() && end == CallEnd::Broken { CallEnd::NoAnswer } else { end }
+        let needs_retry =
+            was_given_up || is_last_attempt && self.context.assumptions.one_dispatcher;
+        if needs_retry && end == CallEnd::Broken { CallEnd::NoAnswer } else { end }
     }
 
     /// Returns the slower modem that `server` uses for `job`, if one of its calls has dropped.
@@ -87,4 +95,31 @@ impl Core<'_, '_> {
         }
         retry_time.is_some()
     }
+}
+
+/// Counts a failed call against `dials` and `tries`. Returns whether that gives the fax up.
+fn count_attempt(context: &Context<'_>, fax: &mut Job, call: &Call, end: CallEnd) -> bool {
+    let Assumptions { one_dispatcher, has_queue, copies, .. } = context.assumptions;
+    // A shared queue or a replicated record has the whole count.
+    let Some(result) = end.result().filter(|_| !has_queue && copies == 1) else { return false };
+    // A dispatcher counts no dropped call, because it takes each for a failure of its own parts.
+    let is_uncounted = one_dispatcher && result == CallResult::Broken;
+    if is_uncounted && (call.dropped_by.is_none() || end == CallEnd::Unconfirmed) {
+        return false;
+    }
+    let server = if one_dispatcher { fax.home } else { call.server };
+    let spec = &context.scenario.servers[server.index()];
+    let limits = RetryPolicy { dials: spec.dials, tries: spec.tries, ..RetryPolicy::default() };
+    fax.calls.attempts.record(result, &limits);
+    if is_uncounted {
+        fax.calls.attempts.hand_over();
+    }
+    let is_last = fax.calls.attempts.needs_expiry(&limits);
+    if is_last {
+        let is_person = matches!(call.remote, RemoteEnd::Person);
+        let reason =
+            if is_person { FailureReason::WrongNumber } else { failure_reason_for(result) };
+        fax.calls.given_up.get_or_insert(reason);
+    }
+    is_last
 }

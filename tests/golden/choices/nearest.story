@@ -23,12 +23,13 @@
     70.452 s  server16 has 3 idle lines and offers server14 a line for job 6 (j).
     70.549 s  server15 reserves disk space and a line for server14's job 6.
     70.549 s  server15 has 2 idle lines and offers server14 a line for job 6 (j).
+    70.550 s  server14 tells server17 and server16 that its help with job 6 is no longer needed (x, round 1).
+    70.553 s  The unused reservation at server17 for server14's job 6 is released.
+    70.553 s  The unused reservation at server16 for server14's job 6 is released.
     72.603 s  server14 hands job 6 over to server15 via the LAN (k).
     72.636 s  server15 confirms to server14 that it has job 6 on disk (d).
     73.110 s  Page 1 of job 1 is confirmed at server16.
     73.110 s  Page 1 of job 2 is confirmed at server17.
-    75.003 s  The unused reservation at server17 for server14's job 6 is released.
-    75.003 s  The unused reservation at server16 for server14's job 6 is released.
     81.321 s  Page 1 of job 3 is confirmed at server16.
     81.321 s  Page 1 of job 4 is confirmed at server17.
     85.000 s  pc52 submits job 7 to server14, a fax for fax57 (a).
@@ -40,12 +41,13 @@
     85.452 s  server16 has 3 idle lines and offers server14 a line for job 7 (j).
     85.549 s  server15 reserves disk space and a line for server14's job 7.
     85.549 s  server15 has an idle line and offers server14 a line for job 7 (j).
+    85.550 s  server14 tells server17 and server16 that its help with job 7 is no longer needed (x, round 2).
+    85.553 s  The unused reservation at server17 for server14's job 7 is released.
+    85.553 s  The unused reservation at server16 for server14's job 7 is released.
     86.404 s  server15 starts sending job 6 to fax57 (k).
     87.603 s  server14 hands job 7 over to server15 via the LAN (k).
     87.636 s  server15 confirms to server14 that it has job 7 on disk (d).
     89.533 s  Page 1 of job 5 is confirmed at server16.
-    90.003 s  The unused reservation at server17 for server14's job 7 is released.
-    90.003 s  The unused reservation at server16 for server14's job 7 is released.
    100.000 s  pc52 submits job 8 to server14, a fax for fax57 (a).
    100.447 s  server14 accepts job 8.
    100.448 s  server14 finds no idle line for job 8 and asks server17, server16 and server15 (i, round 3).
@@ -54,11 +56,12 @@
    100.452 s  server16 reserves disk space and a line for server14's job 8.
    100.452 s  server16 has 3 idle lines and offers server14 a line for job 8 (j).
    100.549 s  server15 can't help server14 with job 8 (i).
+   100.550 s  server14 tells server16 that its help with job 8 is no longer needed (x, round 3).
+   100.553 s  The unused reservation at server16 for server14's job 8 is released.
    101.404 s  server15 starts sending job 7 to fax57 (k).
    102.603 s  server14 hands job 8 over to server17 via the LAN (k).
    102.638 s  server17 confirms to server14 that it has job 8 on disk (d).
    103.548 s  Page 1 of job 6 is confirmed at server15.
-   105.003 s  The unused reservation at server16 for server14's job 8 is released.
    116.406 s  server17 starts sending job 8 to fax57 (k).
    118.548 s  Page 1 of job 7 is confirmed at server15.
    120.819 s  Page 2 of job 1 is confirmed at server16.

@@ -24,11 +24,12 @@
     12.951 s  server15 can't help server14 with job 3 (i).
     12.952 s  server16 reserves disk space and a line for server14's job 2.
     12.952 s  server16 has an idle line and offers server14 a line for job 2 (j).
+    12.956 s  server14 tells server15 that its help with job 2 is no longer needed (x, round 2).
     12.956 s  server14 hands job 2 over to server16 via the LAN (k).
     12.956 s  server16 can't help server14 with job 3 (i).
+    12.957 s  The unused reservation at server15 for server14's job 2 is released.
     12.959 s  No peer can help server14 with job 3 now.
     13.022 s  server16 confirms to server14 that it has job 2 on disk (d).
-    15.001 s  The unused reservation at server15 for server14's job 2 is released.
     15.003 s  The unused reservation at server16 for server14's job 4 is released.
     26.715 s  server14 starts sending job 1 to fax57 (k).
     26.790 s  server16 starts sending job 2 to fax58 (k).

@@ -39,8 +39,10 @@
     13.403 s  server15 can't help server14 with job 3 (i).
     13.404 s  server16 reserves disk space and a line for server14's job 2.
     13.404 s  server16 has an idle line and offers server14 a line for job 2 (j).
+    13.408 s  server14 tells server15 that its help with job 2 is no longer needed (x, round 5).
     13.408 s  server14 hands job 2 over to server16 via the LAN (k).
     13.408 s  server16 can't help server14 with job 3 (i).
+    13.409 s  The unused reservation at server15 for server14's job 2 is released.
     13.411 s  No peer can help server14 with job 3 now.
     13.474 s  server16 confirms to server14 that it has job 2 on disk (d).
     13.477 s  server14 makes server16 the owner of job 2 (A).
@@ -53,7 +55,6 @@
     13.490 s  server14 tells server16 that it has dropped job 2 (D).
     13.493 s  server16 tells server14 to forget job 2 (R).
     13.496 s  server14 tells server16 that it has dropped job 2 (D).
-    15.001 s  The unused reservation at server15 for server14's job 2 is released.
     20.000 s  server14 goes down.
     20.000 s  The call for job 1 at server14 drops.
     27.261 s  server16 starts sending job 2 to fax58 (k).

@@ -6,9 +6,10 @@
     10.227 s  server15 has an idle line and offers server14 a line for job 1 (j).
     10.229 s  server16 reserves disk space and a line for server14's job 1.
     10.229 s  server16 has an idle line and offers server14 a line for job 1 (j).
+    10.232 s  server14 tells server15 that its help with job 1 is no longer needed (x, round 1).
+    10.233 s  The unused reservation at server15 for server14's job 1 is released.
     11.259 s  server14 hands job 1 over to server16 via the LAN (k).
     11.278 s  server16 confirms to server14 that it has job 1 on disk (d).
-    15.001 s  The unused reservation at server15 for server14's job 1 is released.
     15.278 s  server16 gets a busy signal for job 1.
    199.279 s  server16 gets a busy signal for job 1.
    383.280 s  server16 gets a busy signal for job 1.

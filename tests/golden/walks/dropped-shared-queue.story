@@ -10,20 +10,20 @@
     15.699 s  server14 tells queue that job 1 has not been sent: the number was busy (m).
     15.701 s  server14 can take a fax from queue (l).
     15.701 s  queue acknowledges server14's message about job 1 (y).
-   195.701 s  queue gives server14 job 1 to send (a).
-   200.951 s  server14 gets a busy signal for job 1.
-   200.951 s  server14 tells queue that job 1 has not been sent: the number was busy (m).
-   200.952 s  server14 can take a fax from queue (l).
-   200.952 s  queue acknowledges server14's message about job 1 (y).
-   380.952 s  queue gives server14 job 1 to send (a).
-   386.203 s  server14 gets a busy signal for job 1.
-   386.203 s  server14 tells queue that job 1 has not been sent: the number was busy (m).
-   386.204 s  server14 can take a fax from queue (l).
-   386.204 s  queue acknowledges server14's message about job 1 (y).
-   566.204 s  queue gives server14 job 1 to send (a).
-   571.454 s  server14 gets a busy signal for job 1.
-   571.454 s  server14 tells queue that job 1 has not been sent: the number was busy (m).
-   571.456 s  server14 can take a fax from queue (l).
-   571.456 s  queue acknowledges server14's message about job 1 (y).
+   195.701 s  queue gives server15 job 1 to send (a).
+   200.951 s  server15 gets a busy signal for job 1.
+   200.951 s  server15 tells queue that job 1 has not been sent: the number was busy (m).
+   200.952 s  server15 can take a fax from queue (l).
+   200.952 s  queue acknowledges server15's message about job 1 (y).
+   380.952 s  queue gives server16 job 1 to send (a).
+   386.205 s  server16 gets a busy signal for job 1.
+   386.205 s  server16 tells queue that job 1 has not been sent: the number was busy (m).
+   386.208 s  server16 can take a fax from queue (l).
+   386.208 s  queue acknowledges server16's message about job 1 (y).
+   566.208 s  queue gives server14 job 1 to send (a).
+   571.459 s  server14 gets a busy signal for job 1.
+   571.459 s  server14 tells queue that job 1 has not been sent: the number was busy (m).
+   571.460 s  server14 can take a fax from queue (l).
+   571.460 s  queue acknowledges server14's message about job 1 (y).
    610.000 s  queue tells pc52 that job 1 has not been sent: it has expired (m).
    610.001 s  Job 1 fails after 10 min 00 s.

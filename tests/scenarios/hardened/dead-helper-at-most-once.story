@@ -6,9 +6,10 @@
     11.119 s  server15 has an idle line and offers server14 a line for job 1 (j).
     11.122 s  server16 reserves disk space and a line for server14's job 1.
     11.122 s  server16 has an idle line and offers server14 a line for job 1 (j).
+    11.125 s  server14 tells server16 that its help with job 1 is no longer needed (x, round 1).
+    11.128 s  The unused reservation at server16 for server14's job 1 is released.
     16.257 s  server14 hands job 1 over to server15 via the LAN (k).
     16.339 s  server15 confirms to server14 that it has job 1 on disk (d).
-    20.003 s  The unused reservation at server16 for server14's job 1 is released.
     30.107 s  server15 starts sending job 1 to fax57 (k).
     47.251 s  Page 1 of job 1 is confirmed at server15.
     60.000 s  Line 1 of server14 can be used again.

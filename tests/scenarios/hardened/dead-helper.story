@@ -6,9 +6,10 @@
     11.119 s  server15 has an idle line and offers server14 its rendering for job 1 (p).
     11.122 s  server16 reserves disk space and a line for server14's job 1.
     11.122 s  server16 has an idle line and offers server14 its rendering for job 1 (p).
+    11.125 s  server14 tells server16 that its help with job 1 is no longer needed (x, round 1).
     11.125 s  server14 hands job 1 over to server15 via the LAN (a).
+    11.128 s  The unused reservation at server16 for server14's job 1 is released.
     12.242 s  server15 confirms to server14 that it has job 1 on disk (d).
-    15.003 s  The unused reservation at server16 for server14's job 1 is released.
     31.142 s  server15 starts sending job 1 to fax57 (k).
     48.286 s  Page 1 of job 1 is confirmed at server15.
     60.000 s  server15 goes down.

@@ -21,17 +21,19 @@
     54.557 s  server15 has 2 idle lines and offers server14 a line for job 5 (j).
     54.559 s  server16 reserves disk space and a line for server14's job 5.
     54.559 s  server16 has 2 idle lines and offers server14 a line for job 5 (j).
+    54.562 s  server14 tells server15 that its help with job 5 is no longer needed (x, round 1).
     54.562 s  server14 hands job 5 over to server16 via the LAN (k).
+    54.563 s  The unused reservation at server15 for server14's job 5 is released.
     54.598 s  server16 confirms to server14 that it has job 5 on disk (d).
-    55.001 s  The unused reservation at server15 for server14's job 5 is released.
     56.607 s  server14 finds no idle line for job 6 and asks server15 and server16 (i, round 2).
     56.609 s  server15 reserves disk space and a line for server14's job 6.
     56.609 s  server15 has 2 idle lines and offers server14 a line for job 6 (j).
     56.612 s  server16 reserves disk space and a line for server14's job 6.
     56.612 s  server16 has an idle line and offers server14 a line for job 6 (j).
+    56.615 s  server14 tells server16 that its help with job 6 is no longer needed (x, round 2).
     56.615 s  server14 hands job 6 over to server15 via the LAN (k).
+    56.618 s  The unused reservation at server16 for server14's job 6 is released.
     56.649 s  server15 confirms to server14 that it has job 6 on disk (d).
-    60.003 s  The unused reservation at server16 for server14's job 6 is released.
     63.412 s  Page 1 of job 3 is confirmed at server14.
     66.269 s  server14 starts sending job 4 to fax57 (k).
     68.366 s  server16 starts sending job 5 to fax57 (k).

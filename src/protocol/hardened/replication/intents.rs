@@ -8,6 +8,7 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::super::peers;
 use super::record::Phase;
 use crate::ids::JobId;
 use crate::protocol::hardened::job::SendPhase;
@@ -88,7 +89,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let may_dial =
             self.is_committed(id) || self.has_record_mutant(RecordMutant::DialBeforeCommit);
         if !(has_intent && may_dial) {
-            if !self.server.peers.iter().any(PeerState::is_responsive) {
+            if !self.can_commit_promptly(id) {
                 self.release_held_line(id);
             }
         } else if holds_line && let Some(outbound) = self.outbound(id) {
@@ -97,6 +98,12 @@ impl<O: Outbox> StepContext<'_, O> {
         } else {
             self.send_locally(id);
         }
+    }
+
+    fn can_commit_promptly(&self, id: JobId) -> bool {
+        let peers = &self.server.peers;
+        peers.iter().any(PeerState::is_responsive)
+            && self.blocking_holders(id).into_iter().all(|holder| peers::is_on_lan(peers, holder))
     }
 
     /// Releases the line that is held for the fax. Returns whether there was one.

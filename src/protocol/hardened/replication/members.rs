@@ -5,13 +5,17 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::super::Settings;
+use super::super::peers::Reachability;
 use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::Delivery;
 use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{RecordMutant, StepContext};
 use crate::protocol::interface::Outbox;
+use crate::protocol::selection::Peers;
 use crate::units::Octets;
 
 /// The state that only the owner keeps.
@@ -33,6 +37,7 @@ pub(super) struct Ownership {
 
 /// The owner's knowledge of one member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Member {
     pub(super) id: ServerId,
     /// Votes for earlier versions may date from before a release, and are ignored.
@@ -40,6 +45,9 @@ pub(super) struct Member {
     /// The latest version that the member has voted for.
     pub(super) voted: Option<u32>,
     pub(super) has_document: bool,
+    /// The member may have the document although no vote says so: it is arriving, or being released.
+    #[serde(default)]
+    pub(super) may_have_document: bool,
     pub(super) is_draining: bool,
     /// The member has been allowed to finish its drain although it has the document.
     may_leave_with_copy: bool,
@@ -66,12 +74,27 @@ impl Member {
             since,
             voted,
             has_document: false,
+            may_have_document: false,
             is_draining: false,
             may_leave_with_copy: false,
             release,
             sent,
             unanswered,
         }
+    }
+
+    /// Returns a member of an earlier owner, of which nothing is known.
+    pub(super) const fn inherited(id: ServerId) -> Self {
+        Self { may_have_document: true, ..Self::new(id, 0) }
+    }
+
+    pub(super) const fn may_hold(&self) -> bool {
+        self.has_document || self.may_have_document
+    }
+
+    /// Forgets all votes before `version`, and cancels any release.
+    const fn reset(&mut self, version: u32) {
+        *self = Self { may_have_document: self.may_hold(), ..Self::new(self.id, version) };
     }
 
     const fn repeat_request(&mut self) {
@@ -104,19 +127,20 @@ impl Ownership {
     /// Makes `peer` a member at the record's `version`, and cancels any release of it.
     pub(super) fn enlist(&mut self, peer: ServerId, version: u32) {
         match self.member(peer) {
-            Some(member) if member.release.is_some() => *member = Member::new(peer, version),
+            Some(member) if member.release.is_some() => member.reset(version),
             Some(_) => {}
             None => self.members.push(Member::new(peer, version)),
         }
     }
 
-    /// Returns the best of the members that hold the document.
+    /// Returns the best of the peers that hold the document.
     pub(super) fn mirror(&self, peers: &[PeerState]) -> Option<&Member> {
         let rank = |member: &&Member| {
             let shared_domains = peers::find(peers, member.id).map(|it| it.shared_domains);
             (peers::is_dead(peers, member.id), member.is_draining, shared_domains)
         };
-        self.members.iter().filter(|it| it.has_document).min_by_key(rank)
+        let holders = self.members.iter().filter(|member| member.has_document);
+        holders.filter(|member| peers::find(peers, member.id).is_some()).min_by_key(rank)
     }
 
     pub(super) fn live_mirror(&self, peers: &[PeerState]) -> Option<&Member> {
@@ -138,18 +162,36 @@ impl Ownership {
         peers.iter().filter(|it| !it.is_dead()).min_by_key(rank)
     }
 
-    /// Returns whether a live peer has voted for the last change. While the mirror responds, it has
-    /// to be the mirror, which may be the only survivor of a failure domain.
-    pub(super) fn is_committed(&self, peers: &[PeerState]) -> bool {
-        let counts = |it: &Member| it.has_voted_for(self.changed_at) && !it.is_leaving();
+    /// Returns the members that may have the document, but not the last change.
+    pub(super) fn outdated_holders(&self) -> impl Iterator<Item = ServerId> {
+        let holders = self.members.iter().filter(|member| member.may_hold());
+        holders.filter(|member| !member.has_voted_for(self.changed_at)).map(|member| member.id)
+    }
+
+    /// Returns whether a live peer has voted for the last change, or none can. While the mirror
+    /// responds, it has to be the mirror, which may be the only survivor of a failure domain.
+    fn has_witness_vote(&self, peers: &[PeerState], settings: &Settings) -> bool {
+        let counts = |member: &Member| {
+            member.has_voted_for(self.changed_at)
+                && !member.is_leaving()
+                && peers::find(peers, member.id).is_some_and(|peer| !peer.is_dead())
+        };
         let is_responsive = |id| peers::find(peers, id).is_some_and(PeerState::is_responsive);
         match self.mirror(peers) {
             Some(mirror) if is_responsive(mirror.id) => counts(mirror),
             _ => {
-                self.members.iter().any(|it| counts(it) && !peers::is_dead(peers, it.id))
+                self.members.iter().any(counts)
                     || peers.iter().all(PeerState::is_dead)
+                    || settings.accept_one_copy && self.is_cut_off(peers)
             }
         }
+    }
+
+    /// Returns whether no peer is on the LAN, and those with a copy have been probed.
+    fn is_cut_off(&self, peers: &[PeerState]) -> bool {
+        let is_unprobed =
+            |id| matches!(peers::reachability(peers, id), Some(Reachability::Silent(_)));
+        !peers.iter().any(PeerState::is_on_lan) && !self.outdated_holders().any(is_unprobed)
     }
 
     /// Returns whether a drained member has left with a copy, and has not heard that the fax is
@@ -158,10 +200,13 @@ impl Ownership {
         self.members.iter().any(|it| it.may_leave_with_copy && !it.has_voted_for(self.settles_at))
     }
 
-    /// Returns whether a request is awaiting its reply.
-    pub(super) fn awaits_reply(&self) -> bool {
-        let is_open = |it: &Member| it.sent.is_some_and(|it| it.0 != Request::Update(Errand::Keep));
-        self.members.iter().any(is_open)
+    /// Returns whether a request to a peer is awaiting its reply. Any other member may be dead, and
+    /// is asked again only now and then.
+    pub(super) fn awaits_reply(&self, peers: &[PeerState]) -> bool {
+        self.members.iter().any(|member| {
+            !matches!(member.sent, None | Some((Request::Update(Errand::Keep), _)))
+                && peers::find(peers, member.id).is_some()
+        })
     }
 
     /// Lets every request be sent again.
@@ -204,7 +249,7 @@ impl Replica {
         let Role::Owner(ownership) = &mut self.role else { return };
         self.record.version += 1;
         for member in &mut ownership.members {
-            *member = Member::new(member.id, self.record.version);
+            member.reset(self.record.version);
         }
     }
 
@@ -215,6 +260,7 @@ impl Replica {
         let member = &mut ownership.members[index];
         let (term, version) = (self.record.term, self.record.version);
         member.release = Some(Release { term, version, keeps_record });
+        member.may_have_document = member.may_hold();
         (member.has_document, member.since) = (false, version + 1);
         self.record.version += 1;
     }
@@ -223,11 +269,31 @@ impl Replica {
 impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn is_committed(&self, id: JobId) -> bool {
         let ownership = self.server.replicas.get(id).and_then(Replica::ownership);
-        ownership.is_some_and(|it| it.is_committed(&self.server.peers))
+        let peers = &self.server.peers;
+        ownership.is_some_and(|ownership| ownership.has_witness_vote(peers, self.settings))
+            && self.blocking_holders(id).is_empty()
+    }
+
+    /// Returns the peers that a commit waits for under `at-most-once`, because they could send the
+    /// fax again.
+    pub(super) fn blocking_holders(&self, id: JobId) -> Peers {
+        if self.settings.delivery == Delivery::AtMostOnce
+            && let Some(replica) = self.server.replicas.get(id)
+            && let Some(ownership) = replica.ownership()
+            && replica.is_outbound()
+            && replica.record.progress.is_accepted
+        {
+            let holders = ownership
+                .outdated_holders()
+                .filter_map(|holder| peers::find(&self.server.peers, holder));
+            return holders.filter(|peer| !peer.can_be_bypassed()).map(|peer| peer.id).collect();
+        }
+        Peers::new()
     }
 
     /// Counts a vote that names no later term.
     pub(super) fn count_vote(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        let handover = self.job(id).and_then(|job| job.helper_link());
         let Some(replica) = self.replica(id) else { return };
         let Role::Owner(ownership) = &mut replica.role else { return };
         let own = replica.record;
@@ -235,6 +301,8 @@ impl<O: Outbox> StepContext<'_, O> {
         if vote.custody == Custody::Holds && ownership.member(peer).is_none() {
             ownership.enlist(peer, own.version);
         }
+        let is_receiving =
+            handover.iter().chain(ownership.search.transfer()).any(|link| link.peer == peer);
         let Some(member) = ownership.member(peer) else { return };
         let is_current_term = vote.record.term == own.term;
         member.unanswered.take_if(|version| is_current_term && *version <= vote.record.version);
@@ -248,6 +316,7 @@ impl<O: Outbox> StepContext<'_, O> {
         // An answer about the disk may be older than the copy that followed it.
         if matches!(vote.custody, Custody::Holds | Custody::Lacks) {
             member.has_document = vote.custody == Custody::Holds;
+            member.may_have_document = is_receiving && !member.has_document;
         }
         replica.is_verified |= vote.is_verified;
         if vote.record.version >= ownership.changed_at {
@@ -288,7 +357,9 @@ impl<O: Outbox> StepContext<'_, O> {
             _ => return,
         };
         match ownership.member(peer).filter(|it| it.release == Some(release)) {
-            Some(member) if release.keeps_record => member.release = None,
+            Some(member) if release.keeps_record => {
+                (member.release, member.may_have_document) = (None, false);
+            }
             Some(_) => ownership.members.retain(|it| it.id != peer),
             None => {}
         }
@@ -297,9 +368,13 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Marks a witness that has not voted in time, so that another is asked. If there is no other,
     /// the request is repeated over the PSTN too.
     pub(super) fn replace_witness(&mut self, id: JobId) {
+        let mut blocking = self.blocking_holders(id).into_iter();
+        self.pstn_fallback_peer = blocking.find(|&peer| peers::is_on_lan(&self.server.peers, peer));
         let server = &*self.server;
         let ownership = server.replicas.get(id).and_then(Replica::ownership);
-        let Some(ownership) = ownership.filter(|it| !it.is_committed(&server.peers)) else {
+        let Some(ownership) =
+            ownership.filter(|owned| !owned.has_witness_vote(&server.peers, self.settings))
+        else {
             return;
         };
         let witness = ownership.witness(server.setup.id, &server.peers).map(|it| it.id);
@@ -339,8 +414,10 @@ impl<O: Outbox> StepContext<'_, O> {
             progress.is_accepted
         };
         let witness = needs_witness.then(|| ownership.witness(own_id, peers)).flatten();
-        let witness = witness.filter(|it| !is_closed || it.is_on_lan()).map(|it| it.id);
-        if let Some(witness) = witness.filter(|_| !ownership.is_committed(peers)) {
+        let may_call = !is_closed && !self.settings.accept_one_copy;
+        let witness = witness.filter(|peer| may_call || peer.is_on_lan()).map(|peer| peer.id);
+        if let Some(witness) = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings))
+        {
             ownership.enlist(witness, version);
         }
         let mirror = ownership.live_mirror(peers).copied();
@@ -374,19 +451,27 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Sends each member the request that it has to answer next. Requests that nothing waits for
-    /// go over the PSTN only if `is_repeat` is set.
+    /// go over the PSTN only if `is_repeat` is set, and votes go that way too.
     pub(super) fn update_members(&mut self, id: JobId, is_repeat: bool) {
         let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
         let witness = self.review_members(id, successor);
+        let blocking = self.blocking_holders(id);
+        for &peer in &blocking {
+            self.begin_bypass(peer);
+        }
+        // Without a peer on the LAN, only `accept-one-copy` allows a bypass.
+        let votes_by_call = !self.settings.accept_one_copy && !self.has_peer_on_lan();
         // A caller waits only briefly, so its fax must not be queued at a peer that is too full.
         let unaccepted_job = self.job(id).filter(|job| !job.accepted);
         let size = unaccepted_job.map_or(Octets::ZERO, |job| job.size);
         let peers = &self.server.peers;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let (record, is_verified) = (replica.record, replica.is_verified);
+        let lacks_document = is_repeat && !replica.has_document && !replica.phase().is_over();
+        let needs_all_votes = !is_verified || replica.needs_verification() || lacks_document;
         let Some(ownership) = replica.ownership_mut() else { return };
         let mirror = ownership.mirror(peers).map(|it| it.id);
-        let witness = witness.filter(|_| !ownership.is_committed(peers));
+        let witness = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings));
         let mut requests: SmallVec<[(ServerId, Request); 2]> = SmallVec::new();
         for member in &mut ownership.members {
             let (peer, is_mirror) = (Some(member.id), Some(member.id) == mirror);
@@ -398,7 +483,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 None if ownership.search.asked_peer() == peer => {
                     Some(Request::Update(Errand::store(size)))
                 }
-                None if is_behind => Some(Request::Update(Errand::Note)),
+                None if is_behind || blocking.contains(&member.id) => {
+                    Some(Request::Update(Errand::Note))
+                }
                 None if is_mirror
                     && member.is_draining
                     && ownership.search.candidate().is_none() =>
@@ -408,9 +495,12 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
                 None => None,
             };
-            let is_urgent = peer == witness || ownership.search.candidate() == peer || !is_verified;
+            let needs_call = peer == witness
+                || ownership.search.candidate() == peer
+                || needs_all_votes
+                || votes_by_call && (is_repeat || blocking.contains(&member.id));
             let can_send = peers::find(peers, member.id)
-                .is_some_and(|it| it.is_on_lan() || !it.is_dead() && (is_urgent || is_repeat));
+                .is_none_or(|peer| peer.is_on_lan() || !peer.is_dead() && needs_call);
             // A version that only a release has raised is not worth sending again.
             let request = request.filter(|_| can_send).map(|it| (it, ownership.changed_at));
             if request.is_some() && member.unanswered.is_some() {

@@ -7,7 +7,8 @@
 //!    most one dead server, it thus meets every commit, and blocks all later ones of the old owner.
 //! 4. A server forgets a fax only when all other servers with a record know that it is over.
 //!
-//! A server whose peers are all dead commits and claims alone.
+//! A server whose peers are all dead commits and claims alone. With `accept-one-copy`, so does one that
+//! has no peer on the LAN, except for claims.
 //!
 //! A [`Replica`] is one server's state for one fax. Only the owner also has a [`Job`], which does
 //! the work and can be rebuilt from the replica. Handlers only note facts. After each step,
@@ -19,10 +20,13 @@
 //! - `owner`: starting, stopping and ending the work.
 //! - `takeover`: claims and appointments.
 //! - `placement`: the choice of the *mirror*, the peer with the second copy.
+//! - `bypass`: commits without a peer that has a copy but is cut off.
+//! - `verification`: what an owner does if it may have missed a commit.
 //! - `intents`: the commit before each call.
 //! - `isolation`: the faxes that a server has committed alone.
 //! - `relay`: calls to a server that has no disk space.
 
+mod bypass;
 mod intents;
 mod isolation;
 mod members;
@@ -31,28 +35,31 @@ mod placement;
 mod record;
 mod relay;
 mod takeover;
+mod timers;
+mod verification;
 mod voter;
-
-use std::fmt;
-use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
 use super::job::Job;
 use super::{Server, StepContext};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::Delivery;
 use crate::protocol::NodeView;
-use crate::protocol::custom::CustomValue;
-use crate::protocol::interface::{Outbox, Output, Timer};
+use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::job_table::JobEntry;
 use crate::protocol::message::{HandoverId, Message, Request, Term};
 use crate::units::{Octets, Span};
+pub(super) use bypass::Bypass;
 pub(super) use intents::Intents;
 pub(super) use isolation::{Isolation, NOT_VOUCHING};
 use members::Ownership;
+use placement::CopyDeadline;
 pub(crate) use record::RecordMessage;
-use record::{Appointment, Phase, Record, Release};
+use record::{Appointment, Phase, Record};
 use takeover::Claim;
+use timers::{acceptance_timer, record_timer};
+use verification::SendTimeCheck;
 
 /// One server's state for one fax.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -75,9 +82,10 @@ pub(super) struct Replica {
     /// A client or a calling fax machine is waiting here for the acceptance.
     has_waiting_sender: bool,
     role: Role,
-    /// This former owner's mirror, which may not be a peer of the new owner. Its release waits
-    /// until the new owner has had time to place a copy outside its own failure domains.
-    former_mirror: Option<(ServerId, Release)>,
+    #[serde(default)]
+    send_time_check: SendTimeCheck,
+    #[serde(default)]
+    copy_deadline: CopyDeadline,
     /// The delay of the replica's timer, while that is armed.
     armed: Option<Span>,
 }
@@ -118,7 +126,8 @@ impl Replica {
             is_verified: false,
             has_waiting_sender: false,
             role: Role::VOTER,
-            former_mirror: None,
+            send_time_check: SendTimeCheck::NotStarted,
+            copy_deadline: CopyDeadline::Unset,
             armed: None,
         }
     }
@@ -130,6 +139,11 @@ impl Replica {
     fn is_outbound(&self) -> bool {
         let document = self.header.as_ref().and_then(Message::as_document);
         matches!(document, Some((_, Request::Send(_), ..)))
+    }
+
+    /// Returns whether this server could take the fax over: it has the document, or the result.
+    const fn can_continue(&self) -> bool {
+        self.has_document || matches!(self.phase(), Phase::Ended(_)) && self.header.is_some()
     }
 
     const fn ownership(&self) -> Option<&Ownership> {
@@ -163,31 +177,6 @@ impl Replica {
     }
 }
 
-/// Names the timer of a replica.
-#[derive(Serialize, Deserialize)]
-struct RecordTimer;
-
-impl fmt::Debug for RecordTimer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("record")
-    }
-}
-
-impl CustomValue for RecordTimer {
-    fn stored_type_name() -> &'static str {
-        "faxsim::protocol::hardened::replication::RecordTimer"
-    }
-}
-
-/// Returns the timer of the replica of job `id`.
-pub(super) fn record_timer(id: JobId) -> Timer {
-    static TIMER: LazyLock<Timer> = LazyLock::new(|| Timer::custom(None, &RecordTimer));
-    match *TIMER {
-        Timer::Lease { asker, .. } => Timer::Lease { asker, job: id },
-        timer => timer,
-    }
-}
-
 impl Server {
     /// Adds the replicas that have no job to `view`.
     pub(super) fn count_replicas(&self, view: &mut NodeView) {
@@ -209,6 +198,14 @@ impl Server {
         Some(self.replicas.get(id)?.ownership()?.mirror(&self.peers)?.id)
     }
 
+    /// Returns whether this server, as owner, knows `peer` to have the document.
+    pub(super) fn has_copy_at(&self, id: JobId, peer: ServerId) -> bool {
+        let Some(ownership) = self.replicas.get(id).and_then(Replica::ownership) else {
+            return false;
+        };
+        ownership.members.iter().any(|member| member.id == peer && member.has_document)
+    }
+
     /// Returns whether the replica of job `id` has the document.
     pub(super) fn stores_copy(&self, id: JobId) -> bool {
         self.replicas.get(id).is_some_and(|it| it.has_document)
@@ -224,6 +221,43 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether faxes are replicated: the settings require it, and the server has peers.
     pub(super) fn is_replicating(&self) -> bool {
         self.settings.copies > 1 && !self.server.peers.is_empty()
+    }
+
+    /// Returns whether this server commits without any vote.
+    fn is_alone(&self) -> bool {
+        self.live_peers().next().is_none()
+            || self.settings.accept_one_copy && !self.has_peer_on_lan()
+    }
+
+    /// Returns whether any replica needs to know if the silent `peer` is alive.
+    pub(super) fn replication_depends_on(&self, peer: ServerId) -> bool {
+        // New faxes need a live peer, and a claim that skips one that has restarted risks a duplicate.
+        let is_dead = self.is_dead(peer);
+        if !self.settings.accept_one_copy
+            || is_dead && self.settings.delivery == Delivery::AtMostOnce
+        {
+            return true;
+        }
+        let is_known_cut_off = !self.has_lan_to(peer);
+        self.server.replicas.iter().any(|replica| match &replica.role {
+            Role::Voter { .. } => replica.promise.server == peer && replica.can_continue(),
+            Role::Claimant(_) => true,
+            Role::Predecessor(successor, _) => *successor == peer,
+            Role::Owner(ownership) => {
+                let Some(member) = ownership.members.iter().find(|member| member.id == peer) else {
+                    return false;
+                };
+                let is_stalled = replica.needs_verification()
+                    || !replica.has_document && !replica.phase().is_over();
+                let could_replace_mirror = replica.has_document && self.has_peer_on_lan();
+                is_stalled
+                    || !is_dead
+                        && member.may_hold()
+                        && (!is_known_cut_off
+                            || could_replace_mirror
+                            || !self.is_committed(replica.id))
+            }
+        })
     }
 
     fn replica(&mut self, id: JobId) -> Option<&mut Replica> {
@@ -259,11 +293,12 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.replica(id).is_some_and(|it| std::mem::take(&mut it.has_document)) {
             self.out.put(Output::Discard(id));
         }
-        self.release_former_mirror(id);
     }
 
     fn remove_replica(&mut self, id: JobId) {
         self.delete_copy(id);
+        self.cancel_send_time_check(id);
+        self.clear_copy_deadline(id);
         self.server.isolation.remove_unshared(id);
         if let Some(Some(_)) = self.server.replicas.remove(id, |it| it.armed) {
             self.out.put(Output::Disarm(record_timer(id)));
@@ -274,10 +309,11 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn reconcile(&mut self, id: JobId) {
         self.advance_claim(id);
         self.advance_ownership(id);
+        self.review_send_time_check(id);
         let Some(replica) = self.server.replicas.get(id) else { return };
         if replica.phase() == Phase::Closed {
             self.server.isolation.remove_unshared(id);
-        } else if replica.ownership().is_some() && self.live_peers().next().is_none() {
+        } else if replica.ownership().is_some() && self.is_alone() {
             self.server.isolation.add_unshared(id);
         }
         let delay = match &replica.role {
@@ -310,16 +346,28 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(replica) = self.replica(id) else { return };
         let elapsed = replica.armed.take();
         match replica.role {
-            Role::Voter { .. } => {
-                // The owner may be counting on the lost copy because the LAN loses the polls.
-                self.pstn_fallback_peer =
-                    replica.has_unreported_loss.then_some(replica.promise.server);
-                self.poll_leader(id);
-                self.release_former_mirror(id);
-            }
-            Role::Claimant(_) => self.send_claims(id, true),
+            Role::Voter { .. } => self.on_voter_timeout(id),
+            Role::Claimant(_) => self.on_claim_timeout(id),
             Role::Predecessor(..) => self.send_appointment(id, true),
             Role::Owner(_) => self.on_owner_timeout(id, elapsed),
+        }
+    }
+
+    fn on_voter_timeout(&mut self, id: JobId) {
+        let Some(replica) = self.server.replicas.get(id) else { return };
+        let leader = replica.promise.server;
+        if replica.can_continue()
+            && leader != self.server.setup.id
+            && !self.server.setup.peers.contains(&leader)
+        {
+            // Such a leader releases this copy once it has a mirror. Nothing would report its death.
+            self.start_record_claim(id);
+        } else if replica.has_unreported_loss {
+            // The owner may be counting on the lost copy because the LAN loses the polls.
+            self.pstn_fallback_peer = Some(leader);
+            self.poll_leader(id);
+        } else if self.has_lan_to(leader) || self.server.draining {
+            self.poll_leader(id);
         }
     }
 
@@ -329,6 +377,7 @@ impl<O: Outbox> StepContext<'_, O> {
             let drops_copies = self.has_mutant(super::Mutant::CopiesDroppedAtRestart);
             let Some(replica) = self.replica(id) else { continue };
             (replica.is_verified, replica.armed) = (false, None);
+            replica.send_time_check = SendTimeCheck::NotStarted;
             match replica.role {
                 Role::Voter { .. } if drops_copies => self.remove_replica(id),
                 Role::Voter { .. } => self.poll_leader(id),
@@ -373,6 +422,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Resumes the exchanges with a peer that is no longer dead, or is back on the LAN.
     pub(super) fn on_member_returned(&mut self, peer: ServerId) {
+        self.review_bypasses();
         for id in self.replica_ids() {
             let Some(replica) = self.replica(id) else { continue };
             let is_leader = replica.promise.server == peer;

@@ -1,6 +1,8 @@
 //! The owner's work on a fax, from its arrival to its tombstone. The [`Job`] does the work, and
 //! this module keeps it in step with the record.
 
+use super::super::peers;
+use super::SendTimeCheck;
 use super::members::{Member, Ownership};
 use super::record::{Phase, Progress, Record, RecordMessage, Release};
 use super::takeover::FIRST_TERM;
@@ -22,11 +24,6 @@ impl Replica {
             && !self.record.progress.is_accepted
             && !self.phase().is_over()
             && self.ownership().is_some_and(|it| !it.is_inherited)
-    }
-
-    /// Returns whether the owner has to know more before it may dial or report a failure.
-    fn needs_verification(&self) -> bool {
-        !self.is_verified && self.is_outbound() && !self.phase().is_final()
     }
 }
 
@@ -66,6 +63,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 (replica.role, replica.is_verified) = (Role::Owner(Box::default()), true);
             }
         }
+        self.set_copy_deadline(id);
     }
 
     /// Accepts the fax once it has its copies or needs none.
@@ -86,7 +84,7 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.has_found_no_space(ownership);
         if has_copy
             || replica.phase().is_over()
-            || self.can_accept_one_copy(id)
+            || self.can_accept_one_copy(replica, ownership)
             || self.has_mutant(Mutant::AcceptedBeforeMirrored)
         {
             self.accept_replicated(id);
@@ -97,6 +95,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn accept_replicated(&mut self, id: JobId) {
+        self.clear_copy_deadline(id);
         let Some(replica) = self.replica(id) else { return };
         (replica.has_waiting_sender, replica.record.progress.is_accepted) = (false, true);
         let can_start = !replica.phase().is_over() && !replica.needs_verification();
@@ -124,6 +123,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         self.refuse_relay(id);
+        self.clear_copy_deadline(id);
         let Some(job) = self.job(id).filter(|job| !job.accepted) else { return };
         if job.is_awaiting_acceptance() {
             self.discard_job(id);
@@ -193,7 +193,14 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         let (calls, failures, in_doubt) = (outbound.calls, outbound.failures, outbound.in_doubt);
         if let Some(replica) = self.replica(id).filter(|it| !it.phase().is_over()) {
-            replica.write(Progress { phase, calls, failures, in_doubt, is_accepted: true });
+            replica.write(Progress {
+                phase,
+                calls,
+                failures,
+                in_doubt,
+                is_accepted: true,
+                ..replica.record.progress
+            });
         }
     }
 
@@ -248,6 +255,11 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Ends an outbound fax. A failure says nothing about an earlier call that is in doubt.
     pub(in super::super) fn end_replicated(&mut self, id: JobId, result: CallResult) {
+        if let Some(peer) = self.outbound(id).and_then(|outbound| outbound.handed_over_by)
+            && self.has_lan_to(peer)
+        {
+            self.send_record(peer, id, RecordMessage::LineFreed);
+        }
         self.record_progress(id);
         let in_doubt = self.replica(id).is_some_and(|it| it.record.progress.in_doubt);
         let result =
@@ -312,61 +324,18 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Makes every peer a member, because the client may have taken the fax to any of them.
     pub(in super::super) fn enlist_all_peers(&mut self, id: JobId) {
         for peer in self.server.setup.peers.clone() {
-            self.enlist(id, peer);
+            self.enlist_receiver(id, peer);
         }
     }
 
-    pub(in super::super) fn enlist(&mut self, id: JobId, peer: ServerId) {
+    /// Makes `peer` a member that may have the document.
+    pub(in super::super) fn enlist_receiver(&mut self, id: JobId, peer: ServerId) {
         if let Some(Replica { record, role: Role::Owner(ownership), .. }) = self.replica(id) {
             ownership.enlist(peer, record.version);
+            if let Some(member) = ownership.member(peer) {
+                member.may_have_document = true;
+            }
         }
-    }
-
-    /// Returns whether the owner lacks the votes that would verify it, and only from dead members.
-    fn is_unverifiable(&self, replica: &Replica, ownership: &Ownership) -> bool {
-        let is_pending = |it: &Member| it.voted.is_none() && !self.is_dead(it.id);
-        replica.needs_verification()
-            && replica.record.progress.is_accepted
-            && !ownership.members.iter().any(is_pending)
-    }
-
-    /// Verifies the record once all members have voted. If a dead member may have sent the fax, the
-    /// fax is in doubt. Under `at-most-once`, that member is awaited for `give-up-after` first.
-    fn verify(&mut self, id: JobId) {
-        let Some(replica) = self.server.replicas.get(id).filter(|it| !it.is_verified) else {
-            return;
-        };
-        let Some(ownership) = replica.ownership() else { return };
-        let has_all_votes = ownership.members.iter().all(|it| it.voted.is_some());
-        let must_decide = self.settings.delivery == Delivery::AtLeastOnce
-            && self.is_unverifiable(replica, ownership);
-        // A fax that only one dead server may have accepted was never dialled, unless that server
-        // committed alone while this one was down.
-        let has_voted =
-            |peer| ownership.members.iter().any(|it| it.id == peer && it.voted.is_some());
-        let is_undialled = replica.has_waiting_sender
-            && !replica.record.progress.is_accepted
-            && self.live_peers().all(has_voted)
-            && self.server.peers.iter().all(|it| has_voted(it.id) || !it.has_yet_to_vouch)
-            && self.server.peers.iter().filter(|it| !has_voted(it.id)).count() <= 1;
-        if (has_all_votes || is_undialled)
-            && let Some(replica) = self.replica(id)
-        {
-            replica.is_verified = true;
-        } else if must_decide {
-            self.doubt_record(id, true);
-        }
-    }
-
-    fn doubt_record(&mut self, id: JobId, resends: bool) {
-        let Some(replica) = self.replica(id) else { return };
-        let phase = match replica.phase() {
-            phase if resends && !phase.is_over() => phase,
-            _ => Phase::Ended(CallResult::Unknown),
-        };
-        replica.is_verified = true;
-        replica.write(Progress { phase, in_doubt: true, ..replica.record.progress });
-        self.out.put(Output::InDoubt(id));
     }
 
     /// Starts the job here, or passes the fax to a holder if this server is draining or has lost
@@ -420,7 +389,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.server.jobs.insert(job);
         self.load_progress(id);
         self.arm_expiry_timer(id);
-        let has_reservation = self.has_used_reservation(id);
+        let former_owner = self.used_reservation(id).map(|link| link.peer);
+        let has_reservation = former_owner.is_some();
+        let handed_over_by = former_owner.filter(|_| self.settings.ask_in_turn);
         let has_queue_slot = has_reservation && self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
         job.accepted = true;
@@ -443,6 +414,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // The parts were diagnosed and reserved for the offer.
             (Task::Send(outbound), _) if has_reservation && is_due => {
                 outbound.has_queue_slot = has_queue_slot;
+                outbound.handed_over_by = handed_over_by;
                 self.send_locally(id);
             }
             (Task::Send(_), _) => {
@@ -472,13 +444,16 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns the time after which the owner repeats or gives up what it waits for.
     pub(super) fn owner_timeout(&self, replica: &Replica, ownership: &Ownership) -> Option<Span> {
         let settings = self.settings;
-        let is_active = ownership.awaits_reply()
+        let is_active = ownership.awaits_reply(&self.server.peers)
             || ownership.search.candidate().is_some()
             || ownership.has_reported
-            || self.has_unused_intent(replica.id);
+            || self.has_unused_intent(replica.id)
+            || replica.send_time_check == SendTimeCheck::Running;
         let lacks_mirror =
             ownership.live_mirror(&self.server.peers).is_none_or(|it| it.is_draining);
-        let is_reached_by_call = |it: &Member| !self.has_lan_to(it.id);
+        let is_asked_rarely = |member: &Member| {
+            !self.has_lan_to(member.id) || peers::find(&self.server.peers, member.id).is_none()
+        };
         // Without the record of a returned fax, its resubmission would be in doubt, because two
         // dead peers could have sent it, or one that has yet to vouch.
         let dead_peers = || self.server.peers.iter().filter(|it| it.is_dead());
@@ -495,7 +470,7 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(self.stretched(settings.ask_again_after))
         } else if ownership.search.has_setbacks()
             || self.server.jobs.get(replica.id).is_none_or(|job| !job.accepted)
-            || ownership.members.iter().any(is_reached_by_call)
+            || ownership.members.iter().any(is_asked_rarely)
         {
             Some(self.stretched(settings.check_after))
         } else {
@@ -507,10 +482,13 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_owner_timeout(&mut self, id: JobId, elapsed: Option<Span>) {
         let Some(replica) = self.server.replicas.get(id) else { return };
         let Some(ownership) = replica.ownership() else { return };
-        if replica.is_returned() && !ownership.awaits_reply() {
+        if replica.is_returned() && !ownership.awaits_reply(&self.server.peers) {
             return self.withdraw(id);
         }
-        if self.is_unverifiable(replica, ownership) && elapsed == Some(self.settings.give_up_after)
+        if replica.send_time_check == SendTimeCheck::Running {
+            self.trust_record(id);
+        } else if self.is_unverifiable(replica, ownership)
+            && elapsed == Some(self.settings.give_up_after)
         {
             self.doubt_record(id, false);
         }

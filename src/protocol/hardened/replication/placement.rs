@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::Replica;
+use super::acceptance_timer;
 use super::members::Ownership;
 use super::record::Custody;
 use crate::ids::{JobId, ServerId};
@@ -13,9 +14,23 @@ use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{Mutant, RecordMutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, Message, Request};
+use crate::units::Span;
 
 /// After this many transfers that were too slow, the next has no time limit.
 const MAX_SLOW_TRANSFERS: u8 = 16;
+
+/// How long `accept-one-copy` lets a caller wait for the second copy. One without error correction
+/// hangs up after 11 s (`longest_hold` in the T.30 model).
+const CALLER_WAIT: Span = Span::from_secs(8);
+
+/// The time limit that `accept-one-copy` sets for a sender's wait.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) enum CopyDeadline {
+    #[default]
+    Unset,
+    Running,
+    Passed,
+}
 
 /// The search for a mirror.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -117,7 +132,7 @@ impl<O: Outbox> StepContext<'_, O> {
         // A bitmap cannot be sent in a call, and a call is not worth it for a better mirror.
         let is_bitmap =
             matches!(replica.header, Some(Message::Image { request: Request::Send(_), .. }));
-        let may_call = mirror.is_none() && !is_bitmap;
+        let may_call = mirror.is_none() && !is_bitmap && !self.settings.accept_one_copy;
         let is_candidate = |peer: &&PeerState| {
             (peer.is_on_lan() || may_call && !peer.is_dead())
                 && to_beat.is_none_or(|it| shared_domains(peer) < shared_domains(it))
@@ -128,15 +143,19 @@ impl<O: Outbox> StepContext<'_, O> {
                 })
         };
         let own_id = self.server.setup.id;
-        peers.iter().filter(is_candidate).min_by_key(|peer| {
-            (
-                !peer.is_on_lan(),
-                shared_domains(peer),
-                peer.is_overdue,
-                peer.is_slow,
-                peer.id < own_id,
-            )
-        })
+        let rank = |peer: &PeerState| {
+            (!peer.is_on_lan(), shared_domains(peer), peer.is_overdue, peer.is_slow)
+        };
+        let best =
+            peers.iter().filter(is_candidate).min_by_key(|peer| (rank(peer), peer.id < own_id))?;
+        // The servers of one domain take different mirrors, so that no peer has to watch them all.
+        let is_before =
+            |peer: &&PeerState| peer.id < own_id && shared_domains(peer) > shared_domains(best);
+        let equals = peers.iter().filter(is_candidate).filter(|peer| rank(peer) == rank(best));
+        equals
+            .cycle()
+            .skip_while(|peer| peer.id != best.id)
+            .nth(peers.iter().filter(is_before).count())
     }
 
     /// Continues the search for a mirror, if the fax needs one or could have a better one.
@@ -151,7 +170,9 @@ impl<O: Outbox> StepContext<'_, O> {
             let has_alternative =
                 || self.next_candidate(replica, ownership).is_some_and(PeerState::is_on_lan);
             let may_abort = search.slow_transfers < MAX_SLOW_TRANSFERS;
-            let leaves_lan = !candidate.is_on_lan() && may_abort && has_alternative();
+            let leaves_lan = !candidate.is_on_lan()
+                && may_abort
+                && (self.settings.accept_one_copy || has_alternative());
             if candidate.is_dead() || leaves_lan {
                 if let Some(ownership) =
                     self.ownership(id).filter(|it| leaves_lan && it.search.transfer().is_some())
@@ -167,7 +188,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         let is_last_resort = |peer: &&PeerState| {
-            !peer.is_dead()
+            (peer.is_on_lan() || !peer.is_dead() && !self.settings.accept_one_copy)
                 && matches!(search.setback(peer.id), Some(Setback::Full | Setback::Late))
         };
         let lacks_mirror = ownership.live_mirror(peers).is_none();
@@ -193,6 +214,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let Some(ownership) = replica.ownership_mut() else { return };
         ownership.search.attempt = Some(Attempt::Sending { link, timeouts: 0 });
+        if let Some(member) = ownership.member(peer) {
+            member.may_have_document = true;
+        }
         self.send(peer, document);
     }
 
@@ -295,12 +319,36 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Returns whether a fax may be accepted without a second copy: the settings allow it, and no
-    /// peer has a disk in service.
-    pub(in super::super) fn can_accept_one_copy(&self, id: JobId) -> bool {
-        let search = self.server.replicas.get(id).and_then(Replica::ownership).map(|it| &it.search);
-        let is_unavailable =
-            |peer| search.and_then(|it| it.setback(peer)) == Some(Setback::Unavailable);
-        self.settings.accept_one_copy && self.live_peers().all(is_unavailable)
+    /// peer is going to store one in time.
+    pub(super) fn can_accept_one_copy(&self, replica: &Replica, ownership: &Ownership) -> bool {
+        let search = &ownership.search;
+        let is_hopeless = search.candidate().is_none_or(|peer| search.setback(peer).is_some());
+        self.settings.accept_one_copy
+            && (is_hopeless || replica.copy_deadline == CopyDeadline::Passed)
+    }
+
+    pub(super) fn set_copy_deadline(&mut self, id: JobId) {
+        if !self.settings.accept_one_copy {
+            return;
+        }
+        let confirm_after = self.settings.confirm_after;
+        let Some(replica) = self.replica(id) else { return };
+        replica.copy_deadline = CopyDeadline::Running;
+        let span = if replica.is_outbound() { confirm_after } else { CALLER_WAIT };
+        self.out.put(Output::Arm { timer: acceptance_timer(id), span });
+    }
+
+    pub(super) fn clear_copy_deadline(&mut self, id: JobId) {
+        let Some(replica) = self.replica(id) else { return };
+        if std::mem::take(&mut replica.copy_deadline) == CopyDeadline::Running {
+            self.out.put(Output::Disarm(acceptance_timer(id)));
+        }
+    }
+
+    pub(super) fn on_copy_overdue(&mut self, id: JobId) {
+        if let Some(replica) = self.replica(id) {
+            replica.copy_deadline = CopyDeadline::Passed;
+        }
     }
 
     /// Returns whether the search has ended, and a live peer may only have lacked the space.

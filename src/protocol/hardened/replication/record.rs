@@ -51,6 +51,9 @@ pub(super) struct Progress {
     pub(super) in_doubt: bool,
     /// The sender has been told that the fax is accepted. Peers learn this with the next change.
     pub(super) is_accepted: bool,
+    /// A takeover has found that a dead server may know of later calls.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) may_be_outdated: bool,
 }
 
 impl Progress {
@@ -60,6 +63,7 @@ impl Progress {
         failures: FailedAttempts::NONE,
         in_doubt: false,
         is_accepted: false,
+        may_be_outdated: false,
     };
 }
 
@@ -173,13 +177,26 @@ pub(crate) struct Appointment {
 /// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum RecordMessage {
-    Update { record: Record, errand: Errand, is_verified: bool, by_phone: bool },
-    Claim { term: Term, by_phone: bool },
+    Update {
+        record: Record,
+        errand: Errand,
+        is_verified: bool,
+        by_phone: bool,
+    },
+    Claim {
+        term: Term,
+        by_phone: bool,
+    },
     Vote(Vote),
     Poll(Vote),
     Appoint(Appointment),
-    Release { release: Release, by_phone: bool },
+    Release {
+        release: Release,
+        by_phone: bool,
+    },
     Released(Release),
+    /// The fax that the receiver has handed over no longer needs its line.
+    LineFreed,
 }
 
 impl RecordMessage {
@@ -228,6 +245,7 @@ impl fmt::Debug for RecordMessage {
             Self::Appoint(it) => write!(f, "Appoint: {}", state(&it.record)),
             Self::Release { release: it, .. } => write!(f, "Release: {}", scope(it)),
             Self::Released(it) => write!(f, "Done: {}", scope(it)),
+            Self::LineFreed => f.write_str("Line freed"),
         }
     }
 }
@@ -292,6 +310,7 @@ impl RecordMessage {
                     )
                 }
             },
+            Self::LineFreed => format!("tells {receiver} that the line of job {job} is free again"),
             Self::Poll(_) => format!("asks {receiver} whether it is still needed for job {job}"),
             Self::Appoint(_) => format!("makes {receiver} the owner of job {job}"),
             Self::Release { release: Release { keeps_record: true, .. }, .. } => {

@@ -8,7 +8,7 @@ use super::members::{Member, Ownership};
 use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::hardened::{Mutant, StepContext, peers};
+use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{CallResult, Term};
 use crate::protocol::options::Delivery;
@@ -24,6 +24,11 @@ const APPOINTMENT_STEP: u32 = 2;
 pub(super) struct Claim {
     /// The peers that have promised, as future members, in the order of their IDs.
     voters: SmallVec<[Member; 2]>,
+    /// The servers that are not peers, and so are never declared dead. They have until a timeout.
+    #[serde(default)]
+    unmonitored: Vec<ServerId>,
+    #[serde(default)]
+    has_timed_out: bool,
 }
 
 impl Claim {
@@ -58,11 +63,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         for id in self.replica_ids() {
             let Some(replica) = self.replica(id) else { continue };
-            let can_report = matches!(replica.phase(), Phase::Ended(_)) && replica.header.is_some();
+
             let is_orphaned = match replica.role {
-                Role::Voter { .. } => {
-                    replica.promise.server == peer && (replica.has_document || can_report)
-                }
+                Role::Voter { .. } => replica.promise.server == peer && replica.can_continue(),
                 Role::Predecessor(successor, _) => successor == peer,
                 Role::Claimant(_) | Role::Owner(_) => false,
             };
@@ -75,19 +78,40 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     pub(super) fn start_record_claim(&mut self, id: JobId) {
-        let server = self.server.setup.id;
-        let Some(replica) = self.replica(id) else { return };
+        let setup = &self.server.setup;
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        // The former owner's witness or successor can be any of its peers.
+        let mut unmonitored = self.server.indirect_peers.clone();
+        for term in [replica.promise, replica.record.term] {
+            let is_asked = setup.peers.contains(&term.server) || unmonitored.contains(&term.server);
+            if term != Term::NONE && term.server != setup.id && !is_asked {
+                unmonitored.push(term.server);
+            }
+        }
         // The last known owner may have appointed another, whose term the claim has to exceed too.
         let number = (replica.promise.number.max(FIRST_TERM) + APPOINTMENT_STEP + 1) | 1;
-        (replica.promise, replica.role) = (Term { number, server }, Role::Claimant(Box::default()));
+        replica.promise = Term { number, server: setup.id };
+        replica.role = Role::Claimant(Box::new(Claim { unmonitored, ..Claim::default() }));
         self.send_claims(id, false);
+    }
+
+    pub(super) fn on_claim_timeout(&mut self, id: JobId) {
+        if let Some(Replica { role: Role::Claimant(claim), .. }) = self.replica(id) {
+            claim.has_timed_out = !claim.unmonitored.is_empty();
+        }
+        self.send_claims(id, true);
     }
 
     fn awaited_voters(&self, id: JobId) -> Peers {
         let asks_nobody = self.has_mutant(Mutant::ClaimNotMade);
         match self.server.replicas.get(id).map(|it| &it.role) {
             Some(Role::Claimant(claim)) if !asks_nobody => {
-                self.live_peers().filter(|&peer| !claim.has_vote_of(peer)).collect()
+                let unmonitored =
+                    claim.unmonitored.iter().copied().filter(|_| !claim.has_timed_out);
+                self.live_peers()
+                    .chain(unmonitored)
+                    .filter(|&peer| !claim.has_vote_of(peer))
+                    .collect()
             }
             _ => Peers::new(),
         }
@@ -134,8 +158,13 @@ impl<O: Outbox> StepContext<'_, O> {
         let Role::Claimant(claim) = std::mem::replace(&mut replica.role, Role::VOTER) else {
             return;
         };
-        let absent = peers.iter().filter(|it| !claim.has_vote_of(it.id));
-        let absent: SmallVec<[Member; 2]> = absent.map(|it| Member::new(it.id, 0)).collect();
+        let asked = peers.iter().map(|peer| peer.id).chain(claim.unmonitored.iter().copied());
+        let absent = asked.filter(|&peer| !claim.has_vote_of(peer));
+        let absent: SmallVec<[Member; 2]> = absent.map(Member::inherited).collect();
+        let term = replica.record.term;
+        let may_be_outdated =
+            term != Term::NONE && self.may_have_missed_commit(term.server, &absent);
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
         // A late vote may echo a first term that this server has withdrawn.
         let withdrawn =
             Record { term: Term { number: FIRST_TERM, server: own_id }, ..Record::NONE };
@@ -143,10 +172,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_known = replica.record.term != Term::NONE && !is_echo;
         replica.infer_acceptance();
         let progress = &mut replica.record.progress;
+        progress.may_be_outdated |= may_be_outdated && progress.is_accepted;
         let was_dialling = progress.phase == Phase::Dialling && !hides_call;
         if was_dialling {
             *progress = progress.after_interrupted_call(resends);
         }
+        progress.apply_doubt(resends);
         let members = claim.voters.into_iter().chain(absent).collect();
         replica.start_term(replica.promise.number + 1, own_id, members);
         if let Some(ownership) = replica.ownership_mut() {
@@ -165,7 +196,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(in super::super) fn appoint(&mut self, id: JobId, successor: ServerId, is_takeover: bool) {
         self.stop_work(id);
         self.cancel_copy_search(id);
-        self.release_possible_strangers(id, successor);
+
         let own_id = self.server.setup.id;
         let Some(replica) = self.replica(id) else { return };
         let Some(ownership) = replica.ownership() else { return };
@@ -180,39 +211,6 @@ impl<O: Outbox> StepContext<'_, O> {
         replica.role = Role::Predecessor(successor, Box::new(appointment));
         self.close_intent(id);
         self.send_appointment(id, false);
-    }
-
-    /// Releases the other members if `successor` may not have them as peers. It could not keep
-    /// them informed, and one of them might later take over its outdated copy.
-    fn release_possible_strangers(&mut self, id: JobId, successor: ServerId) {
-        let replica = self.server.replicas.get(id).filter(|it| it.has_document);
-        let Some(replica) = replica.filter(|_| self.server.has_partial_peers) else { return };
-        let Some(ownership) = replica.ownership() else { return };
-        let Record { term, version, .. } = replica.record;
-        let release = Release { term, version, keeps_record: false };
-        let shared_domains = |id| peers::find(&self.server.peers, id).map(|it| it.shared_domains);
-        let mirror = ownership.live_mirror(&self.server.peers).map(|it| it.id);
-        let safer_mirror = mirror.filter(|&it| shared_domains(it) < shared_domains(successor));
-        let members = ownership.members.iter().map(|it| it.id);
-        let others: Peers = members.filter(|&it| it != successor && !self.is_dead(it)).collect();
-        self.release_former_mirror(id);
-        for peer in others {
-            let Some(replica) = self.replica(id) else { return };
-            if Some(peer) == safer_mirror {
-                replica.former_mirror = Some((peer, release));
-                continue;
-            }
-            if let Some(member) = replica.ownership_mut().and_then(|it| it.member(peer)) {
-                member.has_document = false;
-            }
-            self.send_record(peer, id, RecordMessage::release(release));
-        }
-    }
-
-    pub(super) fn release_former_mirror(&mut self, id: JobId) {
-        if let Some((peer, release)) = self.replica(id).and_then(|it| it.former_mirror.take()) {
-            self.send_record(peer, id, RecordMessage::release(release));
-        }
     }
 
     pub(super) fn send_appointment(&mut self, id: JobId, by_phone: bool) {
@@ -240,22 +238,23 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         replica.is_verified |= is_verified;
         self.learn(id, record.term, record);
-        let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let own_id = self.server.setup.id;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let mut members = SmallVec::new();
-        // A server that is not a peer cannot be monitored. It learns more by polling.
+        // A server that is not a peer stays a member too, so that the tombstones outlive its record.
         for &(member_id, has_document) in &appointment.members {
-            if peers.iter().any(|it| it.id == member_id) {
-                let mut member = Member::new(member_id, 0);
-                member.has_document = has_document;
-                members.push(member);
-            }
+            let mut member = Member::inherited(member_id);
+            member.has_document = has_document;
+            members.push(member);
         }
         if matches!(replica.role, Role::Voter { .. }) {
             replica.infer_acceptance();
+            replica.record.progress.apply_doubt(self.settings.delivery == Delivery::AtLeastOnce);
             replica.start_term(record.term.number + APPOINTMENT_STEP, own_id, members);
             if is_takeover {
                 self.out.put(Output::TakenOver(id));
+            } else {
+                self.use_offer_for_copy(peer, id);
             }
         }
     }
@@ -275,6 +274,13 @@ impl<O: Outbox> StepContext<'_, O> {
 }
 
 impl Progress {
+    /// Ends a fax that is in doubt, unless it may be sent again.
+    const fn apply_doubt(&mut self, resends: bool) {
+        if self.in_doubt && !resends && !self.phase.is_over() {
+            self.phase = Phase::Ended(CallResult::Unknown);
+        }
+    }
+
     /// Returns the progress after a call whose result is unknown.
     pub(super) const fn after_interrupted_call(self, resends: bool) -> Self {
         let phase = if resends { Phase::Queued } else { Phase::Ended(CallResult::Unknown) };

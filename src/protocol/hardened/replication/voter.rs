@@ -19,8 +19,11 @@ impl<O: Outbox> StepContext<'_, O> {
         id: JobId,
         message: RecordMessage,
     ) {
-        let Some(sender) = self.peer(peer) else { return };
-        sender.is_overdue = false;
+        if let Some(sender) = self.peer(peer) {
+            sender.is_overdue = false;
+        } else if !self.server.has_partial_peers {
+            return;
+        }
         if let RecordMessage::Update { by_phone: true, .. }
         | RecordMessage::Claim { by_phone: true, .. }
         | RecordMessage::Release { by_phone: true, .. } = message
@@ -38,6 +41,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             RecordMessage::Claim { term, .. } => self.on_record_claim(peer, id, term),
             RecordMessage::Vote(vote) => self.on_vote(peer, id, vote),
+            RecordMessage::LineFreed => self.trigger_next_inquiry(),
             RecordMessage::Poll(vote) => self.on_poll(peer, id, vote),
             RecordMessage::Appoint(appointment) => self.on_appointment(peer, id, &appointment),
             RecordMessage::Release { .. } if self.has_mutant(Mutant::VoidIgnored) => {}
@@ -92,6 +96,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Merges what a peer knows: the latest term that it has seen, and its record.
     pub(super) fn learn(&mut self, id: JobId, term: Term, record: Record) {
+        let own_id = self.server.setup.id;
         let is_superseded = self.replica(id).is_some_and(|it| term > it.promise);
         if is_superseded {
             self.step_down(id);
@@ -106,11 +111,19 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_uninformed_term = record.term == replica.promise
             && record.term > replica.record.term
             && replica.record.outranks(&record);
+        let own = replica.record;
+        let had_own_intent = own_phase == Phase::Dialling && own.term.server == own_id;
+        let in_doubt = own.progress.in_doubt
+            || record.progress.in_doubt
+            || had_own_intent && record.progress.may_be_outdated;
         if record.outranks(&replica.record) && replica.ownership().is_none() {
             replica.record = record;
         }
         self.note_final_phase(id, own_phase);
         self.note_final_phase(id, record.progress.phase);
+        if in_doubt {
+            self.note_doubt(id);
+        }
         if is_uninformed_term {
             return self.start_record_claim(id);
         }
@@ -127,7 +140,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn on_vote(&mut self, peer: ServerId, id: JobId, vote: Vote) {
-        if vote.vouches_for_peers {
+        if vote.vouches_for_peers && self.peer(peer).is_some() {
             let others = self.server.peers.iter_mut().filter(|it| it.id != peer);
             others.for_each(|it| it.has_yet_to_vouch = false);
         }
@@ -230,11 +243,6 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.start_record_claim(id);
             } else {
                 self.remove_replica(id);
-            }
-        } else if self.peer(leader).is_none() {
-            // Only the peers that this server shares with the leader can tell it more.
-            for peer in self.live_peers().collect::<Vec<_>>() {
-                self.send_record(peer, id, RecordMessage::Poll(vote));
             }
         } else if !self.is_dead(leader) {
             self.send_record(leader, id, RecordMessage::Poll(vote));

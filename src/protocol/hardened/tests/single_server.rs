@@ -231,15 +231,15 @@ fn arriving_document_releases_other_reservations_for_its_job() {
 }
 
 #[test]
-fn refusal_tries_next_offer_then_starts_new_round() {
+fn refusal_starts_new_round_because_other_offers_were_declined() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.submit();
     node.finish_diagnosis(&[Part::Line]);
     node.receive_answers(true, true);
     node.step(Input::Coded(JOB));
     let void = Message::Void { job: JOB, round: 1, side: HandoverSide::Taker };
-    assert_eq!(sent_letters(&node.receive(1, void)), "k", "the fax goes to server 2");
-    let outputs = node.receive(2, void);
+    let outputs = node.receive(1, void);
+    assert_eq!(sent_letters(&outputs), "", "server 2 has freed its line");
     assert!(
         outputs.contains(&Output::Dial { job: JOB, to: REMOTE_FAX }),
         "the server dials locally" // No line is idle, so the dial fails and the job queues.

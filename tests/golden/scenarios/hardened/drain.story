@@ -24,6 +24,8 @@
    150.007 s  server14 transfers job 1 to server15 permanently, via the LAN (a).
    150.007 s  server16 reserves disk space and a line for server14's job 2.
    150.007 s  server16 has an idle line and offers server14 its fax modem for job 2 (p).
+   150.011 s  server14 tells server16 that its help with job 2 is no longer needed (x, round 2).
+   150.014 s  The unused reservation at server16 for server14's job 2 is released.
    150.090 s  server14 transfers job 2 to server15 permanently, via the LAN (k).
    150.090 s  server15 takes job 1 over permanently.
    150.090 s  server15 tells server14 that it has taken job 1 over permanently (z).
@@ -35,7 +37,6 @@
    150.124 s  server14 acknowledges server15's message about job 2 (y).
    153.412 s  Page 1 of job 3 is confirmed at server14.
    155.003 s  The unused reservation at server16 for server14's job 1 is released.
-   155.003 s  The unused reservation at server16 for server14's job 2 is released.
    163.891 s  server15 starts sending job 2 to fax57 (k).
    171.706 s  Page 2 of job 3 is confirmed at server14.
    171.706 s  Job 3 is delivered after 51.7 s.

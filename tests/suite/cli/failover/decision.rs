@@ -370,14 +370,21 @@ fn page_keeps_the_scope_of_a_target_apart_from_the_default_targets() {
     assert!(page.contains("of calls not blocked (hq)"));
 }
 
-/// A second copy needs the LAN, so without it no fax is accepted and none is lost.
+/// With failover, the faxes of the branch take the lines of callers who never redial.
 #[test]
 fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
-    let dir = TestDir::new(&format!("{BRANCH}\n[lans.lan]"));
-    dir.faxsim("failover office.toml --target lost<1 --replications 10 --report page");
+    let dir = TestDir::new(
+        "rules = 'conventional'\n\
+         length = '6 h'\n\
+         facsimiles.far.lines = 1000\n\
+         servers = { hq.lines = 4, br.lines = 4 }\n\
+         terminals = { office.server = 'hq', shop.server = 'br' }\n\
+         traffic = [{ from = 'shop', rate = '150 /h' }, { from = 'far', to = 'office', rate = '90 /h', redials = 0 }]",
+    );
+    dir.faxsim("failover office.toml --target late<1 --part br --replications 10 --report page");
     let page = read_page(&dir);
     assert!(changes_heading(&page).ends_with("but one failure does more harm"));
-    assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "lan");
+    assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "br");
 }
 
 /// One more server would make up for the modem of `west`, but cheaper changes do that too.

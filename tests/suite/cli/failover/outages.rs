@@ -419,14 +419,14 @@ fn plots_have_units_and_legends() {
 
 #[test]
 fn significant_difference_is_reported_as_significant() {
-    let rules = "hardened/round-robin,hardened/least-loaded,hardened/random";
+    let rules = "hardened/round-robin,hardened/least-loaded,hardened/listed-order";
     let study = format!(
-        "compare office.toml --rules {rules} --metric outgoing.delivery_time.p95,s1.carried_share --replications 10"
+        "compare office.toml --rules {rules} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
     );
     let text = fixture_dir("hot-spot").faxsim(&study).expect_success();
     assert_contains_all(
         text.lines().nth(1).unwrap(),
-        &["Significantly different", "s1.carried_share"],
+        &["Significantly different", "s2.carried_share"],
     );
 }
 

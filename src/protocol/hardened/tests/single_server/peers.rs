@@ -12,7 +12,7 @@ const PROBE: Output = Output::Send {
 };
 
 #[test]
-fn peer_that_answers_probe_is_reached_over_pstn() {
+fn peer_that_answers_only_probes_is_not_asked_for_a_line() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     let after_silence = node.step(Input::Elapsed(Timer::Silence(PEER_1)));
     assert!(after_silence.contains(&PROBE));
@@ -26,8 +26,7 @@ fn peer_that_answers_probe_is_reached_over_pstn() {
             _ => None,
         })
         .collect();
-    // The request for help goes to server 1 over the PSTN, and to server 2 over the LAN.
-    assert_eq!(media, [Medium::Pstn, Medium::Lan]);
+    assert_eq!(media, [Medium::Lan], "a server without an idle line could not call server 1");
     let outputs = node.receive(1, Message::Heartbeat { open_from: 0 });
     assert!(outputs.contains(&Output::Reach { peer: PEER_1, way: Some(Medium::Lan) }));
 }

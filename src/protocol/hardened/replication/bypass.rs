@@ -1,0 +1,156 @@
+//! Commits without a live peer that has a copy. If the owner and its witness then die, that peer
+//! takes over from an outdated record, and must not trust it.
+//!
+//! The peer distrusts the record if it has found the owner alive but cut off. It may be too late to
+//! find that out, so under `at-most-once` the owner first announces the *bypass* in a call, and waits
+//! for the acknowledgement. One announcement covers all faxes, until the peer has caught up.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::super::StepContext;
+use super::super::peers::{self, PeerState, Reachability};
+use super::Replica;
+use super::members::Member;
+use super::timers::ReplicationTimer;
+use crate::ids::ServerId;
+use crate::protocol::{CustomValue, Delivery, Message, Outbox, Output, Timer};
+
+/// The announcements between this server and one peer. Odd numbers begin a bypass, and even ones end
+/// it. All survive a restart.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(in super::super) struct Bypass {
+    sent: u32,
+    acknowledged: u32,
+    received: u32,
+}
+
+impl Bypass {
+    pub(in super::super) const NONE: Self = Self { sent: 0, acknowledged: 0, received: 0 };
+
+    const fn is_announced(self) -> bool {
+        self.sent % 2 == 1
+    }
+
+    const fn awaits_reply(self) -> bool {
+        self.acknowledged < self.sent
+    }
+
+    /// Returns whether the peer may be committing without this server.
+    const fn is_granted_to_peer(self) -> bool {
+        self.received % 2 == 1
+    }
+}
+
+impl PeerState {
+    /// Returns whether the peer will not take over from a record that it wrongly trusts.
+    pub(super) fn can_be_bypassed(&self) -> bool {
+        self.is_dead()
+            || !self.is_on_lan() && self.bypass.is_announced() && !self.bypass.awaits_reply()
+    }
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(in super::super) enum BypassMessage {
+    Announce(u32),
+    Acknowledge(u32),
+}
+
+impl fmt::Debug for BypassMessage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Announce(number) if number % 2 == 1 => write!(f, "Bypass begins: {number}"),
+            Self::Announce(number) => write!(f, "Bypass ends: {number}"),
+            Self::Acknowledge(number) => write!(f, "Bypass noted: {number}"),
+        }
+    }
+}
+
+impl CustomValue for BypassMessage {
+    fn stored_type_name() -> &'static str {
+        "faxsim::protocol::hardened::BypassMessage"
+    }
+
+    fn is_idempotent(&self) -> bool {
+        true
+    }
+}
+
+impl<O: Outbox> StepContext<'_, O> {
+    /// Announces a bypass to a peer that answers only calls, unless its votes are needed anyway.
+    pub(super) fn begin_bypass(&mut self, id: ServerId) {
+        let has_alternative = self.settings.accept_one_copy || self.has_peer_on_lan();
+        let Some(peer) = self.peer(id) else { return };
+        if has_alternative && peer.reachability == Reachability::Pstn && !peer.bypass.is_announced()
+        {
+            peer.bypass.sent += 1;
+            let message = BypassMessage::Announce(peer.bypass.sent);
+            self.send(id, Message::custom(None, &message));
+            self.arm_bypass_timer();
+        }
+    }
+
+    fn arm_bypass_timer(&mut self) {
+        let timer = Timer::custom(None, &ReplicationTimer::Bypass);
+        self.out.put(Output::Arm { timer, span: self.settings.confirm_after });
+    }
+
+    /// Ends the bypasses of peers that have caught up, and repeats unacknowledged announcements.
+    pub(in super::super) fn review_bypasses(&mut self) {
+        for index in 0..self.server.peers.len() {
+            let peer = self.server.peers[index];
+            if peer.bypass.is_announced() && peer.is_on_lan() {
+                self.server.peers[index].bypass.sent += u32::from(self.has_caught_up(peer.id));
+                self.arm_bypass_timer();
+            }
+            let bypass = self.server.peers[index].bypass;
+            if bypass.awaits_reply() && !peer.is_dead() {
+                self.send(peer.id, Message::custom(None, &BypassMessage::Announce(bypass.sent)));
+                self.arm_bypass_timer();
+            }
+        }
+    }
+
+    fn has_caught_up(&self, peer: ServerId) -> bool {
+        let mut owned = self.server.replicas.iter().filter_map(Replica::ownership);
+        owned.all(|ownership| ownership.outdated_holders().all(|holder| holder != peer))
+    }
+
+    pub(in super::super) fn on_bypass_message(&mut self, sender: ServerId, message: BypassMessage) {
+        let Some(PeerState { bypass, .. }) = self.peer(sender) else { return };
+        match message {
+            BypassMessage::Announce(number) => {
+                bypass.received = bypass.received.max(number);
+                if bypass.is_granted_to_peer() {
+                    self.pstn_fallback_peer = Some(sender);
+                    // The sender may have got its faxes from any other server that is cut off.
+                    for peer in &mut self.server.peers {
+                        peer.was_cut_off |= !peer.is_on_lan();
+                    }
+                }
+                self.send(sender, Message::custom(None, &BypassMessage::Acknowledge(number)));
+            }
+            BypassMessage::Acknowledge(number) if number > bypass.acknowledged => {
+                bypass.acknowledged = number;
+                self.review_all_jobs();
+            }
+            BypassMessage::Acknowledge(_) => {}
+        }
+    }
+
+    /// Returns whether `owner` may have committed a change that only the `absent` servers know.
+    pub(super) fn may_have_missed_commit(&self, owner: ServerId, absent: &[Member]) -> bool {
+        if absent.iter().all(|member| member.id != owner) {
+            return false;
+        }
+        let Some(owner) = peers::find(&self.server.peers, owner) else { return true };
+        let may_have_had_witness = absent.len() > 1;
+        let may_have_worked_alone = match self.settings.delivery {
+            Delivery::AtLeastOnce => owner.was_cut_off,
+            Delivery::AtMostOnce => owner.bypass.is_granted_to_peer(),
+        };
+        may_have_had_witness && (owner.was_cut_off || owner.bypass.is_granted_to_peer())
+            || may_have_worked_alone && self.settings.accept_one_copy
+    }
+}
