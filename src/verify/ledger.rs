@@ -2,10 +2,8 @@
 //! results. It records what happened on the lines, so a protocol cannot excuse a duplicate by
 //! declaring doubt.
 //!
-//! Under every protocol, doubt or a duplicate needs an unconfirmed call or some disruption. Under
-//! one that [bounds doubt](Guarantees::bounds_doubt), it needs an unconfirmed call or an outage of
-//! a server that had a line for the fax, before the client had the result. The exception is a fax
-//! that has lacked a majority: two servers have been out, and one has acted without the others.
+//! It also holds the evidence for most [exemptions](super::exemptions): which servers have had each
+//! fax, and what has happened to them since.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,11 +13,12 @@ use super::invariants::{DELIVERED_ONCE, Violation};
 use super::plurals::format_times;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, CallResult, Guarantees, Medium};
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 pub(crate) const DOUBT_HAS_CAUSE: &str = "no fax is in doubt without a call";
 pub(crate) const RESULTS_ARE_TRUE: &str = "no result is false";
 
-/// The history of the outgoing faxes.
+/// The history of the faxes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct CallLedger {
@@ -29,8 +28,9 @@ pub(super) struct CallLedger {
     servers: usize,
     /// Whether all servers are each other's peers. Otherwise there is no common majority.
     is_full_mesh: bool,
-    /// Whether any fault, loss or delay has occurred.
-    is_disrupted: bool,
+    /// Whether a server may commit without a live peer that it cannot reach.
+    commits_alone: bool,
+    exemptions: ExemptionUses,
     faxes: BTreeMap<JobId, FaxHistory>,
     // The remaining state is kept only if doubt is bounded.
     /// Pairs of a server and a peer that it regards as dead.
@@ -39,8 +39,9 @@ pub(super) struct CallLedger {
     absent: SmallVec<[ServerId; 2]>,
     /// The servers that have ever crashed, sorted.
     crashed: SmallVec<[ServerId; 2]>,
-    /// Whether a server that had not crashed has been declared dead or unreachable on the LAN.
-    has_false_suspicion: bool,
+    /// Pairs of a server and a peer that it reaches only by calls. Under `at-most-once` they stay,
+    /// because the ledger cannot see when the peer learns that it has caught up.
+    cuts: BTreeSet<(ServerId, ServerId)>,
     /// For each server, how many more faxes its outages can excuse: one per line and outage.
     allowances: BTreeMap<ServerId, u32>,
     violation: Option<(JobId, Breach)>,
@@ -49,14 +50,24 @@ pub(super) struct CallLedger {
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct FaxHistory {
+    /// The servers to which the document has been sent, sorted.
+    holders: SmallVec<[ServerId; 4]>,
+    /// A fault has hit one of its holders, messages or calls.
+    is_disrupted: bool,
+    is_submitted: bool,
+    is_resubmitted: bool,
+    /// A holder has been cut off from a peer.
+    was_cut_off: bool,
+    /// A holder has been regarded as dead while it was running.
+    has_false_suspicion: bool,
     was_dialled: bool,
     deliveries: u32,
     /// A server has learnt that the recipient confirmed every page.
     is_confirmed: bool,
-    /// A server has had an outage, after which the client may have given the fax to a second one.
-    may_be_resubmitted: bool,
-    /// An unconfirmed call or an outage explains any doubt.
-    is_excused: bool,
+    /// A holder has crashed, paused or been regarded as dead.
+    has_holder_outage: bool,
+    /// What explains any doubt.
+    excuse: Option<Exemption>,
     /// The servers that have had a line for the fax, until the client has the result. Each has
     /// whether it has had an outage since.
     callers: SmallVec<[(ServerId, bool); 2]>,
@@ -99,23 +110,78 @@ impl CallLedger {
             at_most_once: assumptions.at_most_once,
             servers,
             is_full_mesh,
-            is_disrupted: false,
+            commits_alone: assumptions.accepts_one_copy || !is_full_mesh,
+            exemptions: ExemptionUses::default(),
             faxes: BTreeMap::new(),
             verdicts: BTreeSet::new(),
             absent: SmallVec::new(),
             crashed: SmallVec::new(),
-            has_false_suspicion: false,
+            cuts: BTreeSet::new(),
             allowances: BTreeMap::new(),
             violation: None,
         }
     }
 
-    /// Returns whether any fault, loss or delay has occurred.
-    pub(super) const fn is_disrupted(&self) -> bool {
-        self.is_disrupted
+    pub(super) const fn exemptions(&self) -> &ExemptionUses {
+        &self.exemptions
     }
 
-    /// Starts the history of an outgoing fax.
+    /// Returns whether a fault has hit a server, message or call of the fax.
+    pub(super) fn is_disrupted(&self, job: JobId) -> bool {
+        self.faxes.get(&job).is_some_and(|fax| fax.is_disrupted)
+    }
+
+    /// Returns whether a server may have had to take the fax over, or to verify its record.
+    pub(super) fn may_need_takeover(&self, job: JobId) -> bool {
+        self.faxes.get(&job).is_some_and(|fax| fax.has_holder_outage || fax.is_resubmitted)
+    }
+
+    pub(super) fn holders(&self, job: JobId) -> &[ServerId] {
+        self.faxes.get(&job).map_or(&[], |fax| &fax.holders)
+    }
+
+    /// Records that the document is being sent to `server`.
+    pub(super) fn on_transfer(&mut self, job: JobId, server: ServerId) {
+        let is_suspected = self.verdicts.iter().any(|&(_, suspect)| suspect == server);
+        let is_absent = self.absent.contains(&server);
+        let Some(fax) = self.faxes.get_mut(&job) else { return };
+        if let Err(index) = fax.holders.binary_search(&server) {
+            fax.holders.insert(index, server);
+        }
+        fax.has_holder_outage |= is_suspected || is_absent;
+        fax.has_false_suspicion |= is_suspected && !is_absent;
+        fax.was_cut_off |=
+            self.cuts.iter().any(|&(first, second)| server == first || server == second);
+    }
+
+    pub(super) fn on_submission(&mut self, job: JobId) {
+        if let Some(fax) = self.faxes.get_mut(&job).filter(|_| self.bounds_doubt) {
+            fax.is_resubmitted = std::mem::replace(&mut fax.is_submitted, true);
+        }
+    }
+
+    fn faxes_of(&mut self, server: ServerId) -> impl Iterator<Item = &mut FaxHistory> {
+        self.faxes.values_mut().filter(move |fax| fax.holders.contains(&server))
+    }
+
+    /// Drops evidence that can excuse nothing more, so that it does not distinguish states.
+    pub(super) fn forget_spent_evidence(&mut self) {
+        for fax in self.faxes.values_mut().filter(|_| !self.bounds_doubt) {
+            fax.has_holder_outage &= !self.reports_doubt;
+            if fax.is_disrupted && (self.reports_doubt || fax.has_holder_outage) {
+                fax.holders.clear();
+            }
+        }
+    }
+
+    pub(super) fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
+        for fax in self.faxes.values_mut() {
+            fax.holders.iter_mut().for_each(|holder| *holder = map_id(*holder));
+            fax.holders.sort_unstable();
+        }
+    }
+
+    /// Starts the history of a fax.
     pub(super) fn on_arrival(&mut self, job: JobId) {
         let mut fax = FaxHistory::default();
         let suspects = self.verdicts.iter().map(|&(_, peer)| peer);
@@ -135,6 +201,7 @@ impl CallLedger {
         }
         // A peer that takes this server for dead may complete its takeover during the call.
         if self.verdicts.iter().any(|&(_, suspect)| suspect == server) {
+            (fax.has_false_suspicion, fax.has_holder_outage) = (true, true);
             fax.outages.add(server);
             fax.callers.iter_mut().for_each(|it| it.1 |= it.0 == server);
             *self.allowances.entry(server).or_default() += 1;
@@ -143,15 +210,21 @@ impl CallLedger {
 
     /// Records a call that dropped after the last page was sent.
     pub(super) fn on_unconfirmed_call(&mut self, job: JobId) {
-        self.faxes.entry(job).and_modify(|fax| fax.is_excused = true);
+        self.faxes.entry(job).and_modify(|fax| fax.excuse = Some(Exemption::UnconfirmedCall));
     }
 
     pub(super) fn on_confirmation(&mut self, job: JobId) {
         self.faxes.entry(job).and_modify(|fax| fax.is_confirmed = true);
     }
 
-    pub(super) const fn on_disruption(&mut self) {
-        self.is_disrupted = true;
+    /// Records that a fault has hit a message or call of the fax, or a server that it is sent to.
+    pub(super) fn on_disruption(&mut self, job: JobId) {
+        self.faxes.entry(job).and_modify(|fax| fax.is_disrupted = true);
+    }
+
+    /// Records a fault of `server` or of one of its parts.
+    pub(super) fn on_server_fault(&mut self, server: ServerId) {
+        self.faxes_of(server).for_each(|fax| fax.is_disrupted = true);
     }
 
     /// Records that a server with `lines` lines has crashed.
@@ -167,10 +240,7 @@ impl CallLedger {
 
     /// Records that a server with `lines` lines has paused or crashed.
     pub(super) fn on_outage(&mut self, server: ServerId, lines: u32) {
-        self.is_disrupted = true;
-        if !self.reports_doubt {
-            self.faxes.values_mut().for_each(|fax| fax.may_be_resubmitted = true);
-        }
+        self.on_server_fault(server);
         if self.bounds_doubt && !self.absent.contains(&server) {
             self.absent.push(server);
             self.absent.sort_unstable();
@@ -184,6 +254,7 @@ impl CallLedger {
     }
 
     fn interrupt_calls(&mut self, server: ServerId, lines: u32) {
+        self.faxes_of(server).for_each(|fax| fax.has_holder_outage = true);
         if !self.bounds_doubt {
             return;
         }
@@ -215,11 +286,18 @@ impl CallLedger {
         medium: Option<Medium>,
         running_lines: Option<u32>,
     ) {
-        self.is_disrupted = true;
+        self.on_server_fault(peer);
         if !self.bounds_doubt {
             return;
         }
-        self.has_false_suspicion |= running_lines.is_some() && medium != Some(Medium::Lan);
+        if self.commits_alone && medium == Some(Medium::Pstn) {
+            self.cuts.insert((server, peer));
+            for end in [server, peer] {
+                self.faxes_of(end).for_each(|fax| fax.was_cut_off = true);
+            }
+        } else if medium == Some(Medium::Lan) && !self.at_most_once {
+            self.cuts.remove(&(server, peer));
+        }
         if medium.is_some() {
             self.verdicts.remove(&(server, peer));
             return;
@@ -227,6 +305,7 @@ impl CallLedger {
         self.verdicts.insert((server, peer));
         if let Some(lines) = running_lines {
             self.interrupt_calls(peer, lines);
+            self.faxes_of(peer).for_each(|fax| fax.has_false_suspicion = true);
         }
         let lacks_votes = self.lacks_votes(server);
         self.faxes.values_mut().for_each(|fax| fax.has_lacked_votes |= lacks_votes);
@@ -234,69 +313,97 @@ impl CallLedger {
 
     /// Returns whether the servers could not always agree on the fax.
     fn has_lacked_majority(&self, fax: &FaxHistory) -> bool {
-        if self.is_full_mesh {
-            fax.outages == Outages::Several && fax.has_lacked_votes
+        fax.has_holder_outage
+            && fax.outages == Outages::Several
+            && (fax.has_lacked_votes || !self.is_full_mesh)
+    }
+
+    /// Returns why the fax may be delivered twice or reported wrongly although no server doubts it.
+    /// Two servers that suspect only real crashes always know when to doubt.
+    pub(super) fn disagreement(&self, job: JobId) -> Option<Exemption> {
+        let fax = self.faxes.get(&job)?;
+        let has_lacked_majority = self.has_lacked_majority(fax);
+        if has_lacked_majority && fax.has_false_suspicion {
+            Some(Exemption::FalseSuspicion)
+        } else if self.at_most_once {
+            None
+        } else if fax.was_cut_off && fax.has_holder_outage {
+            Some(Exemption::CutOffServer)
         } else {
-            fax.outages != Outages::None
+            (has_lacked_majority && self.servers > 2).then_some(Exemption::NoMajority)
         }
     }
 
-    /// Returns whether the fax may be delivered twice or reported wrongly although the protocol
-    /// promises otherwise. Two servers that suspect only real crashes always know when to doubt.
-    pub(super) fn is_exempt(&self, job: JobId) -> bool {
-        self.faxes.get(&job).is_some_and(|fax| self.has_lacked_majority(fax))
-            && (self.servers > 2 || self.has_false_suspicion)
+    /// Returns why the fax may have a second result. One server may know a result of which another
+    /// can only say that it is unknown.
+    pub(super) fn second_result(&self, job: JobId, results: &[CallResult]) -> Option<Exemption> {
+        let replaces_unknown =
+            results.len() == 2 && results.contains(&CallResult::Unknown) && self.is_disrupted(job);
+        replaces_unknown.then_some(Exemption::DisruptedFax).or_else(|| self.disagreement(job))
     }
 
-    /// Returns whether a call may have delivered the fax without its result being known.
-    fn try_excuse(&mut self, job: JobId) -> bool {
-        let Some(fax) = self.faxes.get_mut(&job) else { return true };
-        if fax.is_excused || !self.bounds_doubt {
-            return fax.is_excused || self.is_disrupted;
+    /// Returns why a call may have delivered the fax without its result being known.
+    fn uncertain_call(&mut self, job: JobId) -> Option<Exemption> {
+        let fax = self.faxes.get_mut(&job)?;
+        if fax.excuse.is_some() || !self.bounds_doubt {
+            return fax.excuse.or(fax.is_disrupted.then_some(Exemption::DisruptedFax));
         }
-        for (server, _) in fax.callers.iter().filter(|it| it.1) {
-            if let Some(allowance) = self.allowances.get_mut(server).filter(|it| **it > 0) {
+        for (server, _) in fax.callers.iter().filter(|caller| caller.1) {
+            if let Some(allowance) = self.allowances.get_mut(server).filter(|left| **left > 0) {
                 *allowance -= 1;
-                fax.is_excused = true;
+                fax.excuse = Some(Exemption::InterruptedCall);
                 break;
             }
         }
-        fax.is_excused
+        fax.excuse
     }
 
-    /// Records that a server has declared the fax in doubt. After two outages, a server may be
-    /// unable to find out whether another has dialled it. The same holds after one outage if no
-    /// server has stayed up to witness that the absent one never worked alone.
-    pub(super) fn on_doubt(&mut self, job: JobId) {
-        let Some(fax) = self.faxes.get(&job) else { return };
-        let only_paused = self.absent.iter().filter(|it| !self.crashed.contains(it)).count();
-        let lacks_witness = self.crashed.len() + only_paused == self.servers
-            && !self.absent.is_empty()
-            && !fax.was_dialled;
-        let is_unknowable =
-            fax.outages == Outages::Several || self.has_lacked_majority(fax) || lacks_witness;
-        if !is_unknowable && !self.try_excuse(job) {
-            self.violation.get_or_insert((job, Breach::Doubt));
+    /// Returns why a server may be unable to find out whether another has dialled the fax.
+    fn uncertain_record(&self, job: JobId) -> Option<Exemption> {
+        let fax = self.faxes.get(&job).filter(|_| self.bounds_doubt)?;
+        let only_paused = self.absent.iter().filter(|id| !self.crashed.contains(id)).count();
+        let lacks_witness =
+            self.crashed.len() + only_paused == self.servers && !self.absent.is_empty();
+        if fax.outages == Outages::Several && self.may_need_takeover(job) {
+            Some(Exemption::TwoOutages)
+        } else if lacks_witness && fax.is_resubmitted && !fax.was_dialled {
+            Some(Exemption::NoWitness)
+        } else if fax.was_cut_off && fax.has_holder_outage {
+            Some(Exemption::CutOffServer)
+        } else {
+            (!self.is_full_mesh && fax.is_disrupted).then_some(Exemption::UnmonitoredServer)
         }
+    }
+
+    /// Records `breach` as a violation, unless there is an `exemption`.
+    fn judge(&mut self, job: JobId, breach: Breach, exemption: Option<Exemption>) {
+        if self.faxes.contains_key(&job) && !self.exemptions.excuse(job, exemption) {
+            self.violation.get_or_insert((job, breach));
+        }
+    }
+
+    /// Records that a server has declared the fax in doubt.
+    pub(super) fn on_doubt(&mut self, job: JobId) {
+        let exemption = self.uncertain_record(job).or_else(|| self.uncertain_call(job));
+        self.judge(job, Breach::Doubt, exemption);
     }
 
     pub(super) fn on_delivery(&mut self, job: JobId) {
-        let is_exempt = self.is_exempt(job);
         let Some(fax) = self.faxes.get_mut(&job) else { return };
         fax.deliveries += 1;
-        let deliveries = fax.deliveries;
-        if deliveries == 1 || is_exempt {
-            return;
-        }
-        let has_lacked_majority = self.has_lacked_majority(&self.faxes[&job]);
-        if self.at_most_once || !(has_lacked_majority || self.try_excuse(job)) {
-            self.violation.get_or_insert((job, Breach::Duplicate(deliveries)));
-        }
+        let deliveries @ 2.. = fax.deliveries else { return };
+        let exemption = if self.at_most_once {
+            self.disagreement(job)
+        } else if self.has_lacked_majority(&self.faxes[&job]) {
+            Some(Exemption::TwoOutages)
+        } else {
+            self.disagreement(job).or_else(|| self.uncertain_call(job))
+        };
+        self.judge(job, Breach::Duplicate(deliveries), exemption);
     }
 
     /// Checks a result that has reached the client.
     pub(super) fn on_result(&mut self, job: JobId, result: CallResult) {
-        let is_exempt = self.is_exempt(job);
         let Some(fax) = self.faxes.get_mut(&job) else { return };
         // A server that is up has recorded the result by now.
         fax.callers.retain(|it| it.1);
@@ -304,20 +411,27 @@ impl CallLedger {
             matches!(result, CallResult::Busy | CallResult::NoAnswer | CallResult::Broken);
         let breach = match result {
             CallResult::Sent | CallResult::Unknown => return,
-            _ if is_call_failure && !fax.was_dialled => Breach::FailureWithoutDial(result),
-            _ if is_exempt || fax.may_be_resubmitted => return,
+            _ if is_call_failure && !fax.was_dialled => {
+                return self.judge(job, Breach::FailureWithoutDial(result), None);
+            }
             _ if fax.is_confirmed => Breach::FailureAfterConfirmation(result),
             _ if fax.deliveries > 0 && self.reports_doubt => Breach::FailureAfterDelivery(result),
             _ => return,
         };
-        self.violation.get_or_insert((job, breach));
+        let may_be_forgotten = fax.has_holder_outage && !self.reports_doubt;
+        let exemption =
+            may_be_forgotten.then_some(Exemption::ForgottenFax).or_else(|| self.disagreement(job));
+        self.judge(job, breach, exemption);
     }
 
     /// Returns the first violation.
     pub(super) fn check(&self) -> Result<(), Violation> {
         let Some((JobId(job), breach)) = self.violation else { return Ok(()) };
-        let cause =
-            if self.bounds_doubt { "no outage struck its call" } else { "nothing went wrong" };
+        let cause = if self.bounds_doubt {
+            "no outage struck its call"
+        } else {
+            "nothing went wrong for it"
+        };
         let (law, what) = match breach {
             Breach::Doubt => (DOUBT_HAS_CAUSE, format!("job {job} is in doubt, although {cause}")),
             Breach::Duplicate(count) => {

@@ -15,6 +15,7 @@
 //! finds a fax that illustrates the failure.
 
 pub mod check;
+pub(crate) mod exemptions;
 pub mod expect;
 pub mod fuzz;
 pub mod golden;

@@ -12,6 +12,7 @@ use super::world::{Action, World};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
+use crate::verify::exemptions::{ExemptionCounts, ExemptionUses};
 
 #[doc(hidden)]
 #[deprecated]
@@ -92,6 +93,7 @@ pub struct ReplayResult {
 pub struct Replayer {
     world: World,
     use_reductions: bool,
+    exemptions: ExemptionUses,
 }
 
 /// A suggested action may differ from the line by at most one edit per this many characters.
@@ -100,7 +102,11 @@ const CHARS_PER_EDIT: usize = 4;
 impl Replayer {
     /// Creates a replayer in the initial state described by `start`.
     pub fn new(start: &LogStart) -> Self {
-        let mut replayer = Self { world: World::new(&start.setting), use_reductions: start.tidied };
+        let mut replayer = Self {
+            world: World::new(&start.setting),
+            use_reductions: start.tidied,
+            exemptions: ExemptionUses::default(),
+        };
         replayer.reduce();
         // The log dictates which faults occur. Resetting the budget here and after each action
         // keeps every kind of fault enabled.
@@ -195,8 +201,8 @@ impl Replayer {
         }
     }
 
-    fn check_invariants(&self) -> Result<(), Violation> {
-        invariants::check_safety(&self.world)
+    fn check_invariants(&mut self) -> Result<(), Violation> {
+        invariants::check_safety_with(&self.world, &mut self.exemptions)
     }
 
     /// Performs a random walk and appends its actions to `lines`.
@@ -247,7 +253,10 @@ impl Replayer {
         let idle_result =
             if self.use_reductions { walk::run_until_idle(&mut world, actions) } else { Ok(()) };
         let result = idle_result.and_then(|()| walk::run_to_quiescence(&mut world, actions));
-        let is_safety_violation = invariants::check_safety(&world).is_err();
+        let result =
+            result.and_then(|()| invariants::check_quiescent_with(&world, &mut self.exemptions));
+        let is_safety_violation =
+            invariants::check_safety_with(&world, &mut self.exemptions).is_err();
         if is_safety_violation {
             self.world.set_budget(walk::SETTLE_BUDGET);
             for &action in actions.iter() {
@@ -268,6 +277,16 @@ pub fn replay(
     tail: Option<RandomTail>,
     observer: &mut impl ReplayObserver,
 ) -> ReplayResult {
+    replay_and_count(start, lines, tail, observer).0
+}
+
+/// Like [`replay`], and counts the exemptions that the faxes have needed.
+pub(crate) fn replay_and_count(
+    start: &LogStart,
+    lines: &[ActionLine],
+    tail: Option<RandomTail>,
+    observer: &mut impl ReplayObserver,
+) -> (ReplayResult, ExemptionCounts) {
     let mut replayer = Replayer::new(start);
     let (lines_taken, skipped, quiescence_actions) = (Vec::new(), Vec::new(), Vec::new());
     let mut result = ReplayResult {
@@ -305,7 +324,7 @@ pub fn replay(
         replayer.run_to_quiescence(&mut result.calm, observer)
     })();
     result.broken = verdict.err();
-    result
+    (result, replayer.exemptions.counts())
 }
 
 /// Supplies the random choices recorded in a line, defaulting to the first option.

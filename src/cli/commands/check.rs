@@ -436,6 +436,7 @@ fn format_summary(report: &check::Report, policy: &Rules, elapsed: Duration) -> 
         text += "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n";
     }
     text += &invariants::format_own_invariants(policy.own_invariants());
+    text += &report.reached.exemptions.describe("faxes, over all states");
     let check::Report { states, transitions, depth, octets, .. } = *report;
     let status = if report.is_exhausted { "search complete" } else { "search incomplete" };
     let seconds = elapsed.as_secs_f64();

@@ -376,6 +376,7 @@ impl Fuzz {
         if !missing.is_empty() {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
+        text += &marks.exemptions.describe("faxes");
         if *runs > 0 && runner::is_interrupted() {
             let _ = writeln!(text, "to continue: --seed {}", last_seed + 1);
         }

@@ -3,6 +3,7 @@
 
 use crate::protocol::{Message, Part, Timer};
 use crate::systems::Rules;
+use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::world::{Action, PAUSE, Payload, World};
 
 /// The patent's protocol, and the other built-in protocols except `hardened` and `shared-queue`.
@@ -51,7 +52,7 @@ const KINDS: [(&str, u8); 47] = [
     ("message z, adopted", HARDENED),
     ("message t, a heartbeat", HARDENED | SHARED_QUEUE),
     ("timer for answers", PEER_TO_PEER),
-    ("timer for line use", PEER_TO_PEER),
+    ("timer for line use", PATENT),
     ("timer for a redial", BUILT_IN),
     ("timer for a retry", HARDENED | SHARED_QUEUE),
     ("timer for a lease", HARDENED),
@@ -72,18 +73,22 @@ const KINDS: [(&str, u8); 47] = [
 
 /// The set of message, timer and fault kinds that occurred in a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ActionCoverage(u64);
+pub struct ActionCoverage {
+    kinds: u64,
+    /// The exemptions that the faxes have needed, summed over the states.
+    pub(crate) exemptions: ExemptionCounts,
+}
 
 impl ActionCoverage {
     /// Records the kind of `action`, which is enabled in `world`.
     pub(super) fn record(&mut self, action: &Action, world: &World) {
         if let Some(kind_index) = action_kind_index(action, world) {
-            self.0 |= 1 << kind_index;
+            self.kinds |= 1 << kind_index;
         }
     }
 
     pub(super) const fn merge(&mut self, other: Self) {
-        self.0 |= other.0;
+        self.kinds |= other.kinds;
     }
 
     /// Returns the names of the kinds that never occurred although the protocol in `rules` uses
@@ -98,7 +103,7 @@ impl ActionCoverage {
         let applicable =
             KINDS.iter().enumerate().filter(move |(_, (_, protocols))| protocols & protocol > 0);
         applicable
-            .filter(move |(kind_index, _)| self.0 & 1 << kind_index == 0)
+            .filter(move |(kind_index, _)| self.kinds & 1 << kind_index == 0)
             .map(|(_, (name, _))| *name)
     }
 }

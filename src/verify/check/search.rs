@@ -12,6 +12,7 @@ use super::coverage::ActionCoverage;
 use super::graph::StateGraph;
 use super::system::{ExtraFaults, HashedState, Reductions, State, StateInterner, Step, System};
 use super::visited::VisitedTable;
+use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::{self, Violation};
 use crate::verify::world::Action;
 
@@ -66,17 +67,21 @@ struct Transition {
 
 enum StateStatus {
     /// Some work is unfinished, or some fault is not yet repaired.
-    Active,
+    Active(ExemptionUses),
     /// All work is finished and all repairable faults are repaired.
-    Quiescent,
+    Quiescent(ExemptionUses),
     Violating(Violation),
 }
 
 fn classify(state: &State) -> StateStatus {
-    match invariants::check_safety(&state.world) {
+    let mut uses = ExemptionUses::default();
+    match invariants::check_safety_with(&state.world, &mut uses) {
         Err(violation) => StateStatus::Violating(violation),
-        Ok(()) if System::is_quiescent(state) => StateStatus::Quiescent,
-        Ok(()) => StateStatus::Active,
+        Ok(()) if System::is_quiescent(state) => {
+            let _ = invariants::check_quiescent_with(&state.world, &mut uses);
+            StateStatus::Quiescent(uses)
+        }
+        Ok(()) => StateStatus::Active(uses),
     }
 }
 
@@ -224,8 +229,11 @@ impl ExploredSpace {
     fn add_discovered(&mut self, index: u32, state: HashedState, status: StateStatus) {
         let mut state = Some(state);
         match status {
-            StateStatus::Active => {}
-            StateStatus::Quiescent => self.graph.mark_final(index),
+            StateStatus::Active(uses) => self.coverage.exemptions.add(&uses.counts()),
+            StateStatus::Quiescent(uses) => {
+                self.coverage.exemptions.add(&uses.counts());
+                self.graph.mark_final(index);
+            }
             StateStatus::Violating(violation) => {
                 state = None;
                 self.graph.mark_final(index);

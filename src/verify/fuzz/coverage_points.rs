@@ -9,6 +9,7 @@ use crate::protocol::{Medium, Message, Node, Timer};
 use crate::scenario::{MessageFault, Part};
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
 use crate::units::{Span, Time};
+use crate::verify::exemptions::ExemptionCounts;
 
 #[doc(hidden)]
 #[deprecated]
@@ -116,33 +117,40 @@ const SITUATION_NAMES: [&str; 10] = [
 /// A count for each coverage point: its hits within one run, or the number of runs in a campaign
 /// that hit it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CoverageCounts([u32; CoveragePoint::ALL.len() + SITUATION_NAMES.len()]);
+pub struct CoverageCounts {
+    hits: [u32; CoveragePoint::ALL.len() + SITUATION_NAMES.len()],
+    pub(crate) exemptions: ExemptionCounts,
+}
 
 impl Default for CoverageCounts {
     fn default() -> Self {
-        Self([0; CoveragePoint::ALL.len() + SITUATION_NAMES.len()])
+        Self {
+            hits: [0; CoveragePoint::ALL.len() + SITUATION_NAMES.len()],
+            exemptions: ExemptionCounts::default(),
+        }
     }
 }
 
 impl CoverageCounts {
     fn record(&mut self, point: CoveragePoint) {
-        self.0[point as usize] += 1;
+        self.hits[point as usize] += 1;
     }
 
     pub(super) fn record_situation(&mut self, situation: Situation) {
-        self.0[CoveragePoint::ALL.len() + situation as usize] += 1;
+        self.hits[CoveragePoint::ALL.len() + situation as usize] += 1;
     }
 
     /// Sets the count of mid-step crashes, in which a server crashes partway through handling an
     /// input. No trace event reports them.
     pub(super) const fn with_mid_step_crashes(mut self, count: u32) -> Self {
-        self.0[CoveragePoint::StoppedWithinStep as usize] = count;
+        self.hits[CoveragePoint::StoppedWithinStep as usize] = count;
         self
     }
 
     /// Adds one to the count of each coverage point that `run` hit.
     pub fn add_run(&mut self, run: &Self) {
-        for (sum, count) in self.0.iter_mut().zip(run.0) {
+        self.exemptions.add(&run.exemptions);
+        for (sum, count) in self.hits.iter_mut().zip(run.hits) {
             *sum += u32::from(count > 0);
         }
     }
@@ -150,12 +158,12 @@ impl CoverageCounts {
     /// Returns the name and count of every coverage point: those in [`CoveragePoint::ALL`], then
     /// the additional situations.
     pub fn counts(&self) -> impl Iterator<Item = (&'static str, u32)> {
-        CoveragePoint::ALL.iter().map(|point| point.name()).chain(SITUATION_NAMES).zip(self.0)
+        CoveragePoint::ALL.iter().map(|point| point.name()).chain(SITUATION_NAMES).zip(self.hits)
     }
 
     /// Returns the count for `point`.
     pub const fn count(&self, point: CoveragePoint) -> u32 {
-        self.0[point as usize]
+        self.hits[point as usize]
     }
 
     /// Returns the points in [`CoveragePoint::ALL`] that were never hit. The additional situations

@@ -12,6 +12,7 @@
 pub mod campaign;
 pub mod coverage_points;
 mod edits;
+mod evidence;
 pub mod generator;
 pub mod invariants;
 mod monitor;

@@ -10,11 +10,15 @@
 use std::collections::BTreeMap;
 
 use super::coverage_points::{CoverageCounts, Situation};
+use super::invariants::durability::lost_copy_count;
+use super::invariants::starvation;
 use super::invariants::waste::{NO_IDLE_LINE, SharedQueueMonitor};
 use super::invariants::{self, ObservedRun};
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
 use crate::units::{Span, Time};
+use crate::verify::exemptions::{Exemption, ExemptionUses};
+use crate::verify::invariants::to_result;
 use crate::verify::invariants::{NO_JOB_LOST, Violation};
 
 const DRAINS_END: &str = "every drain comes to an end";
@@ -39,6 +43,10 @@ const DRAIN_GRACE: Span = Span::from_secs(150 * 60);
 pub(super) struct LivenessMonitor {
     pub(super) coverage: CoverageCounts,
     pub(super) next_sample_at: Time,
+    pub(super) exemptions: ExemptionUses,
+    /// When each exempt wait began: for a resource, and for a new copy.
+    excused_waits_since: BTreeMap<(JobId, Exemption), Time>,
+    excused_copies_since: BTreeMap<(JobId, Exemption), Time>,
     /// When each wait began. The key is (job, server at which it waits, peer that could take it).
     starving_since: BTreeMap<(JobId, ServerId, ServerId), Time>,
     /// When each job entered its replication state. The key is (job, `true`) if the job has all its
@@ -46,8 +54,8 @@ pub(super) struct LivenessMonitor {
     copy_state_since: BTreeMap<(JobId, bool), Time>,
     /// For each draining server: since when it could have finished.
     drainable_since: BTreeMap<ServerId, Time>,
-    /// For each job: the number of disks lost when it was last known to have all its copies.
-    disks_lost_at_restore: BTreeMap<JobId, u32>,
+    /// For each job: the number of copies that it had lost when it last had them all.
+    copies_lost_at_restore: BTreeMap<JobId, u32>,
     shared_queue: SharedQueueMonitor,
 }
 
@@ -64,18 +72,6 @@ fn track_conditions<K: Ord + Copy>(
         since.insert(key, previous.get(&key).copied().unwrap_or(now));
     }
     since.iter().filter(|(_, start)| now.since(**start) >= grace).map(|(key, _)| *key).collect()
-}
-
-/// Returns whether `job` is in doubt (it is unknown whether it was delivered) under at-most-once
-/// delivery. Such a job must not be sent again, so it waits for a server that knows the result, or
-/// is abandoned.
-fn is_blocked_in_doubt(run: &ObservedRun<'_>, job: JobId) -> bool {
-    // `may_doubt` means that delivery is at-least-once.
-    !run.observer().may_doubt && run.observer().in_doubt.contains(&job)
-}
-
-fn to_result(invariant: &'static str, description: Option<String>) -> Result<(), Violation> {
-    description.map_or(Ok(()), |description| Err(Violation { law: invariant, what: description }))
 }
 
 impl LivenessMonitor {
@@ -131,11 +127,11 @@ impl LivenessMonitor {
     /// Describes a job that was lost too soon after its copies were restored, if any. Also records
     /// coverage if a restored job has survived a further disk loss.
     fn find_loss_after_restore(&mut self, run: &ObservedRun<'_>) -> Option<String> {
-        let (observer, disks_lost) = (run.observer(), invariants::durability::lost_disk_count(run));
+        let observer = run.observer();
         let must_survive = |job: &JobId| {
-            self.disks_lost_at_restore
-                .get(job)
-                .is_some_and(|&lost_at_restore| disks_lost - lost_at_restore < observer.copies)
+            self.copies_lost_at_restore.get(job).is_some_and(|&lost_at_restore| {
+                lost_copy_count(run, *job) - lost_at_restore < observer.copies
+            })
         };
         let is_gone = |job: &JobFacts<'_>| {
             job.outcome.is_none()
@@ -145,10 +141,10 @@ impl LivenessMonitor {
         let gone_jobs = run.jobs().filter(is_gone).map(|job| job.id);
         let lost_job = gone_jobs.chain(observer.lost_jobs.iter().copied()).find(must_survive);
         let has_survived_further_disk_loss = |job: JobFacts<'_>| {
-            let lost_at_restore = self.disks_lost_at_restore.get(&job.id);
+            let lost_at_restore = self.copies_lost_at_restore.get(&job.id);
             job.outcome.is_none()
                 && lost_at_restore.is_some_and(|&lost_at_restore| {
-                    lost_at_restore > 0 && lost_at_restore < disks_lost
+                    lost_at_restore > 0 && lost_at_restore < lost_copy_count(run, job.id)
                 })
         };
         if run.jobs().any(has_survived_further_disk_loss) {
@@ -167,6 +163,7 @@ impl LivenessMonitor {
         is_stable: bool,
     ) -> Option<String> {
         let observer = run.observer();
+        let mut excused = Vec::new();
         // Returns the job's key in `copy_state_since`, or `None` if it lacks a copy that cannot be
         // made.
         let copy_state = |job: JobFacts<'_>| {
@@ -180,28 +177,32 @@ impl LivenessMonitor {
             let owner =
                 run.owner_of(job.id).or_else(|| holders().next().filter(|_| observer.may_doubt))?;
             let holder = holders().next()?;
-            // Under at-most-once delivery, a restarted owner does nothing but wait for a dead peer.
-            let has_dead_peer = !run.peers_of(owner).into_iter().all(|it| run.is_responsive(it));
-            if !observer.may_doubt && has_dead_peer && run.has_restarted(owner) {
-                return None;
-            }
+
             let could_take = |peer: ServerId| {
                 peer != holder
                     && run.are_connected(now, holder, peer)
                     && (peer == owner || run.peers_of(owner).contains(&peer))
                     && run.has_spare_space(peer, run.bitmap_size(job.id))
             };
-            run.peers_of(holder).into_iter().any(could_take).then_some((job.id, false))
+            run.peers_of(holder).into_iter().find(|&peer| could_take(peer))?;
+            let exemption = starvation::at_most_once_exemption(run, job.id, owner);
+            let exemption = exemption
+                .filter(|&cause| cause == Exemption::HeldInDoubt || run.has_restarted(owner));
+            excused.extend(exemption.map(|exemption| (job.id, exemption)));
+            exemption.is_none().then_some((job.id, false))
         };
-        let unsettled = run.jobs().filter(|job| {
-            is_stable && job.accepted && job.outcome.is_none() && !is_blocked_in_doubt(run, job.id)
-        });
+        let unsettled = run.jobs().filter(|job| is_stable && job.accepted && job.outcome.is_none());
         let persistent = track_conditions(
             &mut self.copy_state_since,
             unsettled.filter_map(copy_state).collect(),
             now,
             RESTORATION_GRACE,
         );
+        for (job, exemption) in
+            track_conditions(&mut self.excused_copies_since, excused, now, RESTORATION_GRACE)
+        {
+            self.exemptions.excuse(job, Some(exemption));
+        }
         for (job, has_all_copies) in persistent {
             if !has_all_copies {
                 return Some(format!(
@@ -209,7 +210,7 @@ impl LivenessMonitor {
                     job.0
                 ));
             }
-            self.disks_lost_at_restore.insert(job, invariants::durability::lost_disk_count(run));
+            self.copies_lost_at_restore.insert(job, lost_copy_count(run, job));
         }
         None
     }
@@ -255,85 +256,22 @@ impl LivenessMonitor {
     /// Describes a job that has waited too long for a resource although a peer could have helped,
     /// if any.
     fn find_starved_job(&mut self, run: &ObservedRun<'_>, now: Time) -> Option<String> {
-        let mut waiting = Vec::new();
-        for job in run.jobs().filter(|_| run.are_lans_healthy()) {
-            let Some(server) = run
-                .server_lacking_resource(job.id)
-                .filter(|&it| run.is_responsive(it) && run.has_fast_disk(it))
-                // A former owner may have recorded the wait before it gave the job up.
-                .filter(|it| !job.accepted || job.whole_at.contains(it))
-                .filter(|&it| {
-                    run.observer().copies == 1
-                        || run.owner_of(job.id).is_none_or(|owner| owner == it)
-                })
-            else {
-                continue;
-            };
-            // After the owner has restarted, or after a refusal, the owner must ask its mirror
-            // whether the fax has been taken over. It cannot proceed while the mirror is
-            // unreachable.
-            let can_reach_mirror = |owner| {
-                run.mirror_of(owner, job.id).is_none_or(|it| run.are_connected(now, owner, it))
-            };
-            // Without failover, a client waits for its own server to return to service, even if
-            // peers have capacity.
-            let is_turned_away = !run.scenario().failover
-                && run.is_draining(server)
-                && !job.accepted
-                && !job.whole_at.contains(&server);
-            // Under at-most-once delivery, a restarted owner waits for a dead peer that may have
-            // taken the fax over.
-            let may_await_dead_peer = job.accepted
-                && !run.observer().may_doubt
-                && run.observer().copies > 1
-                && !run.peers_of(server).into_iter().all(|it| run.is_responsive(it));
-            // A claim waits for every live peer, even one that neither the LAN nor a call reaches.
-            let is_out_of_reach = |peer| {
-                run.is_responsive(peer)
-                    && !run.are_connected(now, server, peer)
-                    && !(run.can_probe_by_call(server, peer)
-                        && run.can_probe_by_call(peer, server)
-                        && run.has_channels_between(server, peer))
-            };
-            // Without a trunk, a server may be unable to establish that a peer is dead.
-            let is_unconfirmed = |peer| !run.is_responsive(peer) && !run.has_working_trunk(server);
-            let may_await_vote = run.observer().copies > 1
-                && run
-                    .peers_of(server)
-                    .into_iter()
-                    .any(|it| is_out_of_reach(it) || is_unconfirmed(it));
-            if is_blocked_in_doubt(run, job.id)
-                || may_await_dead_peer
-                || may_await_vote
-                || is_turned_away
-                || job.accepted && !run.owner_of(job.id).is_none_or(can_reach_mirror)
+        let (mut waiting, mut excused) = (Vec::new(), Vec::new());
+        for job in run.jobs() {
+            let Some(wait) = starvation::Wait::of(run, job, now) else { continue };
+            let helpers = wait.possible_helpers();
+            if !helpers.is_empty()
+                && let Some(exemption) = wait.exemption()
             {
-                continue;
+                excused.push((job.id, exemption));
+            } else {
+                waiting.extend(helpers.into_iter().map(|peer| (job.id, wait.server, peer)));
             }
-            let octets = run.bitmap_size(job.id);
-            let can_store_at = |sender: ServerId, peer: ServerId| {
-                run.has_spare_space(peer, octets) && run.are_connected(now, sender, peer)
-            };
-            let can_make_second_copy = |owner: ServerId| {
-                run.observer().copies == 1
-                    || run.peers_of(owner).into_iter().any(|it| can_store_at(owner, it))
-            };
-            let could_help = |&peer: &ServerId| {
-                can_store_at(server, peer)
-                    && if job.accepted {
-                        // A helper never hands a fax back to its owner, or to a server that is not
-                        // one of the owner's peers.
-                        let is_owners_peer = |owner| run.peers_of(owner).contains(&peer);
-                        run.has_spare_line(peer)
-                            && run.is_in_send_window(job.id, now)
-                            && run.owner_of(job.id).is_none_or(is_owners_peer)
-                    } else {
-                        job.whole_at.contains(&server)
-                            || can_make_second_copy(peer) && run.can_call(peer)
-                    }
-            };
-            let peers = run.peers_of(server).into_iter().filter(could_help);
-            waiting.extend(peers.map(|peer| (job.id, server, peer)));
+        }
+        for (job, exemption) in
+            track_conditions(&mut self.excused_waits_since, excused, now, STARVATION_GRACE)
+        {
+            self.exemptions.excuse(job, Some(exemption));
         }
         let (job, server, peer) =
             *track_conditions(&mut self.starving_since, waiting, now, STARVATION_GRACE).first()?;

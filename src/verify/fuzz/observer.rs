@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::coverage_points::{CoverageCounts, CoverageTracker, Situation};
+use super::evidence::FaultEvidence;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Guarantees, Node};
 use crate::record::events::{Annotation, AnnotationKind, CallFact};
-use crate::scenario::{FaultSchedule, Part, Scenario};
+use crate::scenario::{Part, Scenario};
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::{RegisteredProtocol, Rules};
 use crate::units::{Span, Time};
@@ -52,11 +53,9 @@ pub struct InvariantObserver {
     pub(super) takes_back_dials: bool,
     /// Jobs that have been dialled or sent from one server to another.
     pub(super) dialled_or_handed_over: BTreeSet<JobId>,
-    /// Whether the scenario has mid-step crashes or server pauses. Either can make a server lose
-    /// track of a call that it has requested.
-    pub(super) may_lose_dials: bool,
-    /// Whether any job was accepted with one copy instead of two.
-    pub(super) has_single_copies: bool,
+    pub(super) evidence: FaultEvidence,
+    /// The jobs that were discarded without their client getting the result.
+    pub(super) unreported_jobs: Vec<JobId>,
     /// All jobs that were lost, in order.
     pub(super) lost_jobs: Vec<JobId>,
     /// When a part (a component that can fail) last failed or was repaired, or a drain began or
@@ -115,10 +114,8 @@ impl InvariantObserver {
             calls: BTreeMap::new(),
             takes_back_dials: assumptions.takes_back_dials,
             dialled_or_handed_over: BTreeSet::new(),
-            may_lose_dials: scenario.faults.iter().any(|it| {
-                matches!(it.when, FaultSchedule::Outputs { .. }) || it.paused_server().is_some()
-            }),
-            has_single_copies: false,
+            evidence: FaultEvidence::new(scenario),
+            unreported_jobs: Vec::new(),
             lost_jobs: Vec::new(),
             last_change: Time::ZERO,
             down_since: BTreeMap::new(),
@@ -163,9 +160,6 @@ impl InvariantObserver {
         let lines = |server: ServerId| self.lines.get(server.index()).copied().unwrap_or_default();
         let ledger = &mut self.ledger;
         match *event {
-            TraceEvent::Offered { job, direction: Direction::Outgoing, .. } => {
-                ledger.on_arrival(job);
-            }
             TraceEvent::FaultBegins { part: Part::Server(server), line: None } => {
                 self.crashed.insert(server);
                 ledger.on_crash(server, lines(server));
@@ -196,11 +190,7 @@ impl InvariantObserver {
                 ledger.on_confirmation(job);
             }
             TraceEvent::InDoubt { job, .. } => ledger.on_doubt(job),
-            TraceEvent::FaultBegins { .. }
-            | TraceEvent::DrainBegins(_)
-            | TraceEvent::Disturbed { .. }
-            | TraceEvent::TransferBroken { .. }
-            | TraceEvent::CallBroken { end: CallEnd::Broken, .. } => ledger.on_disruption(),
+
             _ => {}
         }
     }
@@ -214,6 +204,7 @@ impl InvariantObserver {
 impl Observer for InvariantObserver {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         self.coverage.on_event(now, event);
+        self.evidence.on_event(now, event, &mut self.ledger);
         self.update_ledger(event);
         match event {
             &TraceEvent::FaultBegins { part, line } => self.on_fault(now, part, line),
@@ -264,13 +255,15 @@ impl Observer for InvariantObserver {
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match annotation.0 {
-            AnnotationKind::OneCopy(_) => {
-                self.has_single_copies = true;
+            AnnotationKind::OneCopy(job) => {
+                self.evidence.single_copies.insert(job);
                 self.coverage.counts.record_situation(Situation::OneCopy);
             }
             AnnotationKind::Call(job, fact) => match fact {
                 CallFact::DialRequested => self.ledger.on_dial(job),
                 CallFact::LineHeld(server) => self.ledger.on_line_seized(job, server),
+                CallFact::CopyLost => *self.evidence.lost_copies.entry(job).or_default() += 1,
+                CallFact::NeverReported => self.unreported_jobs.push(job),
                 CallFact::Delivered => self.ledger.on_delivery(job),
                 CallFact::Reported(result) => self.ledger.on_result(job, result),
             },

@@ -90,6 +90,8 @@ fn run_checked(
     let mid_step_crashes = simulation.mid_step_crashes();
     let mut coverage = simulation.observer().marks().with_mid_step_crashes(mid_step_crashes);
     coverage.add_run(&monitor.coverage);
+    monitor.exemptions.merge(simulation.observer().ledger.exemptions());
+    coverage.exemptions = monitor.exemptions.counts();
     TrialResult {
         marks: coverage,
         broken: violation,
@@ -130,7 +132,7 @@ fn advance(
         } else if run.events() > events_before {
             // An advance that only sent heartbeats leaves the event count unchanged. It skips this
             // branch, and the loop continues.
-            invariants::check_safety(run)?;
+            invariants::check_safety_with(run, &mut monitor.exemptions)?;
             monitor.after_event(run)?;
             return Ok(true);
         }
@@ -151,13 +153,14 @@ fn run_to_quiescence(
         while advance(run, monitor, end)? {
             run.audit();
             if run.now() > last_action_at && invariants::is_quiescent(run) {
+                invariants::check_quiescent_with(run, &mut monitor.exemptions)?;
                 return monitor.check_restored_jobs_survive(run);
             }
         }
         monitor.check_restored_jobs_survive(run)?;
         let unsettled = Some(invariants::unsettled_jobs(run));
         if unsettled == previously_unsettled {
-            return invariants::check_quiescent(run);
+            return invariants::check_quiescent_with(run, &mut monitor.exemptions);
         }
         (previously_unsettled, end) = (unsettled, end + STALL_TIMEOUT);
     }

@@ -8,8 +8,8 @@ use crate::verify::world::World;
 pub(super) fn find_violation(world: &World) -> Option<String> {
     let in_service_count =
         world.sites().iter().filter(|site| site.is_up() && !site.draining).count() as u32;
-    let any_job_lost = world.jobs().iter().any(|job| job.copies_lost >= world.copies());
-    if in_service_count <= world.copies() || any_job_lost || !world.has_ample_space() {
+    let lost_jobs = world.jobs().iter().filter(|job| job.copies_lost >= world.copies()).count();
+    if in_service_count <= world.copies() || !world.has_ample_space() {
         return None;
     }
     let draining =
@@ -17,7 +17,8 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
     draining.map(|(index, site)| (index, site.logic().view())).find_map(|(index, view)| {
         // Subtract the jobs that may stay: second copies (`mirrored`), jobs handed over by peers
         // (`helping`), and received faxes that a peer also stores (`safe`).
-        let own_jobs = view.jobs.saturating_sub(view.mirrored + view.helping + view.safe);
+        let own_jobs =
+            view.jobs.saturating_sub(view.mirrored + view.helping + view.safe + lost_jobs);
         (own_jobs > 0).then(|| format!("s{index} still has {} of its own", format_jobs(own_jobs)))
     })
 }

@@ -16,17 +16,19 @@
 //!   received the result from another server. The document may then stay on the first server,
 //!   because neither server can detect this.
 
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::world::World;
 
-pub(super) fn find_violation(world: &World) -> Option<String> {
+pub(super) fn find_violation(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
         let is_satisfied = !job.accepted
             || job.is_delivered()
             || job.given_up
-            || job.copies_lost >= world.copies()
             || world.holders(id).next().is_some()
-            || world.has_complete_copy_in_flight(id);
+            || world.has_complete_copy_in_flight(id)
+            || uses
+                .excuse(id, (job.copies_lost >= world.copies()).then_some(Exemption::LostCopies));
         (!is_satisfied).then(|| {
             format!(
                 "job {} was accepted, but no server has it (copies lost to faults: {})",
@@ -38,12 +40,14 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
 
 /// Reports an accepted job that the loss of one failure domain would destroy, although nothing has
 /// kept a server outside it from storing a copy.
-pub(super) fn find_copies_in_one_domain(world: &World) -> Option<String> {
-    let rack = world.rack().filter(|_| !world.calls().is_disrupted() && world.has_ample_space())?;
+pub(super) fn find_copies_in_one_domain(world: &World, uses: &mut ExemptionUses) -> Option<String> {
+    let rack = world.rack().filter(|_| world.has_ample_space())?;
     let id = world.job_ids().find(|&id| {
         let job = world.job(id);
         let is_open = job.accepted && !job.is_delivered() && !job.given_up;
-        is_open && world.holders(id).all(|holder| rack.contains(&holder))
+        is_open
+            && world.holders(id).all(|holder| rack.contains(&holder))
+            && !uses.excuse(id, world.calls().is_disrupted(id).then_some(Exemption::DisruptedCopy))
     })?;
     Some(format!("job {} is stored only on s0 and s1, which share a failure domain", id.0))
 }

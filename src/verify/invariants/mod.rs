@@ -16,6 +16,7 @@ use std::fmt;
 use super::world::World;
 use crate::protocol::NodeState;
 use crate::systems::{BrokenInvariant, Rules};
+use crate::verify::exemptions::ExemptionUses;
 
 #[doc(hidden)]
 #[deprecated]
@@ -69,37 +70,30 @@ pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the dial limit"
 /// The copies of a fax are in different failure domains, if a peer allows that.
 pub(crate) const COPIES_SPAN_DOMAINS: &str = "no failure domain holds every copy";
 
-/// An invariant's name, and a check that returns a description of the violation, if any.
-type Invariant = (&'static str, fn(&World) -> Option<String>);
-
-const SAFETY_INVARIANTS: [Invariant; 8] = [
-    (NO_JOB_LOST, durability::find_violation),
-    (REPORTED_ONCE, reported_once::find_violation),
-    (DELIVERED_ONCE, delivered_once::find_violation),
-    ("every wait has a timer", waits::find_violation),
-    (REQUESTS_ARE_VALID, valid_requests::find_violation),
-    (SEND_WINDOW_RESPECTED, calls::find_early_call),
-    (DIAL_LIMIT_RESPECTED, calls::find_excess_call),
-    (COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain),
-];
-
-const QUIESCENT_INVARIANTS: [Invariant; 2] = [
-    (EVERY_JOB_COMPLETES, quiescence::find_unsettled_job),
-    (NO_RESOURCE_LEAKED, quiescence::find_leak),
-];
-
-fn check_all(invariants: &[Invariant], world: &World) -> Result<(), Violation> {
-    for &(name, find_violation) in invariants {
-        if let Some(description) = find_violation(world) {
-            return Err(Violation { law: name, what: description });
-        }
-    }
-    Ok(())
+/// Turns the description that a check returns into a violation of `invariant`.
+pub(super) fn to_result(
+    invariant: &'static str,
+    description: Option<String>,
+) -> Result<(), Violation> {
+    description.map_or(Ok(()), |what| Err(Violation { law: invariant, what }))
 }
 
 /// Checks the invariants that hold after every action, including the protocol's own.
 pub fn check_safety(world: &World) -> Result<(), Violation> {
-    check_all(&SAFETY_INVARIANTS, world)?;
+    check_safety_with(world, &mut ExemptionUses::default())
+}
+
+/// Like [`check_safety`], and adds the exemptions that the state needs to `uses`.
+pub(super) fn check_safety_with(world: &World, uses: &mut ExemptionUses) -> Result<(), Violation> {
+    uses.merge(world.calls().exemptions());
+    to_result(NO_JOB_LOST, durability::find_violation(world, uses))?;
+    to_result(REPORTED_ONCE, reported_once::find_violation(world, uses))?;
+    to_result(DELIVERED_ONCE, delivered_once::find_violation(world, uses))?;
+    to_result("every wait has a timer", waits::find_violation(world))?;
+    to_result(REQUESTS_ARE_VALID, valid_requests::find_violation(world))?;
+    to_result(SEND_WINDOW_RESPECTED, calls::find_early_call(world))?;
+    to_result(DIAL_LIMIT_RESPECTED, calls::find_excess_call(world))?;
+    to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(world, uses))?;
     world.calls().check()?;
     let Rules::Registered(protocol) = world.rules() else { return Ok(()) };
     let sites = world.sites().iter().enumerate();
@@ -110,10 +104,18 @@ pub fn check_safety(world: &World) -> Result<(), Violation> {
 /// Checks that draining servers have no jobs of their own. Call this once everything else is idle.
 /// Clients need not have requested their received faxes yet.
 pub fn check_drained(world: &World) -> Result<(), Violation> {
-    check_all(&[("a drained server is empty", drained::find_violation)], world)
+    to_result("a drained server is empty", drained::find_violation(world))
 }
 
 /// Checks the invariants that hold once all faults are repaired and the world is quiescent.
 pub fn check_quiescent(world: &World) -> Result<(), Violation> {
-    check_all(&QUIESCENT_INVARIANTS, world)
+    check_quiescent_with(world, &mut ExemptionUses::default())
+}
+
+pub(super) fn check_quiescent_with(
+    world: &World,
+    uses: &mut ExemptionUses,
+) -> Result<(), Violation> {
+    to_result(EVERY_JOB_COMPLETES, quiescence::find_unsettled_job(world, uses))?;
+    to_result(NO_RESOURCE_LEAKED, quiescence::find_leak(world, uses))
 }

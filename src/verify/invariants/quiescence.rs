@@ -1,15 +1,9 @@
 //! Invariants that hold at quiescence: every job is settled, its client knows the result, and no
 //! resources are leaked. At that point every fault is repaired, no more messages are lost, and
-//! clients have requested their documents. The exceptions are:
-//!
-//! - A job may remain unsettled if as many servers have failed permanently, or as many of its
-//!   copies have been lost, as the protocol keeps copies.
-//! - New jobs need not be accepted if the disks may be too small or too few servers remain.
-//! - With a shared queue, permanent failures count differently. They excuse an incoming job only if
-//!   its client's home server (the one that the client uses first) has failed, and an outgoing job
-//!   only if all servers have.
+//! clients have requested their documents.
 
 use crate::ids::JobId;
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::plurals::{format_count, format_jobs};
 use crate::verify::world::{ClientState, Job, JobProgress, RunState, World};
 
@@ -22,32 +16,27 @@ fn is_home_dead(world: &World, job: &Job) -> bool {
     world.sites()[job.home().index()].state == RunState::Gone
 }
 
-/// Returns whether `job` is allowed to remain unaccepted.
-fn may_stay_unaccepted(world: &World, job: &Job) -> bool {
+/// Returns why `job` may remain unaccepted.
+fn unaccepted_exemption(world: &World, job: &Job) -> Option<Exemption> {
     let too_few_left = (world.sites().len() as u32 - dead_server_count(world)) < world.copies();
-    let is_home_dead = is_home_dead(world, job);
-    !job.accepted
-        && match job.journey {
-            // The remote fax machine has stopped calling, so no submission is outstanding.
-            JobProgress::Incoming { client: None, given_up: true, .. } => false,
-            // A client submits this job. It may already have a result from a server that took over
-            // the job.
-            JobProgress::Outgoing { .. } | JobProgress::Incoming { client: Some(_), .. } => {
-                // With a shared queue, clients do not fail over to another server.
-                let has_no_server = is_home_dead && world.queue().is_some();
-                has_no_server || too_few_left || !world.has_ample_space()
-            }
-            JobProgress::Incoming { .. } => {
-                is_home_dead || too_few_left || !world.has_ample_space()
-            }
-        }
+    // A caller has one number, and with a shared queue, clients do not fail over.
+    let needs_home = job.sender().is_none() || world.queue().is_some();
+    if job.accepted
+        || matches!(job.journey, JobProgress::Incoming { client: None, given_up: true, .. })
+    {
+        None
+    } else if too_few_left || needs_home && is_home_dead(world, job) {
+        Some(Exemption::DeadServer)
+    } else {
+        (!world.has_ample_space()).then_some(Exemption::NoSpace)
+    }
 }
 
-/// Returns whether `job` is allowed to remain unsettled. That is the case if permanent failures may
-/// have destroyed it or left its client without a server, or if it may remain unaccepted.
-fn may_stay_unsettled(world: &World, job: &Job) -> bool {
+/// Returns why job `id` may remain unsettled.
+fn unsettled_exemption(world: &World, id: JobId) -> Option<Exemption> {
+    let job = world.job(id);
     let is_affected_by_deaths = match world.queue() {
-        None => dead_server_count(world) >= world.copies(),
+        None => dead_server_count(world) >= world.copies() && world.calls().is_disrupted(id),
         Some(_) => match job.journey {
             // The sites are the servers plus the shared queue, so this means that every server is
             // dead.
@@ -57,14 +46,19 @@ fn may_stay_unsettled(world: &World, job: &Job) -> bool {
             JobProgress::Incoming { .. } => is_home_dead(world, job),
         },
     };
-    is_affected_by_deaths || job.copies_lost >= world.copies() || may_stay_unaccepted(world, job)
+    if job.copies_lost >= world.copies() {
+        Some(Exemption::LostCopies)
+    } else if is_affected_by_deaths {
+        Some(Exemption::DeadServer)
+    } else {
+        unaccepted_exemption(world, job)
+    }
 }
 
-pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
+pub(super) fn find_unsettled_job(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
         let problem = match &job.journey {
-            _ if may_stay_unsettled(world, job) => return None,
             _ if job.sender().is_some_and(|client| client != ClientState::Done) => {
                 "was never accepted"
             }
@@ -76,6 +70,7 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
             JobProgress::Outgoing { reports, deliveries: 1.., .. }
                 if reports.is_empty() && dead_server_count(world) > 0 && job.copies_lost > 0 =>
             {
+                uses.excuse(id, Some(Exemption::DeadServer));
                 return None;
             }
             JobProgress::Outgoing { reports, .. } if reports.is_empty() => {
@@ -90,16 +85,13 @@ pub(super) fn find_unsettled_job(world: &World) -> Option<String> {
             JobProgress::Incoming { given_up: true, .. } => return None,
             JobProgress::Incoming { .. } => "was never accepted",
         };
-        Some(format!("job {} {problem}", id.0))
+        (!uses.excuse(id, unsettled_exemption(world, id)))
+            .then(|| format!("job {} {problem}", id.0))
     })
 }
 
 /// Describes a leftover reservation, stored document, job or transfer, if any.
-pub(super) fn find_leak(world: &World) -> Option<String> {
-    let is_exempt =
-        |id: JobId| dead_server_count(world) > 0 && may_stay_unsettled(world, world.job(id));
-    let may_be_unaccepted = |id: JobId| may_stay_unaccepted(world, world.job(id));
-    let must_be_empty = dead_server_count(world) == 0 && !world.job_ids().any(may_be_unaccepted);
+pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     for (index, site) in world.sites().iter().enumerate().filter(|(_, site)| site.is_up()) {
         let view = site.logic().view();
         if let Some((requester, job, reserved)) = site.station.volatile.promises.all().next() {
@@ -114,8 +106,11 @@ pub(super) fn find_leak(world: &World) -> Option<String> {
         if view.promised > 0 {
             return Some(format!("s{index} still holds a reservation"));
         }
-        if let Some(job) =
-            site.station.storage.jobs().find(|&job| !is_exempt(job) && !may_be_unaccepted(job))
+        if let Some(job) = site
+            .station
+            .storage
+            .jobs()
+            .find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
         {
             let pages = world.pages(index.into(), job);
             return Some(format!(
@@ -124,10 +119,34 @@ pub(super) fn find_leak(world: &World) -> Option<String> {
                 job.0
             ));
         }
-        if view.jobs > 0 && must_be_empty {
+        if view.jobs > 0 && view.jobs > count_excused_records(world, uses) {
             return Some(format!("s{index} still has {}", format_jobs(view.jobs)));
         }
     }
-    let unfinished = world.transfers().iter().find(|transfer| !may_be_unaccepted(transfer.tie.job));
+    let unfinished = world.transfers().iter().find(|transfer| {
+        let id = transfer.tie.job;
+        !uses.excuse(id, unaccepted_exemption(world, world.job(id)))
+    });
     unfinished.map(|transfer| format!("the transfer {} is still in progress", transfer.tie))
+}
+
+/// Returns why the document of job `id` may stay on a disk.
+fn leftover_exemption(world: &World, id: JobId) -> Option<Exemption> {
+    if dead_server_count(world) > 0 {
+        unsettled_exemption(world, id)
+    } else {
+        unaccepted_exemption(world, world.job(id))
+    }
+}
+
+/// Returns the number of jobs of which a server may keep a record.
+fn count_excused_records(world: &World, uses: &mut ExemptionUses) -> usize {
+    let mut count = 0;
+    for id in world.job_ids() {
+        let needs_tombstone = dead_server_count(world) > 0 && world.calls().is_disrupted(id);
+        let exemption =
+            leftover_exemption(world, id).or(needs_tombstone.then_some(Exemption::Tombstone));
+        count += usize::from(uses.excuse(id, exemption));
+    }
+    count
 }

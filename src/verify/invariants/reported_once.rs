@@ -7,22 +7,23 @@ use std::collections::BTreeSet;
 
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::CallResult;
+use crate::verify::exemptions::ExemptionUses;
 use crate::verify::world::{JobProgress, World};
 
-pub(super) fn find_violation(world: &World) -> Option<String> {
+pub(super) fn find_violation(world: &World, uses: &mut ExemptionUses) -> Option<String> {
     world.job_ids().find_map(|id| {
         let job = world.job(id);
         let JobProgress::Outgoing { deliveries, reports, .. } = &job.journey else { return None };
         let results: BTreeSet<CallResult> =
             reports.iter().map(|&(_, result)| result).collect_by_insertion();
         let allows_second_reporter = job.in_doubt || job.taken_over;
-        let may_differ = job.in_doubt || world.calls().is_exempt(id);
-        // After an outage, one server may know a result of which another can only say that it is
-        // unknown.
-        let has_unknown = results.contains(&CallResult::Unknown) && world.calls().is_disrupted();
-        if results.len() > 1 + usize::from(has_unknown) && !may_differ
-            || reports.len() > 1 && !allows_second_reporter
-        {
+        let has_conflict = results.len() > 1
+            && !job.in_doubt
+            && !uses.excuse(
+                id,
+                world.calls().second_result(id, &results.iter().copied().collect::<Vec<_>>()),
+            );
+        if has_conflict || reports.len() > 1 && !allows_second_reporter {
             let reports: Vec<_> = reports
                 .iter()
                 .map(|(server, result)| format!("{result:?} from s{}", server.0))

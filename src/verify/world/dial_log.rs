@@ -5,6 +5,7 @@ use smallvec::SmallVec;
 
 use super::{JobSpec, Setting};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::{Assumptions, CallResult, FaxAttempts, RetryPolicy};
 
 /// A call that violates a declared guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,17 +21,23 @@ pub(in crate::verify) enum DialViolation {
 pub(super) struct DialLog {
     /// Deferred jobs whose send time has not been reached.
     not_due: SmallVec<[JobId; 2]>,
+    /// Those of them that have expired, and so cannot become due first at another server.
+    expired_early: SmallVec<[JobId; 2]>,
     /// The maximum number of calls per server and job, if the protocol declares a limit.
     limit: Option<u32>,
     /// One (job, calling server) entry for each call since that server last received the job,
     /// sorted.
     calls: SmallVec<[(JobId, ServerId); 2]>,
+    /// The failed calls of each job, unless a shared queue or a replicated record counts them.
+    attempts: SmallVec<[FaxAttempts; 2]>,
+    max_attempts: u32,
     pub(super) violation: Option<DialViolation>,
 }
 
 impl DialLog {
     pub(super) fn new(setting: &Setting) -> Self {
-        let guarantees = setting.rules.assumptions().guarantees;
+        let Assumptions { guarantees, has_queue, copies, .. } = setting.rules.assumptions();
+        let counted_jobs = if has_queue || copies > 1 { 0 } else { setting.jobs.len() };
         let is_deferred = |job: &JobSpec| {
             matches!(
                 job,
@@ -42,8 +49,11 @@ impl DialLog {
         Self {
             not_due: deferred.map(|(id, _)| JobId(id)).collect(),
             limit: guarantees.dial_limit.then_some(setting.attempts),
+            expired_early: SmallVec::new(),
             calls: SmallVec::new(),
             violation: None,
+            attempts: SmallVec::from_elem(FaxAttempts::default(), counted_jobs),
+            max_attempts: setting.attempts,
         }
     }
 
@@ -56,6 +66,46 @@ impl DialLog {
     /// again.
     pub(super) fn reset(&mut self, job: JobId, server: ServerId) {
         self.calls.retain(|call| *call != (job, server));
+    }
+
+    pub(super) fn is_due(&self, job: JobId) -> bool {
+        !self.not_due.contains(&job)
+    }
+
+    pub(super) fn mark_expired(&mut self, job: JobId) {
+        if !self.is_due(job)
+            && let Err(index) = self.expired_early.binary_search(&job)
+        {
+            self.expired_early.insert(index, job);
+        }
+    }
+
+    pub(super) fn has_expired_early(&self, job: JobId) -> bool {
+        self.expired_early.contains(&job)
+    }
+
+    fn limits(&self) -> RetryPolicy {
+        RetryPolicy { dials: self.max_attempts, tries: self.max_attempts, ..RetryPolicy::default() }
+    }
+
+    pub(super) fn record_failure(&mut self, job: JobId) {
+        let limits = self.limits();
+        if let Some(attempts) = self.attempts.get_mut(job.index() - 1) {
+            // Both limits are equal, so the kind of failure need not distinguish states.
+            attempts.record(CallResult::Busy, &limits);
+        }
+    }
+
+    pub(super) fn record_handover(&mut self, job: JobId) {
+        if let Some(attempts) = self.attempts.get_mut(job.index() - 1) {
+            attempts.hand_over();
+        }
+    }
+
+    pub(super) fn needs_expiry(&self, job: JobId) -> bool {
+        self.attempts
+            .get(job.index() - 1)
+            .is_some_and(|attempts| attempts.needs_expiry(&self.limits()))
     }
 
     pub(super) fn record_call(&mut self, job: JobId, server: ServerId) {

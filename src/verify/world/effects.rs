@@ -6,6 +6,7 @@ use super::{
     CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress, Payload,
     Transfer, TransferKey, World, pages_to_octets,
 };
+use crate::units::Span;
 use smallvec::SmallVec;
 
 use crate::ids::{JobId, ServerId};
@@ -91,9 +92,7 @@ impl World {
             }
             StationEffect::Accept(job) => self.accept(server, job),
             StationEffect::Refuse(job) => self.return_to_client(server, job),
-            StationEffect::ArmTimer(timer, _) => {
-                self.dispatch_event(server, Event::TimerArmed(timer, ()));
-            }
+            StationEffect::ArmTimer(timer, span) => self.arm_timer(server, timer, span),
             StationEffect::Diagnose(station::DiagnosisRequest { parts, subject, reserve }) => {
                 let reserve = reserve.map(|space| space.get() as u32);
                 self.site_mut(server).diagnoses.push(Diagnosis { parts, subject, reserve });
@@ -159,6 +158,26 @@ impl World {
         }
     }
 
+    fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Option<Span>) {
+        self.dispatch_event(server, Event::TimerArmed(timer, ()));
+        if matches!(timer, Timer::Expiry(job) if self.dials.has_expired_early(job)) {
+            return self.dispatch_event(server, Event::TimerElapsed(timer));
+        }
+        let Timer::Redial(job) = timer else { return };
+        if self.dials.needs_expiry(job) {
+            return self.enqueue_input(server, Input::Elapsed(Timer::Expiry(job)));
+        }
+        // To bound doubt, a node must be able to tell whether a send time has passed.
+        let options = self.job(job).handling;
+        let is_send_time = span.is_none() && (options.deferred || options.expires);
+        if is_send_time
+            && self.dials.is_due(job)
+            && self.rules.assumptions().guarantees.bounds_doubt
+        {
+            self.dispatch_event(server, Event::TimerElapsed(timer));
+        }
+    }
+
     /// Handles an event that `server` reports. A job event updates the job ledger, the model's
     /// ground truth. A verdict that a peer is dead is checked instead.
     fn record_in_ledger(&mut self, server: ServerId, output: Output) {
@@ -200,6 +219,7 @@ impl World {
             if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
                 self.invalid_request = Some("a server hands over a fax that it does not have");
             }
+            self.record_transfer(job, to);
             let in_call = medium == Medium::Pstn && self.seize_both_lines(from, to, job);
             let broken = !self.site(to).is_up();
             let key = TransferKey { from, to, job, round, purpose };

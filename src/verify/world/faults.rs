@@ -3,30 +3,12 @@
 
 use std::sync::Arc;
 
-use super::{Action, ActionKind, ClientState, PAUSE, RunState, Site, TransferKey, World};
+use super::{ClientState, PAUSE, RunState, Site, TransferKey, World};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, Input, Node, Part, Timer};
+use crate::protocol::{Input, Node, Part};
 use crate::station::Event;
 
 impl World {
-    /// Tells the ledger of calls if `action` is a fault, a loss or a delay.
-    pub(super) fn record_fault(&mut self, action: &Action) {
-        let is_disruption = match *action {
-            Action::Fail(id, PAUSE) => return self.calls.on_outage(id, self.lines_per_server),
-            Action::CallEnds(.., end) => end == CallEnd::Broken,
-            Action::Elapse(_, Timer::Silence(_)) => true,
-            Action::Elapse(_, Timer::Heartbeat | Timer::State) => false,
-            Action::Elapse(..) => {
-                !(self.in_flight.is_empty() && self.transfers.is_empty())
-                    || self.sites.iter().any(|site| !site.diagnoses.is_empty())
-            }
-            _ => matches!(action.kind(), ActionKind::Fault | ActionKind::Nuisance),
-        };
-        if is_disruption {
-            self.calls.on_disruption();
-        }
-    }
-
     /// Stops server `id` and leaves it in `state`: `Down` if it can restart, otherwise `Gone`.
     pub(super) fn crash(&mut self, id: ServerId, state: RunState) {
         let was_up = self.site(id).is_up();
@@ -39,6 +21,7 @@ impl World {
         site.coding.clear();
         site.probes.clear();
         self.calls.on_crash(id, self.lines_per_server);
+        self.record_server_fault(id);
         self.pending_inputs.retain(|&(server, _)| server != id);
         self.dispatch_event(id, Event::Stopped);
         self.fail_submissions(id);

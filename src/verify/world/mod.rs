@@ -17,6 +17,7 @@ mod dial_log;
 mod effects;
 mod enabled;
 mod events;
+mod evidence;
 mod faults;
 mod job;
 mod job_spec;
@@ -168,9 +169,7 @@ impl World {
             pending_inputs: VecDeque::new(),
         };
         for id in world.job_ids() {
-            if matches!(world.job(id).journey, JobProgress::Outgoing { .. }) {
-                world.calls.on_arrival(id);
-            }
+            world.calls.on_arrival(id);
         }
         world.is_symmetric = world.nodes_are_symmetric();
         for id in 0..world.sites.len() {
@@ -208,6 +207,7 @@ impl World {
         } else if is_enabled {
             self.execute(*action);
             self.step_until_idle(&mut observer, &mut choose);
+            self.calls.forget_spent_evidence();
             self.update_lost_copies();
             let sites = &self.sites;
             self.dials.retain(|job, server| sites[server.index()].station.storage.has(job));

@@ -131,6 +131,7 @@ impl World {
             _ => id,
         };
         self.dials.remap_servers(&map_id);
+        self.calls.remap_servers(&map_id);
         let original = self.sites.clone();
         self.sites.swap(first.index(), second.index());
         for (site, original) in self.sites.iter_mut().zip(&original) {

@@ -18,7 +18,7 @@ use crate::units::Octets;
 
 impl World {
     pub(super) fn execute(&mut self, action: Action) {
-        self.record_fault(&action);
+        self.record_evidence(&action);
         match action {
             Action::Submit(job, to) => self.submit(job, to),
             Action::Arrive(job) => self.complete_upload(job),
@@ -79,6 +79,7 @@ impl World {
             Action::CallEnds(server, job, end) => {
                 if end != CallEnd::Complete {
                     self.budget.losses -= 1;
+                    self.dials.record_failure(job);
                 }
                 self.end_outgoing_call(server, job, end);
             }
@@ -87,6 +88,10 @@ impl World {
                 // The redial timer also signals the send time of a deferred job.
                 if let Timer::Redial(job) = timer {
                     self.dials.mark_due(job);
+                } else if let Timer::Expiry(job) = timer
+                    && self.rules.assumptions().guarantees.bounds_doubt
+                {
+                    self.dials.mark_expired(job);
                 }
                 self.dispatch_event(server, Event::TimerElapsed(timer));
             }
@@ -409,6 +414,7 @@ impl World {
             Event::TransferComplete { document: (job, Some(from)), is_encoded },
         );
         self.dials.reset(job, to);
+        self.dials.record_handover(job);
         let job_state = self.job_mut(job);
         // If a copy of the job has been lost, this new copy replaces it.
         job_state.made_good = job_state.copies_lost > 0;

@@ -94,6 +94,17 @@ fn stored_log_exposes_every_mutant_and_passes_without_it() {
     }
 }
 
+#[test]
+fn failure_of_an_empty_disk_excuses_no_later_loss() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
+    let path = folder.path().join("unrelated-disk.log");
+    let log = include_str!("../../fixtures/mutants/broken-call-counts.log");
+    let fault = "fault part = 'server16.storage', at = '0 s', repair-after = '1 ms'";
+    fs::write(&path, format!("{log}{fault}\n")).expect("the log can be written");
+    let (code, stderr) = replay(&path);
+    assert!(code == Some(1) && stderr.contains("no fax is lost"), "{stderr}");
+}
+
 /// Returns the text of `scenario` with `mutant` enabled.
 fn with_mutant(scenario: &str, mutant: Mutant) -> String {
     let table = "[settings.hardened]\n";

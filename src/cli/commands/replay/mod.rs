@@ -22,8 +22,10 @@ use crate::scenario::{ActionLog, LogLine, Scenario, ScenarioError};
 use crate::trace::replay::recorder::ReplayRecorder;
 use crate::trace::replay::source::{self, RecordedReplay};
 use crate::trace::{TraceSource, chart_image, story};
+use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::invariants::Violation;
 use crate::verify::log::{self, ActionLine, LogStart};
+use crate::verify::replay::replay_and_count;
 use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint, replay};
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
@@ -113,12 +115,12 @@ impl Replay {
         // The model has no scenario, so build one just to name its nodes in the trace.
         let scenario = source::naming_scenario(&title, &start.setting);
         let mut recorder = ReplayRecorder::new(&scenario);
-        let outcome = replay(&start, &lines, tail, &mut recorder);
+        let (outcome, exemptions) = replay_and_count(&start, &lines, tail, &mut recorder);
         for skipped in &outcome.skipped {
             warn_skipped(&log, &lines, skipped);
         }
         match self.format {
-            None => screen::print(&format_summary(&log, &outcome))?,
+            None => screen::print(&format_summary(&log, &outcome, exemptions))?,
             Some(ReplayFormat::Log) => screen::print(&format_log(&log, &lines, &start, &outcome))?,
             Some(ReplayFormat::Animation) => {
                 let message = "an animation needs times, and a log of `check` has only steps; choose another format";
@@ -293,7 +295,7 @@ fn format_action_count(count: usize) -> String {
     if count == 1 { "1 action".to_owned() } else { format!("{count} actions") }
 }
 
-fn format_summary(log: &ActionLog, outcome: &ReplayResult) -> String {
+fn format_summary(log: &ActionLog, outcome: &ReplayResult, exemptions: ExemptionCounts) -> String {
     let ReplayResult { taken, of_log: log_action_count, skipped, calm: recovery, broken } = outcome;
     let mut text = format!("{} replayed", format_action_count(*log_action_count));
     match skipped.len() {
@@ -319,6 +321,7 @@ fn format_summary(log: &ActionLog, outcome: &ReplayResult) -> String {
             format_action_count(recovery.len())
         );
     }
+    text += &exemptions.describe("faxes");
     if broken.is_none() {
         text.push_str("The system is idle. No invariant is violated.\n");
     }

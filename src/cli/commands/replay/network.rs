@@ -129,6 +129,7 @@ fn format_summary(
     for (action, _) in disturbances.zip(&checked_run.disturbed).filter(|&(_, &count)| count == 0) {
         let _ = writeln!(text, "had no effect: {action}");
     }
+    text += &checked_run.marks.exemptions.describe("faxes");
     if checked_run.broken.is_none() {
         text.push_str("The system is idle. No invariant is violated.\n");
     }

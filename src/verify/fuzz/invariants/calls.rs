@@ -6,6 +6,7 @@
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::plurals::format_times;
 
 pub(super) fn find_call_outside_window(
@@ -35,20 +36,29 @@ pub(super) fn find_excess_calls(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Op
     })
 }
 
-/// Reports a fax that is in doubt although it was never dialled or handed over to a peer.
-///
-/// This is checked only if the server can know that it never made the call. The protocol must be
-/// told when a requested call is not made (`takes_back_dials`). The run must also have no mid-step
-/// crashes, pauses, disk failures or second copies.
+/// Reports a fax that is in doubt although nobody can have dialled it. With two copies, that is one
+/// that is not yet due. With one, it is one that was never dialled or handed over, provided that
+/// the protocol is told when a requested call is not made (`takes_back_dials`).
 #[inline]
-pub(super) fn find_doubt_without_call(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
-    let observer = run.observer();
-    let knows_if_dialled = observer.takes_back_dials
-        && !observer.may_lose_dials
-        && observer.storages_failed == 0
-        && observer.copies == 1;
-    (knows_if_dialled
-        && observer.in_doubt.contains(&job.id)
-        && !observer.dialled_or_handed_over.contains(&job.id))
-    .then(|| format!("job {} is in doubt, but was never dialled or handed over", job.id.0))
+pub(super) fn find_doubt_without_call(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
+) -> Option<String> {
+    let (observer, id) = (run.observer(), job.id);
+    if !observer.in_doubt.contains(&id) {
+        return None;
+    }
+    if observer.guarantees.bounds_doubt && !run.is_due(id) {
+        return Some(format!("job {} is in doubt, but is not yet due", id.0));
+    }
+    if !observer.takes_back_dials
+        || observer.copies > 1
+        || observer.dialled_or_handed_over.contains(&id)
+    {
+        return None;
+    }
+    let may_be_lost = observer.evidence.may_have_lost_dial(id, observer.ledger.holders(id));
+    (!uses.excuse(id, may_be_lost.then_some(Exemption::LostDial)))
+        .then(|| format!("job {} is in doubt, but was never dialled or handed over", id.0))
 }

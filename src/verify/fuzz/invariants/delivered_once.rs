@@ -4,13 +4,17 @@
 
 use super::ObservedRun;
 use crate::simulation::JobFacts;
+use crate::verify::exemptions::ExemptionUses;
 use crate::verify::plurals::format_times;
 
 #[inline]
-pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
+pub(super) fn find_violation(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
+) -> Option<String> {
     let observer = run.observer();
-    let is_duplicate_allowed =
-        || observer.in_doubt.contains(&job.id) || observer.ledger.is_exempt(job.id);
-    (job.deliveries > 1 && !is_duplicate_allowed())
+    let is_undeclared = job.deliveries > 1 && !observer.in_doubt.contains(&job.id);
+    (is_undeclared && !uses.excuse(job.id, observer.ledger.disagreement(job.id)))
         .then(|| format!("job {} was delivered {}", job.id.0, format_times(job.deliveries)))
 }

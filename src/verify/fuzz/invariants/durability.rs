@@ -1,25 +1,37 @@
-//! Invariant: no accepted job is lost while fewer disks have failed than the job has copies. The
+//! Invariant: no accepted job is lost while fewer of its copies are destroyed than it had. The
 //! disk of a permanently crashed server counts as failed. An abandoned job does not count as lost
 //! while its result is in transit to the client.
 
 use super::ObservedRun;
+use crate::ids::JobId;
 use crate::ids::ServerId;
 use crate::simulation::JobFacts;
 use crate::units::{Octets, Span};
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 /// Reports a job whose final outcome is "lost". The simulation removes such a job from its job
 /// list, so `find_violation` cannot see it.
-pub(super) fn find_settled_loss(run: &ObservedRun<'_>) -> Option<String> {
-    let job = run.observer().lost.filter(|_| !is_loss_allowed(run))?;
+pub(super) fn find_settled_loss(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
+    let job = run
+        .observer()
+        .lost_jobs
+        .iter()
+        .find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
     Some(format!("job {} was lost", job.0))
 }
 
 /// Reports an accepted job that has no outcome yet, but of which no copy remains.
 #[inline]
-pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
+pub(super) fn find_violation(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
+) -> Option<String> {
     let is_gone = job.accepted && job.outcome.is_none() && has_no_copy(run, job);
-    (is_gone && !is_loss_allowed(run) && !run.is_result_in_transit(job.id))
-        .then(|| format!("job {} was accepted, but no server has it", job.id.0))
+    (is_gone
+        && !run.is_result_in_transit(job.id)
+        && !uses.excuse(job.id, loss_exemption(run, job.id)))
+    .then(|| format!("job {} was accepted, but no server has it", job.id.0))
 }
 
 /// Returns whether no copy of the job remains: no server stores it, apart from permanently crashed
@@ -28,18 +40,18 @@ pub(in crate::verify::fuzz) fn has_no_copy(run: &ObservedRun<'_>, job: &JobFacts
     job.whole_at.iter().all(|&server| run.is_gone_for_good(server)) && !job.moves
 }
 
-/// Returns the number of disks that have failed or belong to permanently crashed servers.
-pub(in crate::verify::fuzz) fn lost_disk_count(run: &ObservedRun<'_>) -> u32 {
-    let dead_server_count =
-        run.server_ids().filter(|&server| run.is_gone_for_good(server)).count() as u32;
-    run.observer().storages_failed + dead_server_count
+/// Returns the number of copies of `job` that were lost with a disk or a permanently crashed server.
+pub(in crate::verify::fuzz) fn lost_copy_count(run: &ObservedRun<'_>, job: JobId) -> u32 {
+    let observer = run.observer();
+    let holders = observer.ledger.holders(job).iter();
+    let dead_holders = holders.filter(|&&server| run.is_gone_for_good(server)).count() as u32;
+    observer.evidence.lost_copies.get(&job).copied().unwrap_or(0) + dead_holders
 }
 
-/// Returns whether enough disks have been lost that losing a job is allowed. One disk is enough
-/// once any job has been accepted with a single copy.
-pub(super) fn is_loss_allowed(run: &ObservedRun<'_>) -> bool {
+pub(super) fn loss_exemption(run: &ObservedRun<'_>, job: JobId) -> Option<Exemption> {
     let observer = run.observer();
-    lost_disk_count(run) >= if observer.has_single_copies { 1 } else { observer.copies }
+    let copies = if observer.evidence.single_copies.contains(&job) { 1 } else { observer.copies };
+    (lost_copy_count(run, job) >= copies).then_some(Exemption::LostCopies)
 }
 
 /// Reports an accepted job that the loss of one failure domain would destroy, although nothing has
@@ -48,14 +60,19 @@ pub(super) fn is_loss_allowed(run: &ObservedRun<'_>) -> bool {
 pub(super) fn find_copies_in_one_domain(
     run: &ObservedRun<'_>,
     job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
 ) -> Option<String> {
     let observer = run.observer();
     let is_open = job.accepted && job.outcome.is_none();
-    if !observer.guarantees.spans_domains || observer.ledger.is_disrupted() || !is_open {
+    if !observer.guarantees.spans_domains || !is_open {
         return None;
     }
     let holds_all = |domain: &Vec<ServerId>| job.whole_at.iter().all(|it| domain.contains(it));
     let index = observer.domains.iter().position(holds_all)?;
+    if observer.ledger.is_disrupted(job.id) || observer.evidence.single_copies.contains(&job.id) {
+        uses.excuse(job.id, Some(Exemption::DisruptedCopy));
+        return None;
+    }
     let is_apart = |peer: &ServerId| {
         let shares = |it: &Vec<ServerId>| {
             it.contains(peer) && job.whole_at.iter().any(|holder| it.contains(holder))
@@ -73,11 +90,15 @@ pub(super) fn find_copies_in_one_domain(
             .iter()
             .all(|&it| run.peers_of(it).contains(peer) && run.are_connected(run.now(), it, *peer))
     };
-    // A peer that takes long to check its disk may miss the owner's timeout.
-    let is_prompt =
-        |peer: &ServerId| run.scenario().servers[peer.index()].diagnosis_time < Span::from_secs(1);
     let peers = (0..run.scenario().servers.len()).map(ServerId::from);
-    let peer = peers.filter(is_apart).filter(is_prompt).find(could_store)?;
+    let peer = peers.filter(is_apart).filter(could_store).find(|&peer| {
+        // A peer with a slow disk or an overloaded link may miss the owner's timeout.
+        let is_slow = run.scenario().servers[peer.index()].diagnosis_time >= Span::from_secs(1);
+        let was_unavailable = is_slow
+            || observer.evidence.timeouts.contains(&job.id)
+            || observer.evidence.was_unavailable_for(job.id, peer);
+        !uses.excuse(job.id, was_unavailable.then_some(Exemption::DisruptedCopy))
+    })?;
     let (domain, peer) = (&run.scenario().failure_domains()[index].name, run.name_of(peer));
     Some(format!("job {} is stored only in {domain}, although {peer} had space", job.id.0))
 }

@@ -11,12 +11,15 @@ mod failure_detection;
 mod quiescence;
 mod reported_once;
 mod result_reported;
+pub(super) mod starvation;
 mod valid_requests;
 pub(super) mod waste;
 
 pub use super::observer::ObservedRun;
 use crate::ids::JobId;
 use crate::simulation::JobFacts;
+use crate::verify::exemptions::ExemptionUses;
+use crate::verify::invariants::to_result;
 use crate::verify::invariants::{
     COPIES_SPAN_DOMAINS, DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST,
     NO_RESOURCE_LEAKED, REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
@@ -29,43 +32,40 @@ pub use crate::compat::verify_fuzz_invariants::*;
 
 /// Checks the invariants of one job. This runs for every job after every event, so the checks are
 /// called directly, and those of a call only if there is one.
-fn check_job(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Result<(), Violation> {
-    to_result(NO_JOB_LOST, durability::find_violation(run, job))?;
-    to_result(REPORTED_ONCE, reported_once::find_violation(run, job))?;
-    to_result(DELIVERED_ONCE, delivered_once::find_violation(run, job))?;
+fn check_job(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
+) -> Result<(), Violation> {
+    to_result(NO_JOB_LOST, durability::find_violation(run, job, uses))?;
+    to_result(REPORTED_ONCE, reported_once::find_violation(run, job, uses))?;
+    to_result(DELIVERED_ONCE, delivered_once::find_violation(run, job, uses))?;
     if run.server_in_call(job.id).is_some() {
         to_result(REQUESTS_ARE_VALID, valid_requests::find_violation(run, job))?;
         to_result(SEND_WINDOW_RESPECTED, calls::find_call_outside_window(run, job))?;
         to_result(DIAL_LIMIT_RESPECTED, calls::find_excess_calls(run, job))?;
     }
-    to_result(DOUBT_HAS_CAUSE, calls::find_doubt_without_call(run, job))?;
-    to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(run, job))
+    to_result(DOUBT_HAS_CAUSE, calls::find_doubt_without_call(run, job, uses))?;
+    to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(run, job, uses))
 }
-
-/// Turns the description that a check returns into a violation of `invariant`.
-fn to_result(invariant: &'static str, description: Option<String>) -> Result<(), Violation> {
-    description.map_or(Ok(()), |what| Err(Violation { law: invariant, what }))
-}
-
-/// Checks the run as a whole and describes the violation, if any. Unlike [`check_job`], it also
-/// covers finished jobs, which the simulation has removed from its job list.
-type RunCheck = fn(&ObservedRun<'_>) -> Option<String>;
-
-const RUN_CHECKS: [(&str, RunCheck); 5] = [
-    (NO_JOB_LOST, durability::find_settled_loss),
-    ("every client is told in the end", result_reported::find_violation),
-    ("nobody who runs is taken for dead", failure_detection::find_violation),
-    (waste::NO_IDLE_LINE, waste::find_idle_line),
-    (waste::NO_STRANDED_CLIENT, waste::find_stranded_client),
-];
 
 /// Checks the invariants that must hold after every event, including the protocol's own.
 pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
-    for (invariant, check) in RUN_CHECKS {
-        to_result(invariant, check(run))?;
-    }
+    check_safety_with(run, &mut ExemptionUses::default())
+}
+
+/// Like [`check_safety`], and adds the exemptions that the run needs to `uses`.
+pub(super) fn check_safety_with(
+    run: &ObservedRun<'_>,
+    uses: &mut ExemptionUses,
+) -> Result<(), Violation> {
+    to_result(NO_JOB_LOST, durability::find_settled_loss(run, uses))?;
+    to_result("every client is told in the end", result_reported::find_violation(run, uses))?;
+    to_result("nobody who runs is taken for dead", failure_detection::find_violation(run))?;
+    to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
+    to_result(waste::NO_STRANDED_CLIENT, waste::find_stranded_client(run))?;
     for job in run.jobs() {
-        check_job(run, &job)?;
+        check_job(run, &job, uses)?;
     }
     run.observer().ledger.check()?;
     let Some(protocol) = run.observer().custom_protocol else { return Ok(()) };
@@ -75,13 +75,15 @@ pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
 /// Checks the invariants that must hold at the end of a run. A violation describes the pending work
 /// and its cause.
 pub fn check_quiescent(run: &ObservedRun<'_>) -> Result<(), Violation> {
-    if let Some(description) = quiescence::find_unsettled_job(run) {
-        return Err(Violation { law: EVERY_JOB_COMPLETES, what: description });
-    }
-    match quiescence::find_leftovers(run) {
-        Some(description) => Err(Violation { law: NO_RESOURCE_LEAKED, what: description }),
-        None => Ok(()),
-    }
+    check_quiescent_with(run, &mut ExemptionUses::default())
+}
+
+pub(super) fn check_quiescent_with(
+    run: &ObservedRun<'_>,
+    uses: &mut ExemptionUses,
+) -> Result<(), Violation> {
+    to_result(EVERY_JOB_COMPLETES, quiescence::find_unsettled_job(run, uses))?;
+    to_result(NO_RESOURCE_LEAKED, quiescence::find_leftovers(run, uses))
 }
 
 /// Returns the jobs that have not settled yet, meaning that an outcome or a report to the client is
@@ -93,5 +95,5 @@ pub fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
 /// Returns whether the end-of-run invariants already hold.
 pub fn is_quiescent(run: &ObservedRun<'_>) -> bool {
     run.jobs().all(|job| quiescence::is_settled(run, &job))
-        && quiescence::find_leftovers(run).is_none()
+        && quiescence::find_leftovers(run, &mut ExemptionUses::default()).is_none()
 }

@@ -1,40 +1,41 @@
 //! End-of-run invariants: once all faults have ended and the run has had time to finish, every job
 //! is settled, its client knows the result, and only permanently crashed servers hold any data.
 
-use super::durability::is_loss_allowed;
+use super::durability::loss_exemption;
 use super::{ObservedRun, durability};
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
+use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::plurals::format_jobs;
 use crate::verify::world::TimerName;
 
-/// Returns whether nothing more is expected for the job. There are three cases:
-///
-/// - It has ended, and its client either has the result or no longer holds the document.
-/// - It was lost, and enough disks have failed to allow that.
-/// - It is allowed to remain unaccepted.
+/// Returns whether nothing more is expected for the job: it has ended, and its client has the
+/// result or no longer holds the document; or it is exempt.
 pub(super) fn is_settled(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
-    match job.outcome {
-        Some(_) => job.has_result || !job.is_kept,
-        None if job.accepted => is_loss_allowed(run) && durability::has_no_copy(run, job),
-        None => may_stay_unaccepted(run, job),
+    job.outcome.is_some() && (job.has_result || !job.is_kept) || exemption(run, job).is_some()
+}
+
+/// Returns why the job may remain without an outcome.
+fn exemption(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<Exemption> {
+    if job.outcome.is_some() {
+        None
+    } else if job.accepted {
+        durability::has_no_copy(run, job).then(|| loss_exemption(run, job.id)).flatten()
+    } else if run.storages_for(job.id) < run.observer().copies as usize {
+        Some(Exemption::NoSpace)
+    } else {
+        let previous = run.jobs().find(|other| other.next == Some(job.id))?;
+        exemption(run, &previous).and(Some(Exemption::StuckCirculation))
     }
 }
 
-/// Returns whether the job is allowed to remain unaccepted. That is so if too few of the remaining
-/// disks are large enough for it. It is also so if the job is part of a circulation, in which a
-/// document passes from one recipient to the next, and the preceding job will never finish.
-fn may_stay_unaccepted(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
-    let is_stuck_predecessor = |other: &JobFacts<'_>| {
-        other.next == Some(job.id) && other.outcome.is_none() && is_settled(run, other)
-    };
-    !job.accepted
-        && (run.storages_for(job.id) < run.observer().copies as usize
-            || run.jobs().any(|other| is_stuck_predecessor(&other)))
-}
-
-pub(super) fn find_unsettled_job(run: &ObservedRun<'_>) -> Option<String> {
-    let job = run.jobs().find(|job| !is_settled(run, job))?;
+pub(super) fn find_unsettled_job(
+    run: &ObservedRun<'_>,
+    uses: &mut ExemptionUses,
+) -> Option<String> {
+    let job = run
+        .jobs()
+        .find(|job| !uses.excuse(job.id, exemption(run, job)) && !is_settled(run, job))?;
     let problem = match job.outcome {
         Some(_) => "has ended, but its client has no result",
         None if job.accepted => "was never delivered",
@@ -72,33 +73,39 @@ fn running_timers(run: &ObservedRun<'_>, server: ServerId, id: JobId) -> Vec<Str
     timers.map(|(timer, _)| TimerName(timer).to_string()).collect()
 }
 
-/// Reports a live server that still holds a job, a reservation or data. Nothing is reported while a
-/// job is allowed to remain unaccepted.
-pub(super) fn find_leftovers(run: &ObservedRun<'_>) -> Option<String> {
-    if run.jobs().any(|job| job.outcome.is_none() && may_stay_unaccepted(run, &job)) {
-        return None;
-    }
-    // A fax is stranded if it is stored only on permanently crashed peers. A server cannot
-    // distinguish a permanent crash from a long outage, so it must keep its record of such a fax.
-    // Without the record, the fax would be deleted if one of those peers returned.
-    let is_stranded = |job: &JobFacts<'_>| {
-        job.accepted && job.outcome.is_none() && !job.whole_at.is_empty() && is_settled(run, job)
+/// Reports a live server that still holds a job, a reservation or data, other than for exempt jobs.
+pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
+    // A server must keep its record of a fax that is stored only on permanently crashed peers,
+    // because it cannot tell that they will not return.
+    let may_have_record = |job: &JobFacts<'_>| {
+        (!job.accepted || !job.whole_at.is_empty()) && exemption(run, job).is_some()
     };
-    let stranded_count = run.jobs().filter(is_stranded).count();
+    let exempt: Vec<_> = run.jobs().filter(may_have_record).collect();
     let has_dead_server = run.server_ids().any(|server| run.is_gone_for_good(server));
-    let servers = run.servers().enumerate().map(|(index, facts)| (ServerId::from(index), facts));
-    servers.filter(|&(id, _)| !run.is_gone_for_good(id)).find_map(|(id, server)| {
-        let name = run.name_of(id);
-        let view = server.view;
-        // A tombstone stays until every server knows of it, which a dead one never will.
+    for (id, server) in run.server_ids().zip(run.servers()) {
+        if run.is_gone_for_good(id) {
+            continue;
+        }
+        let (name, view) = (run.name_of(id), server.view);
         let tombstones = if has_dead_server { view.mirrored } else { 0 };
-        if view.jobs > stranded_count + tombstones {
+        if view.jobs > exempt.len() + tombstones {
             return Some(format!("{name} still has {}", format_jobs(view.jobs)));
+        }
+        for (_, job) in run.timers(id).filter(|_| view.jobs > exempt.len()) {
+            uses.excuse(job, Some(Exemption::Tombstone));
+        }
+        if exempt
+            .iter()
+            .any(|job| !job.accepted && run.observer().ledger.holders(job.id).contains(&id))
+        {
+            continue;
         }
         if view.promised > 0 || server.sets_aside {
             return Some(format!("{name} still holds a reservation"));
         }
-        let stored = server.stored.get();
-        (stored > 0).then(|| format!("{name} still stores {stored} bytes that belong to no job"))
-    })
+        if let stored @ 1.. = server.stored.get() {
+            return Some(format!("{name} still stores {stored} bytes that belong to no job"));
+        }
+    }
+    None
 }

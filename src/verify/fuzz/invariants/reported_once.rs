@@ -5,15 +5,18 @@
 use super::ObservedRun;
 use crate::protocol::CallResult;
 use crate::simulation::JobFacts;
+use crate::verify::exemptions::ExemptionUses;
 
 #[inline]
-pub(super) fn find_violation(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<String> {
+pub(super) fn find_violation(
+    run: &ObservedRun<'_>,
+    job: &JobFacts<'_>,
+    uses: &mut ExemptionUses,
+) -> Option<String> {
     let observer = run.observer();
-    // After an outage, one server may know a result of which another can only say that it is unknown.
-    let has_unknown = job.reports.contains(&CallResult::Unknown) && observer.ledger.is_disrupted();
-    if job.reports.len() > 1 + usize::from(has_unknown)
+    if job.reports.len() > 1
         && !observer.in_doubt.contains(&job.id)
-        && !observer.ledger.is_exempt(job.id)
+        && !uses.excuse(job.id, observer.ledger.second_result(job.id, job.reports))
     {
         return Some(format!(
             "the client of job {} received several results: {:?}",

@@ -2,9 +2,11 @@
 //! was lost with a disk.
 
 use super::ObservedRun;
-use super::durability::is_loss_allowed;
+use super::durability::loss_exemption;
+use crate::verify::exemptions::ExemptionUses;
 
-pub(super) fn find_violation(run: &ObservedRun<'_>) -> Option<String> {
-    (run.observer().never_told && !is_loss_allowed(run))
-        .then(|| "a job ended and was discarded, but its client never got a result".to_owned())
+pub(super) fn find_violation(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
+    let mut jobs = run.observer().unreported_jobs.iter();
+    let job = jobs.find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
+    Some(format!("job {} ended and was discarded, but its client never got a result", job.0))
 }

@@ -16,13 +16,6 @@ const TOLERANCE: f64 = 0.05;
 /// A violation in the first number of runs counts if the second confirms it.
 const RUNS: [u32; 2] = [4, 40];
 
-/// The sites on which `hardened` violates the relation; see the limits in `docs/hardened.md`.
-const KNOWN_VIOLATIONS: [u64; 5] = [
-    // `accept-one-copy` does not apply while the only peer answers calls.
-    68, 10_362, 10_568, // Heartbeat calls take the channels of a small trunk.
-    10_588, 11_385,
-];
-
 /// Moves the first server of `site` behind a link of its own. Returns the fraction of its client's
 /// faxes that are on time while that link is down, while the server is, and while neither is.
 fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
@@ -76,7 +69,7 @@ fn assert_relation_holds(seeds: Range<u64>) {
         survivors += u64::from(first[1] > 0.5);
         let is_violated =
             is_cut_worse(first) && is_cut_worse(on_time_fractions(site.clone(), RUNS[1]));
-        if is_violated != KNOWN_VIOLATIONS.contains(&seed) {
+        if is_violated {
             violations.push(format!("site {seed}: {first:?} on time\n{}", site.0));
         }
     }

@@ -108,7 +108,7 @@ fn summary_reports_actions_and_the_violation() {
     let (text, stderr) = dir_with_log().faxsim(&format!("replay {LOG_PATH}")).expect_exit(1);
     assert_eq!(
         text,
-        "7 actions replayed, none skipped\n0 actions during recovery, with all faults repaired\n"
+        "7 actions replayed, none skipped\n0 actions during recovery, with all faults repaired\nNo exemption was used.\n"
     );
     let violation = "every job completes. Job 1 has no result at its client";
     assert_eq!(

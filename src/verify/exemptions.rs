@@ -1,0 +1,129 @@
+//! The cases in which an invariant does not apply to a fax. Each needs evidence that its cause has
+//! touched that fax, and each use is counted.
+
+use std::collections::BTreeSet;
+
+use crate::ids::JobId;
+
+macro_rules! exemptions {
+    ($($variant:ident = $name:literal: $reason:literal,)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub(crate) enum Exemption {
+            $(#[doc = $reason] $variant,)*
+        }
+
+        /// The name of each exemption, and what it excuses for which reason.
+        const TABLE: &[(&str, &str)] = &[$(($name, $reason)),*];
+    };
+}
+
+exemptions! {
+    UnconfirmedCall = "unconfirmed-call":
+        "Doubt, or a duplicate: a call for the fax dropped after its last page.",
+    InterruptedCall = "interrupted-call":
+        "Doubt, or a duplicate: a server failed while it had a line for the fax, for at most one fax per line.",
+    DisruptedFax = "disrupted-fax":
+        "A second result, and unless doubt is bounded also doubt or a duplicate: a fault hit a server, message or call of the fax.",
+    LostDial = "lost-dial":
+        "Doubt without a call: a server with the fax paused, lost its disk, or could crash between two outputs.",
+    TwoOutages = "two-outages":
+        "Doubt, or a duplicate: two servers were out, and one of them had the fax, or its client submitted it again.",
+    NoWitness = "no-witness":
+        "Doubt: the client submitted the fax again while a server was out, and all others had restarted.",
+    CutOffServer = "cut-off-server":
+        "Doubt, or an undeclared duplicate under `at-least-once`: a server with the fax was cut off, was allowed to commit alone, and failed.",
+    NoMajority = "no-majority":
+        "An undeclared duplicate or wrong result under `at-least-once`: a server with the fax and another were out, and a third went on without both.",
+    FalseSuspicion = "false-suspicion":
+        "A duplicate or wrong result: a running server with the fax was declared dead, and no majority could vote.",
+    UnmonitoredServer = "unmonitored-server":
+        "Doubt: a fault hit the fax, whose servers need not be peers of each other.",
+    ForgottenFax = "forgotten-fax":
+        "A failure reported for a sent fax, unless the protocol reports doubt: a server with the fax had an outage.",
+    LostCopies = "lost-copies":
+        "A lost fax or result: faults destroyed as many of its copies as it was accepted with.",
+    DisruptedCopy = "disrupted-copy":
+        "Both copies in one failure domain: a fault hit the fax, or the peer outside was impaired or slow since it arrived.",
+    NoSpace = "no-space":
+        "A fax is never accepted: too few of the remaining disks are large enough for it.",
+    DeadServer = "dead-server":
+        "A fax never completes: a server that it needs has failed permanently.",
+    StuckCirculation = "stuck-circulation":
+        "A fax is never accepted: the previous recipient of its circulation never got it.",
+    Tombstone = "tombstone":
+        "A record is left: a permanently failed peer cannot confirm that the fax is over.",
+    HeldInDoubt = "held-in-doubt":
+        "A long wait: the fax is in doubt under `at-most-once`.",
+    AwaitsDeadPeer = "awaits-dead-peer":
+        "A long wait under `at-most-once`: a server with the fax was out, and a dead peer may have sent it.",
+    AwaitsVote = "awaits-vote":
+        "A long wait: a fault hit the fax, and a peer can be neither reached nor declared dead.",
+    UnreachableMirror = "unreachable-mirror":
+        "A long wait: the owner cannot reach the mirror of the fax.",
+    DrainingServer = "draining-server":
+        "A long wait: the server of the client is being drained, and `failover` is off.",
+    SlowDisk = "slow-disk":
+        "A long wait: the server with the fax takes over 5 s to write a page.",
+}
+
+/// The exemptions that the faxes of one run, or of one state, have needed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct ExemptionUses(BTreeSet<(Exemption, JobId)>);
+
+impl ExemptionUses {
+    /// Records the exemption, if there is one, for a `job` that would otherwise violate an
+    /// invariant. Returns whether there is one.
+    pub(super) fn excuse(&mut self, job: JobId, exemption: Option<Exemption>) -> bool {
+        self.0.extend(exemption.map(|exemption| (exemption, job)));
+        exemption.is_some()
+    }
+
+    pub(super) fn merge(&mut self, other: &Self) {
+        self.0.extend(&other.0);
+    }
+
+    pub(super) fn counts(&self) -> ExemptionCounts {
+        let mut counts = ExemptionCounts::default();
+        for &(exemption, _) in &self.0 {
+            counts.0[exemption as usize] += 1;
+        }
+        counts
+    }
+}
+
+/// How many faxes have needed each exemption.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ExemptionCounts([u32; TABLE.len()]);
+
+impl ExemptionCounts {
+    pub(super) fn add(&mut self, other: &Self) {
+        for (sum, count) in self.0.iter_mut().zip(other.0) {
+            *sum = sum.saturating_add(count);
+        }
+    }
+
+    /// Says how often each exemption was used. `unit` is what was counted.
+    pub(crate) fn describe(self, unit: &str) -> String {
+        let used = TABLE.iter().zip(self.0).filter(|&(_, count)| count > 0);
+        let used: Vec<_> = used.map(|((name, _), count)| format!("{name} {count}")).collect();
+        if used.is_empty() {
+            return "No exemption was used.\n".to_owned();
+        }
+        format!("Exemptions used ({unit}): {}.\n", used.join(", "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::TABLE;
+
+    #[test]
+    fn manual_lists_every_exemption() {
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/protocol-testing.md");
+        let manual = std::fs::read_to_string(path).unwrap();
+        for (name, reason) in TABLE {
+            let row = format!("| `{name}` | {reason} |");
+            assert!(manual.contains(&row), "the manual lacks:\n{row}");
+        }
+    }
+}

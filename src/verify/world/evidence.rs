@@ -1,0 +1,104 @@
+//! Tells the ledger which faxes each fault, loss or delay has touched.
+
+use super::{Action, Envelope, PAUSE, Payload, World};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::{CallEnd, Node, Timer};
+
+impl World {
+    pub(super) fn record_evidence(&mut self, action: &Action) {
+        match *action {
+            Action::Submit(job, server) => {
+                self.calls.on_submission(job);
+                self.record_transfer(job, server);
+            }
+            Action::Call(job) => self.record_transfer(job, self.job(job).home()),
+            Action::Hang(job) | Action::GiveUp(job) | Action::CallEnds(_, job, CallEnd::Broken) => {
+                self.calls.on_disruption(job);
+            }
+            Action::Break(key) => self.calls.on_disruption(key.job),
+            Action::Lose(envelope) | Action::Double(envelope) => {
+                self.record_message_fault(envelope);
+            }
+            Action::Fail(server, PAUSE) => {
+                self.calls.on_outage(server, self.lines_per_server);
+                self.record_server_fault(server);
+            }
+            Action::Fail(server, _)
+            | Action::Die(server)
+            | Action::Congest(server, true)
+            | Action::Drain(server, true) => self.record_server_fault(server),
+            Action::Elapse(server, Timer::Silence(peer)) => {
+                self.record_server_fault(server);
+                self.record_server_fault(peer);
+            }
+            Action::Elapse(server, timer) if self.overtakes_work(timer) => match timer.job() {
+                Some(job) => self.calls.on_disruption(job),
+                None => self.record_server_fault(server),
+            },
+            _ => {}
+        }
+    }
+
+    /// Returns whether a timeout now means that a message or a diagnosis is late.
+    fn overtakes_work(&self, timer: Timer) -> bool {
+        let has_work = !self.in_flight.is_empty()
+            || !self.transfers.is_empty()
+            || self.sites.iter().any(|site| !site.diagnoses.is_empty());
+        has_work && !matches!(timer, Timer::Heartbeat | Timer::State)
+    }
+
+    fn record_message_fault(&mut self, envelope: Envelope) {
+        let job = match envelope.parcel {
+            Payload::Message(message) => message.job(),
+            Payload::Told(job) | Payload::Shown(job) => Some(job),
+        };
+        if let Some(job) = job {
+            return self.calls.on_disruption(job);
+        }
+        for node in [envelope.from, envelope.to] {
+            if let Node::Server(server) = node {
+                self.record_server_fault(server);
+            }
+        }
+    }
+
+    /// Returns the servers that take part in the faxes of `server`. With two copies, every peer can
+    /// be asked for its disk or its vote.
+    fn participants(&self, server: ServerId) -> impl Iterator<Item = ServerId> + use<> {
+        let indices = if self.copies() > 1 {
+            0..self.sites.len()
+        } else {
+            server.index()..server.index() + 1
+        };
+        indices.map(ServerId::from)
+    }
+
+    pub(super) fn record_server_fault(&mut self, server: ServerId) {
+        for participant in self.participants(server) {
+            self.calls.on_server_fault(participant);
+        }
+    }
+
+    pub(super) fn record_transfer(&mut self, job: JobId, to: ServerId) {
+        self.calls.on_transfer(job, to);
+        if self.participants(to).any(|server| self.is_impaired(server)) {
+            self.calls.on_disruption(job);
+        }
+    }
+
+    fn is_impaired(&self, id: ServerId) -> bool {
+        let site = self.site(id);
+        let parts_work =
+            site.station.unit_works && site.imaging_works && site.station.storage.is_up();
+        !self.is_responsive(id)
+            || !parts_work
+            || site.congested
+            || site.draining
+            || self.copies() > 1 && self.is_heartbeat_missed(id)
+    }
+
+    fn is_heartbeat_missed(&self, id: ServerId) -> bool {
+        let Some(heartbeat) = self.site(id).logic().heartbeat() else { return false };
+        self.sites.iter().any(|peer| peer.logic().heeds(id, &heartbeat))
+    }
+}
