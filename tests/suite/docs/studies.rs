@@ -34,8 +34,8 @@ const COLUMNS: [(&str, &str, FormatFn); 7] = [
     ("late", "late", format::mean),
     ("takeovers", "takeovers", format::mean),
     ("outgoing.delivery_time.p50", "median outgoing delivery time", format::span),
-    // Jain's fairness index of the traffic that the servers carry.
-    ("jain.carried", "fairness", format::index),
+    // Jain's fairness index of the servers' line utilisation.
+    ("jain.line_utilisation", "fairness", format::index),
 ];
 
 /// The definition of a table: a scenario, its number of replications, and its variations, each a

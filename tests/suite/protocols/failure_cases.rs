@@ -247,11 +247,8 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
                 case,
                 &format!("{copies}: only faxes in doubt are duplicated"),
             );
-            // In the case `half-lines`, half of all lines are cut. Second copies can then fill the
-            // disks of the only servers whose lines still work.
-            let may_get_stuck = copies == "two copies" && case == "half-lines";
             let none_stuck = result.total(policy, STUCK) == 0.0;
-            require(none_stuck || may_get_stuck, case, &format!("{copies}: no fax is stuck"));
+            require(none_stuck, case, &format!("{copies}: no fax is stuck"));
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));

@@ -1,12 +1,12 @@
 //! Counts the messages that servers exchange for one takeover, in which a peer handles a fax for
 //! another server, under each policy. `hardened` is allowed at most one request and one reply more
-//! than the patent's protocol, the policy named `seed`. `reports/regenerate` writes the results
-//! into the tables of `reports/policies.md`.
+//! than the patent's protocol, the policy named `seed`, and one message to free each line that it
+//! does not take. `reports/regenerate` writes the results into the tables of `reports/policies.md`.
 
 use std::fmt::Write;
 
 use crate::support::doc_figures;
-use faxsim::protocol::Node;
+use faxsim::protocol::{Message, Node};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::systems;
@@ -21,6 +21,8 @@ const CONTROL_OCTETS: u64 = 128;
 struct MessageCounter {
     documents: u64,
     control: u64,
+    /// The control messages that decline an offer.
+    declines: u64,
 }
 
 impl Observer for MessageCounter {
@@ -38,6 +40,7 @@ impl Observer for MessageCounter {
                 self.documents += 1;
             } else {
                 self.control += 1;
+                self.declines += u64::from(matches!(message, Message::Void { .. }));
             }
         }
     }
@@ -95,7 +98,9 @@ fn published_hardened_takeover_costs_at_most_two_extra_messages() {
                 );
             }
             let messages = |counter: &MessageCounter| counter.control + counter.documents;
-            let extra = messages(&hardened) - messages(&patent);
+            let unused_lines = if shortage == "line" { peers as u64 - 1 } else { 0 };
+            assert!(hardened.declines >= unused_lines, "every unused line is freed");
+            let extra = messages(&hardened) - unused_lines - messages(&patent);
             assert!(extra <= 2, "{shortage}, {peers} peers: {extra} messages more");
             writeln!(
                 table,
@@ -169,7 +174,7 @@ fn published_cost_of_a_takeover_under_each_policy() {
         let policy = if is_strategy { format!("seed/{name}") } else { name.to_owned() };
         write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {
-            let MessageCounter { documents, control } = count_messages(&policy, peers, "line");
+            let MessageCounter { documents, control, .. } = count_messages(&policy, peers, "line");
             write!(table, " {} | {} |", documents + control, control * CONTROL_OCTETS).unwrap();
         }
         writeln!(table, " {state} | {on_failure} |").unwrap();

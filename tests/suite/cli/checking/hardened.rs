@@ -15,7 +15,7 @@ use crate::cli::TestDir;
 
 const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/fixtures/protocol");
 
-fn read_fixture(name: &str) -> String {
+pub(super) fn read_fixture(name: &str) -> String {
     fs::read_to_string(format!("{FIXTURES}/{name}.toml")).unwrap()
 }
 
@@ -59,6 +59,21 @@ fn drains_that_overlap_on_all_servers_duplicate_nothing() {
             );
             assert_meets(&scenario, &["delivered == 30", "doubled == 0"]);
         }
+    }
+}
+
+/// A crash just after a last page leaves a doubt that only the servers behind the link know.
+#[test]
+fn data_centre_that_returns_before_its_link_duplicates_nothing() {
+    let dir = TestDir::new(&read_fixture("data-centre-returns-before-link"));
+    for second in (400..520).step_by(2) {
+        let summary =
+            dir.faxsim(&format!("run office.toml --set fault2.at={second}s")).expect_success();
+        let headline = summary.lines().next().unwrap();
+        assert!(
+            headline.contains("delivered") && !headline.contains("duplicate"),
+            "{second} s: {summary}"
+        );
     }
 }
 

@@ -6,6 +6,7 @@ mod fuzz;
 mod golden;
 mod hardened;
 mod live;
+mod load_sharing;
 mod mutants;
 mod nodes;
 mod replay;

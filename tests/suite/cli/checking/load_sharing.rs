@@ -1,0 +1,84 @@
+//! Policies are compared fairly: none gets extra attempts or holds idle lines, and load balance
+//! allows for the size of each server.
+
+use super::hardened::read_fixture;
+use crate::cli::TestDir;
+
+const POLICIES: [&str; 9] = [
+    "conventional",
+    "patent",
+    "hardened",
+    "hardened --set settings.hardened.copies=2",
+    "static-proxy",
+    "ordered-list",
+    "ranked",
+    "shared-queue",
+    "ideal-pool",
+];
+
+#[track_caller]
+fn assert_meets(fixture: &str, options: &str, expectations: &[&str]) {
+    let scenario = format!("{}\n[[expect]]\nthat = {expectations:?}\n", read_fixture(fixture));
+    let output = TestDir::new(&scenario).faxsim(&format!("test office.toml {options}"));
+    assert_eq!(output.code, 0, "{options}\n{}{}", output.stdout, output.stderr);
+}
+
+#[test]
+fn fax_whose_calls_all_drop_gets_the_same_attempts_under_every_policy() {
+    let drops = "--set sip.fails-before-page=0 --set sip.max-call-time=30s --set fax.resumes=false";
+    for policy in POLICIES {
+        for (dials, tries) in [(12, 3), (2, 3), (12, 1), (5, 5)] {
+            let options = format!(
+                "--policy {policy} {drops} --set fax.dials={dials} --set fax.tries={tries}"
+            );
+            let calls = format!("calls.made == {}", 400 * dials.min(tries));
+            assert_meets("handover-resets-tries", &options, &[&calls, "abandoned == 400"]);
+        }
+    }
+}
+
+/// 400 faxes fail with a probability of 1/8 each. The limits are three standard deviations.
+#[test]
+fn dropped_calls_fail_the_binomial_share_of_faxes_under_every_policy() {
+    for policy in POLICIES {
+        let options = format!("--policy {policy}");
+        assert_meets("handover-resets-tries", &options, &["abandoned >= 30", "abandoned <= 70"]);
+    }
+}
+
+/// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
+#[test]
+fn declined_offers_keep_no_caller_out() {
+    for in_turn in [true, false] {
+        let options = format!("--set length=48h --set settings.hardened.ask-in-turn={in_turn}");
+        assert_meets("offers-hold-lines", &options, &["calls.incoming.busy < 1 %"]);
+    }
+}
+
+#[test]
+fn run_names_lent_lines_and_their_remedy_works() {
+    let dir = TestDir::new(&read_fixture("batch-shuts-out-callers"));
+    let summary = dir.faxsim("run office.toml").expect_success();
+    assert!(summary.contains("own-lines"), "{summary}");
+    assert_meets("batch-shuts-out-callers", "--set s.own-lines=2", &["incoming.refused == 0"]);
+    let standalone = dir.faxsim("run office.toml --policy conventional").expect_success();
+    assert!(!standalone.contains("own-lines"), "{standalone}");
+}
+
+/// Round robin loads the servers to 26 % and 70 %, whose index is 0.83.
+#[test]
+fn load_in_proportion_to_lines_is_even() {
+    let weighted = ["jain.line_utilisation > 0.99", "jain.carried < 0.85"];
+    assert_meets("unequal-balance", "--set main.routing=weighted", &weighted);
+    let round_robin = ["jain.line_utilisation > 0.8", "jain.line_utilisation < 0.86"];
+    assert_meets("unequal-balance", "--set main.routing=round-robin", &round_robin);
+}
+
+#[test]
+fn identical_servers_take_equal_shares_of_a_shared_queue() {
+    assert_meets(
+        "shared-queue-first-server",
+        "--policy shared-queue",
+        &["jain.line_utilisation > 0.99"],
+    );
+}

@@ -1,0 +1,281 @@
+//! Load sharing and replication do no harm. On generated sites with paired traffic, without a fault
+//! and with each single failure:
+//!
+//! - `hardened` is not clearly worse than both `conventional` and `patent`;
+//! - two copies with `accept-one-copy` are not clearly worse than one.
+//!
+//! There is one trade-off: a line that sends a peer's fax cannot answer a caller. It excuses blocked
+//! callers under two conditions, which together may cover a tenth of the cases:
+//!
+//! - They ring during a batch. The faxes that queue up during an outage are a batch too, so repairs
+//!   come after the last caller.
+//! - Lines are so short that `ideal-pool`, which wastes none, blocks as many.
+
+use std::fmt::Write;
+use std::ops::Range;
+
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+
+/// Harm in the first runs counts if the second, with new seeds, confirm it.
+const SCREENING_SEEDS: Range<u64> = 1..2;
+const CONFIRMING_SEEDS: Range<u64> = 100..120;
+
+const CONVENTIONAL: &[&str] = &["rules=conventional"];
+const PATENT: &[&str] = &["rules=patent"];
+const IDEAL_POOL: &[&str] = &["rules=ideal-pool"];
+const ONE_COPY: &[&str] = &["rules=hardened"];
+const TWO_COPIES: &[&str] =
+    &["rules=hardened", "settings.hardened.copies=2", "settings.hardened.accept-one-copy=true"];
+
+struct Site {
+    text: String,
+    /// The parts to fail, one of each kind. The first server has the heavy sender, if there is one.
+    parts: Vec<String>,
+    has_callers_during_batch: bool,
+}
+
+impl Site {
+    fn generate(seed: u64) -> Self {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        let (servers, lines) = (random.random_range(2..=12), random.random_range(2..=6));
+        let text = format!(
+            "length = '12 h'\nfailover = {}\nsettings.hardened.ask-in-turn = {}\n\
+             facsimiles.far = {{ lines = 1000, ecm = {}, modem = '14400 V.17' }}\n\
+             documents.letter = {{ pages = ['itu1', 'itu4'], count = {{ uniform = [1, 3] }} }}\n\
+             lans.campus.rate = '1 Gbit/s'\n",
+            random.random_bool(0.7),
+            random.random_bool(0.5),
+            random.random_bool(0.7),
+        );
+        let mut site = Self { text, parts: vec!["campus".into()], has_callers_during_batch: false };
+        site.add_servers(&mut random, servers, lines);
+        site.add_traffic(&mut random, servers * lines);
+        site
+    }
+
+    fn add_servers(&mut self, random: &mut ChaCha8Rng, servers: u32, lines: u32) {
+        let names: Vec<_> = (1..=servers).map(|number| format!("s{number}")).collect();
+        let (east, west) = names.split_at(names.len() / 2);
+        let rooms = if random.random_bool(0.5) {
+            vec![("east", east), ("west", west)]
+        } else {
+            vec![("campus", &names[..])]
+        };
+        let has_trunks = random.random_bool(0.5);
+        for (room, members) in rooms {
+            if room != "campus" {
+                let _ = writeln!(
+                    self.text,
+                    "lans.{room}.rate = '1 Gbit/s'\n\
+                     bridges.{room}-link = {{ joins = ['{room}', 'campus'], rate = '1 Gbit/s' }}\n\
+                     failure-domains.{room}-room.parts = {members:?}"
+                );
+                self.parts.extend(["", "-link", "-room"].map(|suffix| format!("{room}{suffix}")));
+            }
+            if has_trunks {
+                let channels = lines * members.len() as u32;
+                let trunk = format!("{{ channels = {channels}, servers = {members:?} }}");
+                let _ = writeln!(self.text, "trunks.{room}-trunk = {trunk}");
+                self.parts.push(format!("{room}-trunk"));
+            }
+            for name in members {
+                let _ = writeln!(
+                    self.text,
+                    "servers.{name} = {{ lan = '{room}', lines = {lines}, storage = '20 GiB', \
+                     imaging-rate = '400 Mbit/s' }}"
+                );
+            }
+        }
+        let routing = ["round-robin", "ordered"][random.random_range(0..2)];
+        let _ = writeln!(
+            self.text,
+            "hunt-groups.main = {{ servers = {names:?}, routing = '{routing}' }}"
+        );
+        let number = if random.random_bool(0.7) { ", number = 'main'" } else { "" };
+        for name in &names {
+            let client = format!("{{ lan = 'campus', server = '{name}'{number} }}");
+            let _ = writeln!(self.text, "terminals.pc-{name} = {client}");
+        }
+        for server in ["s1", &west[0]] {
+            let kinds = ["", ".unit", ".storage", ".imaging", ".line"];
+            self.parts.extend(kinds.map(|kind| format!("{server}{kind}")));
+        }
+    }
+
+    /// Adds an hour of traffic. A line carries about 50 faxes an hour.
+    fn add_traffic(&mut self, random: &mut ChaCha8Rng, total_lines: u32) {
+        let steady = |per_line: u32| {
+            let rate = per_line * total_lines;
+            format!(
+                "stages = [{{ at = '0 s', rate = '{rate} /h' }}, {{ at = '1 h', rate = '0 /h' }}]"
+            )
+        };
+        let load = random.random_range(8..=22);
+        let (outgoing, is_batch) = match random.random_range(0..3) {
+            0 => (steady(load), false),
+            1 => (format!("from = 'pc-s1'\n{}", steady(load)), false),
+            _ => (format!("from = 'pc-s1'\nat = '10 s'\nbatch = {}", load * total_lines), true),
+        };
+        let _ = writeln!(self.text, "[[traffic]]\nto = 'far'\n{outgoing}");
+        self.has_callers_during_batch = is_batch && random.random_bool(0.15);
+        if !is_batch || self.has_callers_during_batch {
+            let (incoming, redials) =
+                (steady(random.random_range(3..=10)), random.random_range(0..=2));
+            let _ =
+                writeln!(self.text, "[[traffic]]\nfrom = 'far'\nredials = {redials}\n{incoming}");
+        }
+    }
+
+    fn with_failure(&self, part: Option<&String>) -> String {
+        let fault = part.map(|part| {
+            format!("[[faults]]\npart = '{part}'\nat = '5 min'\nrepair-after = '70 min'\n")
+        });
+        self.text.clone() + &fault.unwrap_or_default()
+    }
+}
+
+/// Means over several runs.
+#[derive(Clone, Copy, Debug, Default)]
+struct Service {
+    offered_outgoing: f64,
+    undelivered_outgoing: f64,
+    undelivered: f64,
+    blocked_callers: f64,
+    /// The longest time that an outgoing fax took.
+    backlog_minutes: f64,
+}
+
+fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
+    let set = policy.iter().map(ToString::to_string).collect();
+    let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
+    let mut scenario = loaded.unwrap_or_else(|error| panic!("{error}\n{text}")).scenario;
+    let (mut service, runs) = (Service::default(), (seeds.end - seeds.start) as f64);
+    for seed in seeds {
+        scenario.seed = seed;
+        let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run ends");
+        let metrics = run.results(&scenario).values();
+        let value = |name: &str| {
+            let metric = metrics.iter().find(|metric| metric.name == name);
+            metric.expect("the metric exists").value.unwrap_or_default()
+        };
+        service.offered_outgoing += value("outgoing.offered") / runs;
+        service.undelivered_outgoing +=
+            (value("outgoing.offered") - value("outgoing.delivered")) / runs;
+        service.undelivered += (value("offered") - value("delivered")) / runs;
+        service.blocked_callers +=
+            value("calls.incoming.made") * (1.0 - value("calls.incoming.answered")) / runs;
+        service.backlog_minutes += value("outgoing.delivery_time.max") / 60.0 / runs;
+    }
+    service
+}
+
+/// "Clearly" is over 10 %, and over one fax, call or minute.
+fn is_clearly_above(value: f64, baseline: f64) -> bool {
+    value > baseline * 1.1 && value > baseline + 1.0
+}
+
+impl Service {
+    /// Returns the respects in which this is clearly worse than `baseline`.
+    fn harms(self, baseline: Self, excuses_callers: bool) -> [bool; 3] {
+        // Losing a backlog is not clearing it.
+        let is_slower = is_clearly_above(self.backlog_minutes, baseline.backlog_minutes)
+            && baseline.undelivered_outgoing < baseline.offered_outgoing / 10.0
+            && !is_clearly_above(baseline.undelivered_outgoing, self.undelivered_outgoing);
+        if excuses_callers {
+            let sends_fewer =
+                is_clearly_above(self.undelivered_outgoing, baseline.undelivered_outgoing);
+            return [sends_fewer, false, is_slower];
+        }
+        [
+            is_clearly_above(self.undelivered, baseline.undelivered),
+            is_clearly_above(self.blocked_callers, baseline.blocked_callers),
+            is_slower,
+        ]
+    }
+}
+
+/// Describes the harm if `policy` is clearly worse than all `baselines` in one respect.
+fn find_harm(
+    text: &str,
+    policy: &[&str],
+    baselines: &[&[&str]],
+    excuses_callers: bool,
+) -> Option<String> {
+    let (mut harms, mut description) = ([true; 3], String::new());
+    for seeds in [SCREENING_SEEDS, CONFIRMING_SEEDS] {
+        let service = measure(text, policy, seeds.clone());
+        description = format!("{service:.1?}");
+        for baseline in baselines {
+            let other = measure(text, baseline, seeds.clone());
+            for (is_harmed, is_worse) in harms.iter_mut().zip(service.harms(other, excuses_callers))
+            {
+                *is_harmed &= is_worse;
+            }
+            if !harms.contains(&true) {
+                return None;
+            }
+            let _ = write!(description, ", but {} has {other:.1?}", baseline[0]);
+        }
+    }
+    Some(description)
+}
+
+fn is_short_of_lines(text: &str, policy: &[&str]) -> bool {
+    let [hardened, ideal] =
+        [policy, IDEAL_POOL].map(|policy| measure(text, policy, CONFIRMING_SEEDS).blocked_callers);
+    ideal > 1.0 && !is_clearly_above(hardened, ideal)
+}
+
+/// Returns the share of the cases that have the trade-off.
+fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> f64 {
+    let (mut cases, mut excused, mut harmed) = (0, 0, 0);
+    for seed in seeds {
+        let site = Site::generate(seed);
+        for part in [None].into_iter().chain(site.parts.iter().map(Some)) {
+            let text = site.with_failure(part);
+            let mut has_trade_off = site.has_callers_during_batch;
+            let mut harm = find_harm(&text, policy, baselines, has_trade_off);
+            if harm.is_some() && is_short_of_lines(&text, policy) {
+                has_trade_off = true;
+                harm = find_harm(&text, policy, baselines, has_trade_off);
+            }
+            cases += 1;
+            excused += u32::from(has_trade_off);
+            if let Some(harm) = harm {
+                harmed += 1;
+                println!("# site {seed}, failure of {part:?}: {harm}\n{text}");
+            }
+        }
+    }
+    println!("# {cases} cases, {excused} with the trade-off, {harmed} harmed");
+    assert_eq!(harmed, 0);
+    f64::from(excused) / f64::from(cases)
+}
+
+const FEW_SITES: Range<u64> = 0..10;
+const MANY_SITES: Range<u64> = 10_000..10_300;
+
+#[test]
+fn load_sharing_does_no_harm() {
+    assert_no_harm(FEW_SITES, ONE_COPY, &[PATENT, CONVENTIONAL]);
+}
+
+#[test]
+fn second_copy_does_no_harm() {
+    assert_no_harm(FEW_SITES, TWO_COPIES, &[ONE_COPY]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn load_sharing_does_no_harm_on_many_sites() {
+    assert!(assert_no_harm(MANY_SITES, ONE_COPY, &[PATENT, CONVENTIONAL]) <= 0.1);
+}
+
+#[test]
+#[ignore = "slow"]
+fn second_copy_does_no_harm_on_many_sites() {
+    assert!(assert_no_harm(MANY_SITES, TWO_COPIES, &[ONE_COPY]) <= 0.1);
+}
