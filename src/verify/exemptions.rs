@@ -57,7 +57,7 @@ exemptions! {
     AwaitsDeadPeer = "awaits-dead-peer":
         "A long wait under `at-most-once`: a server with the fax was out, and a dead peer may have sent it.",
     AwaitsVote = "awaits-vote":
-        "A long wait: a fault hit the fax, and a peer can be neither reached nor declared dead.",
+        "A long wait: a fault hit the fax, and a peer can be neither reached over the LAN nor declared dead.",
     UnreachableMirror = "unreachable-mirror":
         "A long wait: the owner cannot reach the mirror of the fax.",
     DrainingServer = "draining-server":

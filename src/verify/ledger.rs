@@ -66,7 +66,7 @@ struct FaxHistory {
     is_confirmed: bool,
     /// A holder has crashed, paused or been regarded as dead.
     has_holder_outage: bool,
-    /// What explains any doubt.
+    /// The exemption that explains any doubt.
     excuse: Option<Exemption>,
     /// The servers that have had a line for the fax, until the client has the result. Each has
     /// whether it has had an outage since.

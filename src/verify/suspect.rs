@@ -69,7 +69,7 @@ impl Criterion {
                 TraceEvent::Doubled(job) => Some(*job),
                 _ => None,
             }),
-            ("in_doubt" | "faxes_in_doubt", true) => Self::FirstEvent(|it| match it {
+            ("in_doubt" | "faxes_in_doubt", true) => Self::FirstEvent(|event| match event {
                 TraceEvent::InDoubt { job, .. } => Some(*job),
                 _ => None,
             }),

@@ -97,7 +97,9 @@ impl<O: Outbox> StepContext<'_, O> {
             Message::Own { job, .. } => {
                 if let Some(message) = RecordMessage::decode(&message).filter(|_| self.is_replicating()) {
                     self.on_record_message(peer, job, message);
-                } else if let Some(message) = message.as_custom() { self.on_bypass_message(peer, message); }
+                } else if let Some(message) = message.as_custom() {
+                    self.on_bypass_message(peer, message);
+                }
             }
             // `Wanted` from the receiver means that the handover is not complete yet, so keep
             // waiting. The next three messages are exchanged only with terminals.

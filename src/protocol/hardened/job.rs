@@ -135,7 +135,7 @@ pub(super) struct OutboundState {
     /// The result of the last call, until the retry interval has passed.
     #[serde(default)]
     pub(super) pending_retry: Option<CallResult>,
-    /// With two copies and `ask-in-turn`: the former owner, which may have more faxes for this line.
+    /// With two copies: the former owner, which may have more faxes for this line.
     #[serde(default)]
     pub(super) handed_over_by: Option<ServerId>,
 }

@@ -133,6 +133,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if outbound.phase != SendPhase::Diagnosing {
             return;
         }
+        let cannot_call = diagnosis.free.lines_in_all == 0 || diagnosis.unusable.has(Part::Unit);
+        if cannot_call && self.hand_back(id) {
+            return;
+        }
         match diagnosis.unusable.primary_shortage() {
             None => self.send_locally(id),
             Some(_) if inquiry_failed => self.send_locally(id),

@@ -370,7 +370,8 @@ impl<O: Outbox> StepContext<'_, O> {
     /// otherwise repeat their probes at once, and leave callers no line.
     fn staggered(&self, span: Span) -> Span {
         const SLOTS: u64 = 16;
-        let slot = u64::from(self.server.setup.id.0) % SLOTS;
+        let earlier_peers = self.server.peers.iter().filter(|peer| peer.id < self.server.setup.id);
+        let slot = earlier_peers.count() as u64 % SLOTS;
         span.saturating_sub(Span::from_nanos(span.as_nanos() / (2 * SLOTS) * slot))
     }
 

@@ -289,8 +289,11 @@ impl RunReport<'_> {
             legend: Vec::new(),
             ..load_balance::chart(&servers, &[policy], 0, SERVERS_FILE)
         };
-        let fairness =
-            record.values().into_iter().find(|it| it.name == "jain.line_utilisation")?.value?;
+        let fairness = record
+            .values()
+            .into_iter()
+            .find(|metric| metric.name == "jain.line_utilisation")?
+            .value?;
         let caption =
             format!("Fairness of line utilisation: {}, where 1 is even.", format::index(fairness));
         Some((chart.clone(), chart.title, caption))

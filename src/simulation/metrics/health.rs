@@ -212,14 +212,4 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn has_postponed_dials(&self) -> bool {
         self.state.telephony.has_postponed_dials()
     }
-
-    /// Returns whether `from` could check on `to` with a telephone call.
-    pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
-        self.core().can_probe_by_call(from, to)
-    }
-
-    /// Returns whether the trunks have channels for a call from `from` to `to`.
-    pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        self.state.telephony.has_channels_between(from, to)
-    }
 }

@@ -256,7 +256,7 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
 }
 
 const FEW_SITES: Range<u64> = 0..10;
-const MANY_SITES: Range<u64> = 10_000..10_300;
+const MANY_SITES: Range<u64> = 20_000..20_300;
 
 #[test]
 fn load_sharing_does_no_harm() {

@@ -139,18 +139,43 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Returns whether `owner` may have committed a change that only the `absent` servers know.
-    pub(super) fn may_have_missed_commit(&self, owner: ServerId, absent: &[Member]) -> bool {
-        if absent.iter().all(|member| member.id != owner) {
+    /// Returns whether a claim without the votes of the `absent` servers can miss a commit at all.
+    fn can_miss_commit(&self, absent: &[Member]) -> bool {
+        absent.len() > 1 || self.settings.accept_one_copy && !absent.is_empty()
+    }
+
+    /// Returns whether the `absent` servers may have committed a change without this one. Any of them
+    /// may have been appointed since the last term that `replica` knows.
+    pub(super) fn may_have_missed_commit(&self, replica: &Replica, absent: &[Member]) -> bool {
+        let peers = &self.server.peers;
+        let owner = replica.record.term.server;
+        let is_owner_absent = absent.iter().any(|member| member.id == owner);
+        if is_owner_absent && peers::find(peers, owner).is_none() {
+            return true;
+        }
+        // A live owner, whose client has only submitted the fax again, has voted.
+        let has_current_vote = absent.len() == 1 && !is_owner_absent && replica.has_waiting_sender;
+        if !self.can_miss_commit(absent) || has_current_vote {
             return false;
         }
-        let Some(owner) = peers::find(&self.server.peers, owner) else { return true };
-        let may_have_had_witness = absent.len() > 1;
-        let may_have_worked_alone = match self.settings.delivery {
-            Delivery::AtLeastOnce => owner.was_cut_off,
-            Delivery::AtMostOnce => owner.bypass.is_granted_to_peer(),
-        };
-        may_have_had_witness && (owner.was_cut_off || owner.bypass.is_granted_to_peer())
-            || may_have_worked_alone && self.settings.accept_one_copy
+        // A single server has to announce its bypass. With several, one may have done so for another.
+        let needs_announcement =
+            absent.len() == 1 && self.settings.delivery == Delivery::AtMostOnce;
+        let mut suspects = absent.iter().filter_map(|member| peers::find(peers, member.id));
+        !replica.is_verified
+            || suspects.any(|peer| {
+                peer.bypass.is_granted_to_peer() || peer.was_cut_off && !needs_announcement
+            })
+    }
+
+    /// Returns whether the owner of `replica`, or a successor that this server has appointed, may have
+    /// bypassed it. Its vote then cannot verify a claimant.
+    pub(super) fn may_be_bypassed(&self, replica: &Replica) -> bool {
+        let owner = replica.record.term.server;
+        let was_owner = owner == self.server.setup.id;
+        self.server.peers.iter().any(|peer| {
+            (was_owner || peer.id == owner)
+                && (peer.was_cut_off || peer.bypass.is_granted_to_peer())
+        })
     }
 }

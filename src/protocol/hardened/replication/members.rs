@@ -259,7 +259,7 @@ impl Replica {
         let Role::Owner(ownership) = &mut self.role else { return };
         let member = &mut ownership.members[index];
         let (term, version) = (self.record.term, self.record.version);
-        member.release = Some(Release { term, version, keeps_record });
+        member.release = Some(Release { term, version, keeps_record, is_withdrawal: false });
         member.may_have_document = member.may_hold();
         (member.has_document, member.since) = (false, version + 1);
         self.record.version += 1;

@@ -144,7 +144,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(Replica { record, role: Role::Owner(ownership), .. }) = self.replica(id) else {
             return;
         };
-        let release = Release { term: record.term, version: record.version, keeps_record: false };
+        let release = Release {
+            term: record.term,
+            version: record.version,
+            keeps_record: false,
+            is_withdrawal: true,
+        };
         for Member { id: peer, voted, .. } in std::mem::take(&mut ownership.members) {
             // A member that has not voted may have accepted the fax. Otherwise it will poll.
             if !self.is_dead(peer) && (voted.is_some() || release.term.number == FIRST_TERM) {
@@ -256,6 +261,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Ends an outbound fax. A failure says nothing about an earlier call that is in doubt.
     pub(in super::super) fn end_replicated(&mut self, id: JobId, result: CallResult) {
         if let Some(peer) = self.outbound(id).and_then(|outbound| outbound.handed_over_by)
+            && self.settings.ask_in_turn
             && self.has_lan_to(peer)
         {
             self.send_record(peer, id, RecordMessage::LineFreed);
@@ -391,7 +397,6 @@ impl<O: Outbox> StepContext<'_, O> {
         self.arm_expiry_timer(id);
         let former_owner = self.used_reservation(id).map(|link| link.peer);
         let has_reservation = former_owner.is_some();
-        let handed_over_by = former_owner.filter(|_| self.settings.ask_in_turn);
         let has_queue_slot = has_reservation && self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
         job.accepted = true;
@@ -414,7 +419,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // The parts were diagnosed and reserved for the offer.
             (Task::Send(outbound), _) if has_reservation && is_due => {
                 outbound.has_queue_slot = has_queue_slot;
-                outbound.handed_over_by = handed_over_by;
+                outbound.handed_over_by = former_owner;
                 self.send_locally(id);
             }
             (Task::Send(_), _) => {

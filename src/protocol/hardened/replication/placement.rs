@@ -66,6 +66,8 @@ enum Setback {
     Unreachable,
     /// The transfer broke or never started.
     Failed,
+    /// The peer had the space, but the transfer took too long. The next one gets more time.
+    TooSlow,
 }
 
 impl CopySearch {
@@ -307,7 +309,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     is_overdue && has_choice && search.slow_transfers < MAX_SLOW_TRANSFERS;
                 *timeouts += u32::from(!is_overdue);
                 search.slow_transfers += u8::from(gives_up);
-                (link.peer, gives_up.then_some(Setback::Failed))
+                (link.peer, gives_up.then_some(Setback::TooSlow))
             }
         };
         if let Some(peer) = self.peer(peer).filter(|_| has_choice) {
@@ -356,6 +358,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let search = &ownership.search;
         let has_failed =
             |peer| matches!(search.setback(peer), Some(Setback::Failed | Setback::Unanswered));
-        search.attempt.is_none() && self.live_peers().any(has_failed)
+        let has_space = |peer| search.setback(peer) == Some(Setback::TooSlow);
+        search.attempt.is_none()
+            && self.live_peers().any(has_failed)
+            && !self.live_peers().any(has_space)
     }
 }

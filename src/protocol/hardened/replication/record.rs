@@ -161,6 +161,9 @@ pub(crate) struct Release {
     pub(super) version: u32,
     /// If false, the record is deleted too.
     pub(super) keeps_record: bool,
+    /// The sender has no record of the fax any more, and will not repeat this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_withdrawal: bool,
 }
 
 /// The transfer of ownership to a peer that has the document.

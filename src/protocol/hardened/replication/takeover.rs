@@ -8,6 +8,7 @@ use super::members::{Member, Ownership};
 use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::peers;
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{CallResult, Term};
@@ -29,6 +30,9 @@ pub(super) struct Claim {
     unmonitored: Vec<ServerId>,
     #[serde(default)]
     has_timed_out: bool,
+    /// A verified server without the document has voted. No owner keeps such a server up to date.
+    #[serde(default)]
+    has_verified_witness: bool,
 }
 
 impl Claim {
@@ -140,7 +144,11 @@ impl<O: Outbox> StepContext<'_, O> {
             Ok(index) => claim.voters[index] = member,
             Err(index) => claim.voters.insert(index, member),
         }
-        replica.is_verified |= vote.is_verified;
+        if member.has_document || vote.record.progress.phase.is_over() {
+            replica.is_verified |= vote.is_verified;
+        } else {
+            claim.has_verified_witness |= vote.is_verified && !replica.is_verified;
+        }
     }
 
     /// Completes a claim once all live peers have voted. Every peer is then a member, because a
@@ -161,10 +169,11 @@ impl<O: Outbox> StepContext<'_, O> {
         let asked = peers.iter().map(|peer| peer.id).chain(claim.unmonitored.iter().copied());
         let absent = asked.filter(|&peer| !claim.has_vote_of(peer));
         let absent: SmallVec<[Member; 2]> = absent.map(Member::inherited).collect();
-        let term = replica.record.term;
-        let may_be_outdated =
-            term != Term::NONE && self.may_have_missed_commit(term.server, &absent);
+        let may_be_outdated = self.server.replicas.get(id).is_some_and(|replica| {
+            replica.record.term != Term::NONE && self.may_have_missed_commit(replica, &absent)
+        });
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        replica.is_verified |= claim.has_verified_witness;
         // A late vote may echo a first term that this server has withdrawn.
         let withdrawn =
             Record { term: Term { number: FIRST_TERM, server: own_id }, ..Record::NONE };
@@ -213,6 +222,25 @@ impl<O: Outbox> StepContext<'_, O> {
         self.send_appointment(id, false);
     }
 
+    /// Passes on a fax that this server took for a line that has since failed. Peers with a queue
+    /// make no offers, so it would otherwise wait behind all their faxes. Returns whether it did.
+    pub(in super::super) fn hand_back(&mut self, id: JobId) -> bool {
+        if self.outbound(id).is_none_or(|outbound| outbound.handed_over_by.is_none()) {
+            return false;
+        }
+        let peers = &self.server.peers;
+        let ownership = self.server.replicas.get(id).and_then(Replica::ownership);
+        let Some(&mirror) = ownership.and_then(|ownership| ownership.live_mirror(peers)) else {
+            return false;
+        };
+        let is_ready =
+            mirror.voted.is_some() && !mirror.is_draining && peers::is_on_lan(peers, mirror.id);
+        if is_ready {
+            self.appoint(id, mirror.id, false);
+        }
+        is_ready
+    }
+
     pub(super) fn send_appointment(&mut self, id: JobId, by_phone: bool) {
         if let Some(Replica { role: Role::Predecessor(successor, appointment), .. }) =
             self.replica(id)
@@ -229,8 +257,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(replica) =
             self.replica(id).filter(|it| it.header.is_some() || it.promise > record.term)
         else {
-            let release =
-                Release { term: record.term, version: record.version, keeps_record: false };
+            let release = Release {
+                term: record.term,
+                version: record.version,
+                keeps_record: false,
+                is_withdrawal: false,
+            };
             return self.send_record(peer, id, RecordMessage::Released(release));
         };
         if record.term < replica.promise {

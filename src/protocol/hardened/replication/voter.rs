@@ -165,7 +165,8 @@ impl<O: Outbox> StepContext<'_, O> {
     fn on_poll(&mut self, peer: ServerId, id: JobId, vote: Vote) {
         let Some(replica) = self.replica(id) else {
             let version = vote.record.version;
-            let release = Release { term: vote.promise, version, keeps_record: false };
+            let release =
+                Release { term: vote.promise, version, keeps_record: false, is_withdrawal: true };
             // A caller is bringing the fax again, and a late release would delete its new copy.
             let is_arriving = self.job(id).is_some();
             if !is_arriving && !self.has_mutant(Mutant::AskerDoesNotAnswer) {
@@ -186,7 +187,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(replica) = self.replica(id) {
             let is_stale = replica.promise > release.term
                 || (replica.record.term, replica.record.version) > (release.term, release.version);
-            if is_stale && !ignores_version {
+            // The fax has been brought again since that term was withdrawn and forgotten.
+            let is_unknown_term =
+                release.is_withdrawal && release.term > replica.promise && replica.has_document;
+            if (is_stale || is_unknown_term) && !ignores_version {
                 return self.send_vote(peer, id);
             }
             // The claimant has given up without ever hearing of this server's copy.
@@ -210,11 +214,12 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns this server's vote.
     fn own_vote(&self, id: JobId) -> Option<Vote> {
         let replica = self.server.replicas.get(id)?;
+        let is_for_claim = replica.promise.number % 2 == 1;
         Some(Vote {
             promise: replica.promise,
             record: replica.record,
             custody: if replica.has_document { Custody::Holds } else { Custody::Lacks },
-            is_verified: replica.is_verified,
+            is_verified: replica.is_verified && !(is_for_claim && self.may_be_bypassed(replica)),
             is_draining: self.server.draining,
             vouches_for_peers: self.server.peers.iter().all(|it| !it.has_yet_to_vouch),
         })

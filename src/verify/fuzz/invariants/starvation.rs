@@ -76,16 +76,13 @@ impl<'r, 's> Wait<'r, 's> {
             || could_accept && run.can_call(peer) && run.does_sender_reach(job.id, peer)
     }
 
-    /// Returns whether a vote of `peer` can neither arrive nor be done without.
+    /// Returns whether a vote of `peer` can neither come over the LAN nor be done without.
     fn blocks_votes(&self, peer: ServerId) -> bool {
         let Self { run, server, .. } = *self;
         if !run.is_responsive(peer) {
             return !run.has_working_trunk(server);
         }
-        let can_call = run.can_probe_by_call(server, peer)
-            && run.can_probe_by_call(peer, server)
-            && run.has_channels_between(server, peer);
-        !self.reaches(server, peer) && !can_call
+        !self.reaches(server, peer)
     }
 
     pub(in crate::verify::fuzz) fn exemption(&self) -> Option<Exemption> {

@@ -62,18 +62,32 @@ fn drains_that_overlap_on_all_servers_duplicate_nothing() {
     }
 }
 
+/// Unlike `doubled == 0`, this allows the true result to follow an unknown one.
+#[track_caller]
+fn assert_no_duplicate(fixture: &str, setting: &str) {
+    let dir = TestDir::new(&read_fixture(fixture));
+    let summary = dir.faxsim(&format!("run office.toml --set {setting}")).expect_success();
+    let headline = summary.lines().next().unwrap();
+    assert!(
+        headline.contains("delivered") && !headline.contains("duplicate"),
+        "{fixture}, {setting}: {summary}"
+    );
+}
+
 /// A crash just after a last page leaves a doubt that only the servers behind the link know.
 #[test]
 fn data_centre_that_returns_before_its_link_duplicates_nothing() {
-    let dir = TestDir::new(&read_fixture("data-centre-returns-before-link"));
     for second in (400..520).step_by(2) {
-        let summary =
-            dir.faxsim(&format!("run office.toml --set fault2.at={second}s")).expect_success();
-        let headline = summary.lines().next().unwrap();
-        assert!(
-            headline.contains("delivered") && !headline.contains("duplicate"),
-            "{second} s: {summary}"
-        );
+        assert_no_duplicate("data-centre-returns-before-link", &format!("fault2.at={second}s"));
+    }
+}
+
+#[test]
+fn outdated_record_is_not_trusted_whoever_takes_over() {
+    for fixture in ["drained-owner-is-cut-off", "restarted-mirror-asks-cut-off-mirror"] {
+        for accepts in [false, true] {
+            assert_no_duplicate(fixture, &format!("settings.hardened.accept-one-copy={accepts}"));
+        }
     }
 }
 
