@@ -84,17 +84,7 @@ impl World {
                 self.end_outgoing_call(server, job, end);
             }
             Action::Probe(server, peer) => self.finish_probe(server, peer),
-            Action::Elapse(server, timer) => {
-                // The redial timer also signals the send time of a deferred job.
-                if let Timer::Redial(job) = timer {
-                    self.dials.mark_due(job);
-                } else if let Timer::Expiry(job) = timer
-                    && self.rules.assumptions().guarantees.bounds_doubt
-                {
-                    self.dials.mark_expired(job);
-                }
-                self.dispatch_event(server, Event::TimerElapsed(timer));
-            }
+            Action::Elapse(server, timer) => self.fire_timer(server, timer),
             Action::Stop(server) => {
                 self.budget.stops -= 1;
                 self.crash(server, RunState::Down);
@@ -123,6 +113,18 @@ impl World {
                 self.enqueue_input(server, Input::Drain(draining));
             }
         }
+    }
+
+    fn fire_timer(&mut self, server: ServerId, timer: Timer) {
+        // The redial timer also signals the send time of a deferred job.
+        if let Timer::Redial(job) = timer {
+            self.dials.mark_due(job);
+        } else if let Timer::Expiry(job) = timer
+            && self.rules.assumptions().guarantees.bounds_doubt
+        {
+            self.dials.mark_expired(job);
+        }
+        self.dispatch_event(server, Event::TimerElapsed(timer));
     }
 
     fn finish_encoding(&mut self, server: ServerId, job: JobId) {
