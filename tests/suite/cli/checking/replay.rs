@@ -118,7 +118,10 @@ fn summary_reports_actions_and_the_violation() {
     let dir = dir_with_logs("--losses 0 --room 1", 2);
     let log = "found/seed-no-document-is-doubled-without-a-doubt.log";
     let (text, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
-    assert_eq!(text, "9 actions replayed, none skipped\n");
+    assert_eq!(
+        text,
+        "9 actions replayed, none skipped\nExemptions used (faxes): disrupted-fax 1.\n"
+    );
     let violation = "no undetected duplicates. Job 1 was delivered twice";
     let location = "at line 19, `confirm s0 job 1`";
     assert_eq!(stderr, format!("error: an invariant is violated {location}: {violation}\n"));
