@@ -2,7 +2,7 @@
 //! results. It records what happened on the lines, so a protocol cannot excuse a duplicate by
 //! declaring doubt.
 //!
-//! It also holds the evidence for most [exemptions](super::exemptions): which servers have had each
+//! The ledger holds the evidence for most [exemptions](super::exemptions): which servers have had each
 //! fax, and what has happened to them since.
 
 use std::collections::{BTreeMap, BTreeSet};
