@@ -272,7 +272,10 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.has_mutant(Mutant::SilenceIsDeath) {
             return self.on_probe_ended(id, CallEnd::Broken);
         }
-        if self.needs_verdict(id) {
+        // More peers may be about to fall silent. Only takeovers get a call at once, so that the
+        // probes after a partition do not take every line.
+        let can_wait = was_on_lan && self.has_peer_on_lan() && self.can_defer_verdict(id);
+        if !can_wait && self.needs_verdict(id) {
             self.probe_peer(id);
         } else if let Some(peer) = self.peer(id) {
             peer.probe_pending = false;

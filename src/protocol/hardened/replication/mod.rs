@@ -240,9 +240,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let is_known_cut_off = !self.has_lan_to(peer);
         self.server.replicas.iter().any(|replica| match &replica.role {
-            Role::Voter { .. } => replica.promise.server == peer && replica.can_continue(),
-            Role::Claimant(_) => true,
-            Role::Predecessor(successor, _) => *successor == peer,
+            Role::Voter { .. } | Role::Claimant(_) | Role::Predecessor(..) => {
+                replica.awaits_verdict(peer)
+            }
             Role::Owner(ownership) => {
                 let Some(member) = ownership.members.iter().find(|member| member.id == peer) else {
                     return false;
@@ -305,6 +305,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Returns whether faxes are accepted without a verdict on `peer`, and no takeover waits for it.
+    pub(super) fn can_defer_verdict(&self, peer: ServerId) -> bool {
+        self.is_replicating()
+            && self.settings.accept_one_copy
+            && !self.server.replicas.iter().any(|replica| replica.awaits_verdict(peer))
+    }
+
     /// Takes every step for fax `id` that the rule calls for, and arms the replica's timer.
     pub(super) fn reconcile(&mut self, id: JobId) {
         self.advance_claim(id);
@@ -317,6 +324,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.server.isolation.add_unshared(id);
         }
         let delay = match &replica.role {
+            Role::Voter { .. } if replica.has_waiting_sender => Some(self.settings.confirm_after),
             Role::Voter { .. } => Some(self.poll_interval(replica)),
             Role::Claimant(_) | Role::Predecessor(..) => Some(self.settings.confirm_after),
             Role::Owner(ownership) => self.owner_timeout(replica, ownership),
@@ -356,6 +364,9 @@ impl<O: Outbox> StepContext<'_, O> {
     fn on_voter_timeout(&mut self, id: JobId) {
         let Some(replica) = self.server.replicas.get(id) else { return };
         let leader = replica.promise.server;
+        if replica.has_waiting_sender {
+            return self.start_record_claim(id);
+        }
         if replica.can_continue()
             && leader != self.server.setup.id
             && !self.server.setup.peers.contains(&leader)
@@ -380,7 +391,10 @@ impl<O: Outbox> StepContext<'_, O> {
             replica.send_time_check = SendTimeCheck::NotStarted;
             match replica.role {
                 Role::Voter { .. } if drops_copies => self.remove_replica(id),
-                Role::Voter { .. } => self.poll_leader(id),
+                Role::Voter { .. } => {
+                    self.on_sender_gone(id);
+                    self.poll_leader(id);
+                }
                 Role::Claimant(_) => {
                     self.on_sender_gone(id);
                     self.send_claims(id, false);

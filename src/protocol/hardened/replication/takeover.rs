@@ -8,6 +8,7 @@ use super::members::{Member, Ownership};
 use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
+use crate::protocol::hardened::job::{Job, PageState};
 use crate::protocol::hardened::peers;
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
@@ -19,6 +20,8 @@ use crate::protocol::selection::Peers;
 pub(super) const FIRST_TERM: u32 = 2;
 /// The amount by which an appointment raises the term number.
 const APPOINTMENT_STEP: u32 = 2;
+/// Claims that exceed the last owner's term by more than this have outbid each other several times.
+const CONTESTED_GAP: u32 = 8 * APPOINTMENT_STEP;
 
 /// A claim in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -42,6 +45,16 @@ impl Claim {
 }
 
 impl Replica {
+    /// Returns whether the death of `peer` would start or complete a takeover.
+    pub(super) fn awaits_verdict(&self, peer: ServerId) -> bool {
+        match self.role {
+            Role::Voter { .. } => self.promise.server == peer && self.can_continue(),
+            Role::Claimant(_) => true,
+            Role::Predecessor(successor, _) => successor == peer,
+            Role::Owner(_) => false,
+        }
+    }
+
     /// A new owner has to assume that the sender of its copy was told of the acceptance.
     const fn infer_acceptance(&mut self) {
         self.record.progress.is_accepted |= self.has_document && !self.has_waiting_sender;
@@ -97,6 +110,25 @@ impl<O: Outbox> StepContext<'_, O> {
         replica.promise = Term { number, server: setup.id };
         replica.role = Role::Claimant(Box::new(Claim { unmonitored, ..Claim::default() }));
         self.send_claims(id, false);
+    }
+
+    /// Claims a fax again after a later term has superseded this server's.
+    ///
+    /// Two servers to which a client has submitted the same fax would outbid each other for ever. One
+    /// therefore votes for the other, keeps its document as a copy, and claims once there is an owner.
+    pub(super) fn renew_claim(&mut self, id: JobId) {
+        let Some(replica) = self.replica(id) else { return };
+        let is_contested = replica.promise.number % 2 == 1
+            && replica.promise.number > replica.record.term.number + CONTESTED_GAP;
+        let has_caller = self.inbound(id).is_some_and(|inbound| inbound.page == PageState::Stored);
+        if is_contested
+            && !has_caller
+            && self.server.jobs.get(id).is_none_or(Job::is_fresh_submission)
+        {
+            self.remove_job(id);
+        } else {
+            self.start_record_claim(id);
+        }
     }
 
     pub(super) fn on_claim_timeout(&mut self, id: JobId) {

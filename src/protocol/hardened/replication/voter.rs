@@ -131,7 +131,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         if self.replica(id).is_some_and(|it| it.has_waiting_sender || is_rival && it.has_document) {
-            self.start_record_claim(id);
+            self.renew_claim(id);
         } else if self.is_dead(term.server) {
             // The verdict may be older than the term, so only a new probe may start a takeover.
             let span = self.settings.silence_timeout();
@@ -199,6 +199,12 @@ impl<O: Outbox> StepContext<'_, O> {
                 return self.start_record_claim(id);
             }
             self.learn(id, release.term, Record::NONE);
+            let has_yielded = self.replica(id).is_some_and(|replica| {
+                replica.has_waiting_sender && matches!(replica.role, Role::Voter { .. })
+            });
+            if has_yielded {
+                self.start_record_claim(id);
+            }
             match self.replica(id).map(|it| &it.role) {
                 Some(Role::Claimant(_)) => return self.send_vote(peer, id),
                 _ if release.keeps_record => self.delete_copy(id),
