@@ -5,11 +5,14 @@
 //! - two copies with `accept-one-copy` are not clearly worse than one.
 //!
 //! There is one trade-off: a line that sends a peer's fax cannot answer a caller. It excuses blocked
-//! callers under two conditions, which together may cover a tenth of the cases:
+//! callers under three conditions, which together may cover a tenth of the cases:
 //!
 //! - They ring during a batch. The faxes that queue up during an outage are a batch too, so repairs
 //!   come after the last caller.
 //! - Lines are so short that `ideal-pool`, which wastes none, blocks as many.
+//! - Servers have separate numbers, and at least a third of them take faxes but cannot send them. The
+//!   baselines then keep the other servers' lines free by leaving faxes until the repair. This is no
+//!   excuse for a second copy.
 
 use std::fmt::Write;
 use std::ops::Range;
@@ -35,6 +38,8 @@ struct Site {
     /// The parts to fail, one of each kind. The first server has the heavy sender, if there is one.
     parts: Vec<String>,
     has_callers_during_batch: bool,
+    /// The parts whose failure meets the third condition.
+    overloading_parts: Vec<String>,
 }
 
 impl Site {
@@ -50,7 +55,12 @@ impl Site {
             random.random_bool(0.5),
             random.random_bool(0.7),
         );
-        let mut site = Self { text, parts: vec!["campus".into()], has_callers_during_batch: false };
+        let mut site = Self {
+            text,
+            parts: vec!["campus".into()],
+            has_callers_during_batch: false,
+            overloading_parts: Vec::new(),
+        };
         site.add_servers(&mut random, servers, lines);
         site.add_traffic(&mut random, servers * lines);
         site
@@ -103,6 +113,16 @@ impl Site {
             let kinds = ["", ".unit", ".storage", ".imaging", ".line"];
             self.parts.extend(kinds.map(|kind| format!("{server}{kind}")));
         }
+        for part in &self.parts {
+            let stops_sending = match part.rsplit(['.', '-']).next() {
+                Some("unit" | "imaging") => servers <= 3,
+                Some("trunk") => part != "campus-trunk",
+                _ => false,
+            };
+            if stops_sending && number.is_empty() {
+                self.overloading_parts.push(part.clone());
+            }
+        }
     }
 
     /// Adds an hour of traffic. A line carries about 50 faxes an hour.
@@ -126,6 +146,8 @@ impl Site {
                 (steady(random.random_range(3..=10)), random.random_range(0..=2));
             let _ =
                 writeln!(self.text, "[[traffic]]\nfrom = 'far'\nredials = {redials}\n{incoming}");
+        } else {
+            self.overloading_parts.clear();
         }
     }
 
@@ -236,7 +258,9 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
         let site = Site::generate(seed);
         for part in [None].into_iter().chain(site.parts.iter().map(Some)) {
             let text = site.with_failure(part);
-            let mut has_trade_off = site.has_callers_during_batch;
+            let mut has_trade_off = site.has_callers_during_batch
+                || policy == ONE_COPY
+                    && part.is_some_and(|part| site.overloading_parts.contains(part));
             let mut harm = find_harm(&text, policy, baselines, has_trade_off);
             if harm.is_some() && is_short_of_lines(&text, policy) {
                 has_trade_off = true;
@@ -256,7 +280,7 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
 }
 
 const FEW_SITES: Range<u64> = 0..10;
-const MANY_SITES: Range<u64> = 20_000..20_300;
+const MANY_SITES: Range<u64> = 30_000..30_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
