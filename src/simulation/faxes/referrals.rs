@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 
 use crate::ids::{JobId, ServerId};
+use crate::ordering::StableSort as _;
 use crate::record::events::AnnotationKind;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::server_choice::ServerChoice;
@@ -35,6 +36,9 @@ impl Core<'_, '_> {
                 && self.servers[peer].can_call()
         });
         if self.servers[server].accepts_jobs() && !peers.is_empty() {
+            // Ties go to the peer that comes next after the last one to get a fax.
+            let last = self.servers[server].last_referral;
+            peers.stable_sort_by_key(|&peer| (Some(peer) <= last, peer));
             let mut spare_lines: Vec<_> = peers
                 .iter()
                 .map(|&peer| (peer, i64::from(self.servers[peer].lines.idle())))
@@ -78,6 +82,7 @@ impl Core<'_, '_> {
             return;
         };
         self.withdraw_submission(token);
+        self.servers[server].last_referral = Some(peer);
         self.annotate(job, AnnotationKind::Referred(job));
         // While this flag is set, the submission skips the peer's admission queue.
         self.faxes.get_mut(job).is_referred = true;

@@ -109,6 +109,8 @@ pub(crate) struct Site {
     pub(crate) stays_down_until: Option<Time>,
     /// Whether an event is scheduled to refer waiting clients to peers.
     pub(crate) is_referral_scheduled: bool,
+    /// The peer to which a client was last referred.
+    pub(crate) last_referral: Option<ServerId>,
     pub(crate) line_reviews: LineReviews,
 }
 
@@ -159,6 +161,7 @@ impl Site {
             pause: None,
             stays_down_until: None,
             is_referral_scheduled: false,
+            last_referral: None,
             line_reviews: LineReviews::default(),
         }
     }
