@@ -182,7 +182,7 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
     let explanation = match (*reason, failed_component, saturated) {
         (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
         (HarmReason::Protocol, Some(component), _) => {
-            format!(" during the outage of {}", component_name(component))
+            format!(" after the failure of {}", component_name(component))
         }
         (HarmReason::Delay(Cause::Down), Some(component), _) => {
             format!(" because {}", describe_down_or_paused(component, findings))

@@ -21,12 +21,12 @@ use crate::protocol::interface::{
     CallEnd, DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, Output, Timer,
 };
 use crate::protocol::message::{HandoverId, HandoverSide, Message};
-use crate::protocol::options::WhenCongested;
+use crate::protocol::options::{Delivery, WhenCongested};
 use crate::protocol::parts::{Part, Parts};
 use crate::units::Span;
 
-/// A peer that works alone, and has answered two probes, has had time to send the faxes that it
-/// shares with this server. Further probes come this many times less often.
+/// A cut-off peer that may work alone soon sends the faxes that it shares with this server, so that
+/// a takeover gains little. It is probed this many times less often, which leaves callers the lines.
 const CUT_OFF_PROBE_BACKOFF: u64 = 3;
 
 /// This server's view of one peer.
@@ -235,6 +235,7 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.is_overdue &= previous == Reachability::Lan;
         peer.has_yet_to_vouch &= !vouches;
         peer.was_cut_off = false;
+        peer.bypass.allow();
         self.server.isolation.set_hears_no_peer(false);
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {
@@ -346,14 +347,16 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.was_cut_off |= current == Reachability::Pstn;
         let is_dead = current == Reachability::Dead;
         peer.probe_pending &= is_dead;
+        let works_alone = self.is_replicating() && self.settings.accept_one_copy;
+        let backoff = check_after * if works_alone { CUT_OFF_PROBE_BACKOFF - 1 } else { 0 };
         if current == previous && !is_dead {
-            if self.is_replicating() && self.settings.accept_one_copy {
-                let span = check_after * CUT_OFF_PROBE_BACKOFF;
+            if works_alone {
+                let span = check_after + backoff;
                 self.out.put(Output::Arm { timer: Timer::Silence(id), span });
             }
             return;
         }
-        let span = if is_dead { check_after } else { self.staggered(check_after) };
+        let span = if is_dead { check_after } else { self.staggered(check_after) + backoff };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if current != previous {
             let medium = (!is_dead).then_some(Medium::Pstn);
@@ -385,19 +388,22 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the diagnosis after probes could not be dialled for `check-after`. A server whose
     /// lines are only busy keeps waiting for one. A server that cannot call at all has to go by the
-    /// missing heartbeats, unless it hears no peer and so may itself be cut off.
+    /// missing heartbeats, unless it hears no peer and so may itself be cut off. Nor does it guess if
+    /// a wrong takeover would break `at-most-once`, because a whole LAN of peers may be cut off.
     pub(super) fn on_modem_diagnosed(&mut self, diagnosis: DiagnosisResult) {
         if !diagnosis.unusable.has(Part::Unit) && diagnosis.free.lines_in_all > 0 {
             return;
         }
         let (check_after, silence_timeout) =
             (self.settings.check_after, self.settings.silence_timeout());
-        let hears_peers = self.has_peer_on_lan();
+        let forbids_duplicates =
+            self.is_replicating() && self.settings.delivery == Delivery::AtMostOnce;
+        let trusts_silence = self.has_peer_on_lan() && !forbids_duplicates;
         for index in 0..self.server.peers.len() {
             let peer = &mut self.server.peers[index];
             let is_dead = match peer.reachability {
                 Reachability::Silent(probes) => {
-                    hears_peers && silence_timeout * u64::from(probes) >= check_after
+                    trusts_silence && silence_timeout * u64::from(probes) >= check_after
                 }
                 Reachability::Dead => true,
                 Reachability::Lan | Reachability::Pstn => false,

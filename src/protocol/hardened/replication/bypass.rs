@@ -4,6 +4,9 @@
 //! The peer distrusts the record if it has found the owner alive but cut off. It may be too late to
 //! find that out, so under `at-most-once` the owner first announces the *bypass* in a call, and waits
 //! for the acknowledgement. One announcement covers all faxes, until the peer has caught up.
+//!
+//! A peer that has meanwhile taken over faxes of the announcing server does not acknowledge, because
+//! that server would go on to send them too.
 
 use std::fmt;
 
@@ -24,10 +27,18 @@ pub(in super::super) struct Bypass {
     sent: u32,
     acknowledged: u32,
     received: u32,
+    /// This server has taken over a fax without the peer's vote, and has not heard it on the LAN since.
+    #[serde(default)]
+    is_refused: bool,
 }
 
 impl Bypass {
-    pub(in super::super) const NONE: Self = Self { sent: 0, acknowledged: 0, received: 0 };
+    pub(in super::super) const NONE: Self =
+        Self { sent: 0, acknowledged: 0, received: 0, is_refused: false };
+
+    pub(in super::super) const fn allow(&mut self) {
+        self.is_refused = false;
+    }
 
     const fn is_announced(self) -> bool {
         self.sent % 2 == 1
@@ -91,6 +102,18 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Keeps the peers that were `absent` from a takeover from committing without this server. Without
+    /// `accept-one-copy`, they need the vote of a server that knows of the takeover anyway.
+    pub(super) fn refuse_bypasses(&mut self, absent: &[Member]) {
+        if self.settings.accept_one_copy && self.settings.delivery == Delivery::AtMostOnce {
+            for member in absent {
+                if let Some(peer) = self.peer(member.id) {
+                    peer.bypass.is_refused = true;
+                }
+            }
+        }
+    }
+
     fn arm_bypass_timer(&mut self) {
         let timer = Timer::custom(None, &ReplicationTimer::Bypass);
         self.out.put(Output::Arm { timer, span: self.settings.confirm_after });
@@ -120,6 +143,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(in super::super) fn on_bypass_message(&mut self, sender: ServerId, message: BypassMessage) {
         let Some(PeerState { bypass, .. }) = self.peer(sender) else { return };
         match message {
+            BypassMessage::Announce(number) if bypass.is_refused && number > bypass.received => {}
             BypassMessage::Announce(number) => {
                 bypass.received = bypass.received.max(number);
                 if bypass.is_granted_to_peer() {

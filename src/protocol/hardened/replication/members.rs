@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::super::Settings;
-use super::super::peers::Reachability;
 use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
@@ -182,16 +181,9 @@ impl Ownership {
             _ => {
                 self.members.iter().any(counts)
                     || peers.iter().all(PeerState::is_dead)
-                    || settings.accept_one_copy && self.is_cut_off(peers)
+                    || settings.accept_one_copy && !peers.iter().any(PeerState::is_on_lan)
             }
         }
-    }
-
-    /// Returns whether no peer is on the LAN, and those with a copy have been probed.
-    fn is_cut_off(&self, peers: &[PeerState]) -> bool {
-        let is_unprobed =
-            |id| matches!(peers::reachability(peers, id), Some(Reachability::Silent(_)));
-        !peers.iter().any(PeerState::is_on_lan) && !self.outdated_holders().any(is_unprobed)
     }
 
     /// Returns whether a drained member has left with a copy, and has not heard that the fax is

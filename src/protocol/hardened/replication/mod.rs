@@ -249,13 +249,13 @@ impl<O: Outbox> StepContext<'_, O> {
                 };
                 let is_stalled = replica.needs_verification()
                     || !replica.has_document && !replica.phase().is_over();
-                let could_replace_mirror = replica.has_document && self.has_peer_on_lan();
+                // A server that hears no peer works alone, whatever has become of the mirror.
+                let could_replace_mirror =
+                    self.has_peer_on_lan() && (replica.has_document || !is_known_cut_off);
                 is_stalled
                     || !is_dead
                         && member.may_hold()
-                        && (!is_known_cut_off
-                            || could_replace_mirror
-                            || !self.is_committed(replica.id))
+                        && (could_replace_mirror || !self.is_committed(replica.id))
             }
         })
     }

@@ -204,6 +204,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let may_be_outdated = self.server.replicas.get(id).is_some_and(|replica| {
             replica.record.term != Term::NONE && self.may_have_missed_commit(replica, &absent)
         });
+        self.refuse_bypasses(&absent);
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         replica.is_verified |= claim.has_verified_witness;
         // A late vote may echo a first term that this server has withdrawn.

@@ -46,6 +46,33 @@ fn dropped_calls_fail_the_binomial_share_of_faxes_under_every_policy() {
     }
 }
 
+#[test]
+fn server_without_a_modem_takes_nothing_back_from_live_peers() {
+    for accepts in [false, true] {
+        let options = format!("--set settings.hardened.accept-one-copy={accepts}");
+        assert_meets("link-and-modem-fail", &options, &["doubled == 0", "delivered == 10"]);
+    }
+}
+
+#[test]
+fn cut_off_server_that_was_taken_for_dead_does_not_resume_alone() {
+    for fault in ["--set faults.2.hangs=true", "--set faults.2.part=s1.unit"] {
+        for servers in [2, 3] {
+            for second in (60..=130).step_by(7) {
+                let options = format!(
+                    "--set s.count={servers} \
+                     --set faults.2.at={second}s --set faults.2.repair-after=100s {fault}"
+                );
+                assert_meets(
+                    "cut-off-and-silent",
+                    &options,
+                    &["doubled == 0", "lost == 0", "in_flight == 0"],
+                );
+            }
+        }
+    }
+}
+
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
 #[test]
 fn declined_offers_keep_no_caller_out() {
