@@ -10,8 +10,8 @@
 //! - They ring during a batch. The faxes that queue up during an outage are a batch too, so repairs
 //!   come after the last caller.
 //! - Lines are so short that `ideal-pool`, which wastes none, blocks as many.
-//! - Servers have separate numbers, and at least a third of them take faxes but cannot send them. The
-//!   baselines then keep the other servers' lines free by leaving faxes until the repair. This is no
+//! - Both baselines keep lines free by leaving faxes until the callers have gone. Each fax that
+//!   `hardened` sends meanwhile, beyond those of the better baseline, excuses one caller. This is no
 //!   excuse for a second copy.
 
 use std::fmt::Write;
@@ -22,9 +22,13 @@ use faxsim::simulation;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-/// Harm in the first runs counts if the second, with new seeds, confirm it.
+/// Harm in the first run counts if new seeds confirm it. Among thousands of cases, twenty runs alone
+/// would show a difference of 10 % by chance.
 const SCREENING_SEEDS: Range<u64> = 1..2;
 const CONFIRMING_SEEDS: Range<u64> = 100..120;
+const DECIDING_SEEDS: Range<u64> = 1_000..1_100;
+
+const ALL_CALLERS: f64 = f64::INFINITY;
 
 const CONVENTIONAL: &[&str] = &["rules=conventional"];
 const PATENT: &[&str] = &["rules=patent"];
@@ -38,8 +42,6 @@ struct Site {
     /// The parts to fail, one of each kind. The first server has the heavy sender, if there is one.
     parts: Vec<String>,
     has_callers_during_batch: bool,
-    /// The parts whose failure meets the third condition.
-    overloading_parts: Vec<String>,
 }
 
 impl Site {
@@ -55,12 +57,7 @@ impl Site {
             random.random_bool(0.5),
             random.random_bool(0.7),
         );
-        let mut site = Self {
-            text,
-            parts: vec!["campus".into()],
-            has_callers_during_batch: false,
-            overloading_parts: Vec::new(),
-        };
+        let mut site = Self { text, parts: vec!["campus".into()], has_callers_during_batch: false };
         site.add_servers(&mut random, servers, lines);
         site.add_traffic(&mut random, servers * lines);
         site
@@ -113,16 +110,6 @@ impl Site {
             let kinds = ["", ".unit", ".storage", ".imaging", ".line"];
             self.parts.extend(kinds.map(|kind| format!("{server}{kind}")));
         }
-        for part in &self.parts {
-            let stops_sending = match part.rsplit(['.', '-']).next() {
-                Some("unit" | "imaging") => servers <= 3,
-                Some("trunk") => part != "campus-trunk",
-                _ => false,
-            };
-            if stops_sending && number.is_empty() {
-                self.overloading_parts.push(part.clone());
-            }
-        }
     }
 
     /// Adds an hour of traffic. A line carries about 50 faxes an hour.
@@ -146,8 +133,6 @@ impl Site {
                 (steady(random.random_range(3..=10)), random.random_range(0..=2));
             let _ =
                 writeln!(self.text, "[[traffic]]\nfrom = 'far'\nredials = {redials}\n{incoming}");
-        } else {
-            self.overloading_parts.clear();
         }
     }
 
@@ -163,6 +148,7 @@ impl Site {
 #[derive(Clone, Copy, Debug, Default)]
 struct Service {
     offered_outgoing: f64,
+    sent: f64,
     undelivered_outgoing: f64,
     undelivered: f64,
     blocked_callers: f64,
@@ -184,6 +170,7 @@ fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
             metric.expect("the metric exists").value.unwrap_or_default()
         };
         service.offered_outgoing += value("outgoing.offered") / runs;
+        service.sent += value("outgoing.delivered") / runs;
         service.undelivered_outgoing +=
             (value("outgoing.offered") - value("outgoing.delivered")) / runs;
         service.undelivered += (value("offered") - value("delivered")) / runs;
@@ -201,19 +188,17 @@ fn is_clearly_above(value: f64, baseline: f64) -> bool {
 
 impl Service {
     /// Returns the respects in which this is clearly worse than `baseline`.
-    fn harms(self, baseline: Self, excuses_callers: bool) -> [bool; 3] {
+    fn harms(self, baseline: Self, excused_callers: f64) -> [bool; 3] {
         // Losing a backlog is not clearing it.
         let is_slower = is_clearly_above(self.backlog_minutes, baseline.backlog_minutes)
             && baseline.undelivered_outgoing < baseline.offered_outgoing / 10.0
             && !is_clearly_above(baseline.undelivered_outgoing, self.undelivered_outgoing);
-        if excuses_callers {
-            let sends_fewer =
-                is_clearly_above(self.undelivered_outgoing, baseline.undelivered_outgoing);
-            return [sends_fewer, false, is_slower];
-        }
+        let sends_fewer =
+            is_clearly_above(self.undelivered_outgoing, baseline.undelivered_outgoing);
         [
-            is_clearly_above(self.undelivered, baseline.undelivered),
-            is_clearly_above(self.blocked_callers, baseline.blocked_callers),
+            is_clearly_above(self.undelivered - excused_callers, baseline.undelivered)
+                || excused_callers > 0.0 && sends_fewer,
+            is_clearly_above(self.blocked_callers - excused_callers, baseline.blocked_callers),
             is_slower,
         ]
     }
@@ -224,15 +209,15 @@ fn find_harm(
     text: &str,
     policy: &[&str],
     baselines: &[&[&str]],
-    excuses_callers: bool,
+    excused_callers: f64,
 ) -> Option<String> {
     let (mut harms, mut description) = ([true; 3], String::new());
-    for seeds in [SCREENING_SEEDS, CONFIRMING_SEEDS] {
+    for seeds in [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEEDS] {
         let service = measure(text, policy, seeds.clone());
         description = format!("{service:.1?}");
         for baseline in baselines {
             let other = measure(text, baseline, seeds.clone());
-            for (is_harmed, is_worse) in harms.iter_mut().zip(service.harms(other, excuses_callers))
+            for (is_harmed, is_worse) in harms.iter_mut().zip(service.harms(other, excused_callers))
             {
                 *is_harmed &= is_worse;
             }
@@ -251,6 +236,13 @@ fn is_short_of_lines(text: &str, policy: &[&str]) -> bool {
     ideal > 1.0 && !is_clearly_above(hardened, ideal)
 }
 
+/// Returns the outgoing faxes that `hardened` sends while callers ring, beyond those of either baseline.
+fn additional_faxes(text: &str) -> f64 {
+    let [hardened, patent, conventional] = [ONE_COPY, PATENT, CONVENTIONAL]
+        .map(|policy| measure(text, &[policy, &["length=1h"]].concat(), CONFIRMING_SEEDS).sent);
+    (hardened - patent.max(conventional)).max(0.0)
+}
+
 /// Returns the share of the cases that have the trade-off.
 fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> f64 {
     let (mut cases, mut excused, mut harmed) = (0, 0, 0);
@@ -258,16 +250,18 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
         let site = Site::generate(seed);
         for part in [None].into_iter().chain(site.parts.iter().map(Some)) {
             let text = site.with_failure(part);
-            let mut has_trade_off = site.has_callers_during_batch
-                || policy == ONE_COPY
-                    && part.is_some_and(|part| site.overloading_parts.contains(part));
-            let mut harm = find_harm(&text, policy, baselines, has_trade_off);
-            if harm.is_some() && is_short_of_lines(&text, policy) {
-                has_trade_off = true;
-                harm = find_harm(&text, policy, baselines, has_trade_off);
+            let mut excused_callers = if site.has_callers_during_batch { ALL_CALLERS } else { 0.0 };
+            let mut harm = find_harm(&text, policy, baselines, excused_callers);
+            if harm.is_some() && !site.has_callers_during_batch {
+                if is_short_of_lines(&text, policy) {
+                    excused_callers = ALL_CALLERS;
+                } else if policy == ONE_COPY {
+                    excused_callers = additional_faxes(&text);
+                }
+                harm = find_harm(&text, policy, baselines, excused_callers);
             }
             cases += 1;
-            excused += u32::from(has_trade_off);
+            excused += u32::from(excused_callers > 0.0);
             if let Some(harm) = harm {
                 harmed += 1;
                 println!("# site {seed}, failure of {part:?}: {harm}\n{text}");
@@ -280,7 +274,7 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
 }
 
 const FEW_SITES: Range<u64> = 0..10;
-const MANY_SITES: Range<u64> = 30_000..30_300;
+const MANY_SITES: Range<u64> = 60_000..60_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
