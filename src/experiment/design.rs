@@ -78,31 +78,52 @@ impl Design {
         baseline: usize,
         metrics: &[&str],
     ) -> Result<Self, StudyError> {
+        Self::of_files(&[("", source)], variations, rules, baseline, metrics)
+    }
+
+    /// Like [`Self::new`]. If there are several named `files`, each variation names one of them.
+    pub(crate) fn of_files(
+        files: &[(&str, Source<'_>)],
+        variations: Vec<Variation>,
+        rules: &[&str],
+        baseline: usize,
+        metrics: &[&str],
+    ) -> Result<Self, StudyError> {
         let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
-        let load_variation = |variation: &Variation| {
-            let load_with_policy = |policy| -> Result<_, ScenarioError> {
-                let policy_option = format!("rules={policy}");
-                let set = variation.set.iter().cloned().chain([policy_option]).collect();
+        let rules = rules.iter().map(|&policy| policy.to_owned()).collect();
+        let mut plan = StudyPlan { variations, rules, baseline, metrics: Vec::new(), batches: 1 };
+        // The first variation of each file shows which metrics there are.
+        let (mut scenarios, mut samples, mut sampled_files) =
+            (Vec::new(), Vec::new(), BTreeSet::new());
+        for (index, variation) in plan.variations.iter().enumerate() {
+            let file =
+                files.iter().find(|(name, _)| files.len() > 1 && variation.file() == Some(name));
+            let (name, source) = *file.unwrap_or(&files[0]);
+            let mut by_policy = Vec::new();
+            for policy in 0..plan.rules.len() {
+                let mut set = variation.set[usize::from(file.is_some())..].to_vec();
+                set.push(format!("rules={}", plan.policy(index, policy)));
                 let mut scenario = parse_with_overrides(source, set)?;
                 // A run produces a parameterized metric, such as `within(10 min)`, only if its
                 // scenario lists that metric.
                 scenario.study.metrics = Some(metrics.clone());
-                Ok(scenario)
-            };
-            rules.iter().map(load_with_policy).collect()
-        };
-        let scenarios: Vec<Vec<_>> =
-            variations.iter().map(load_variation).collect::<Result<_, _>>()?;
-        let (mut metrics, metric_names) = match scenarios.first() {
-            Some(first) => resolve_metrics(metrics, first)?,
-            None => Default::default(),
+                by_policy.push(scenario);
+            }
+            if sampled_files.insert(name) {
+                samples.extend_from_slice(&by_policy);
+            }
+            scenarios.push(by_policy);
+        }
+        let (mut metrics, metric_names) = if scenarios.is_empty() {
+            Default::default()
+        } else {
+            resolve_metrics(metrics, &samples)?
         };
         for metric in &mut metrics {
             metric.exact = analytic_values(&metric.name, &scenarios);
         }
-        let rules = rules.iter().map(|&policy| policy.to_owned()).collect();
         let requested_count = metrics.len();
-        let plan = StudyPlan { variations, rules, baseline, metrics, batches: 1 };
+        plan.metrics = metrics;
         Ok(Self {
             plan,
             metric_names,

@@ -31,6 +31,30 @@ struct Cell {
     autocorrelation: SuccessiveDifferences,
 }
 
+/// The paired differences between any two alternatives, by metric.
+pub(crate) struct PairedRuns(Vec<PairedSample>);
+
+impl PairedRuns {
+    pub(crate) fn new(metric_count: usize) -> Self {
+        Self(vec![PairedSample::default(); metric_count])
+    }
+
+    /// Adds one run of each alternative. A row has the values of all metrics, and then their weights.
+    pub(crate) fn add(&mut self, own: &[Option<f64>], other: &[Option<f64>]) {
+        let metric_count = self.0.len();
+        for (metric, sample) in self.0.iter_mut().enumerate() {
+            let [own, other] = [own, other].map(|row| {
+                Some(Observation { value: row[metric]?, weight: row[metric_count + metric] })
+            });
+            sample.add(own, other);
+        }
+    }
+
+    pub(crate) fn differences(&self) -> Vec<Moments> {
+        self.0.iter().map(PairedSample::difference).collect()
+    }
+}
+
 impl Findings {
     /// Creates empty statistics for `plan`.
     pub fn new(plan: StudyPlan) -> Self {

@@ -22,6 +22,8 @@ pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 const HARM_METRICS: [&str; 7] =
     ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
 
+const LOAD_BALANCE_PREFIXES: [&str; 3] = ["jain.", "cv.carried", "max_to_mean.carried"];
+
 /// The indices of a finding's variation, policy and metric, in that order.
 pub(crate) type FindingIndex = [usize; 3];
 
@@ -41,7 +43,7 @@ pub(crate) struct Conclusion {
     pub(crate) comparison: Option<Comparison>,
 }
 
-/// How the other policies compare with the baseline.
+/// How the other policies compare with the baseline, for `findings.comparison` in JSON.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Comparison {
     /// A policy is significantly better. `at` is the finding that shows this best, chosen by these
@@ -54,14 +56,15 @@ pub(crate) enum Comparison {
     /// 5. It has the best mean.
     ///
     /// `worse` lists the findings in which the same policy is significantly worse.
-    Better { at: FindingIndex, worse: Vec<FindingIndex> },
+    Better {
+        at: FindingIndex,
+        worse: Vec<FindingIndex>,
+    },
     /// No policy that can be recommended is significantly better anywhere, but these findings
     /// differ significantly from the baseline. Each is worse, belongs to the idealised policy, or
     /// has a metric without a preferred direction.
     Different(Vec<FindingIndex>),
-    /// No difference is significant. Holds `(metric index, replications)` for the metric whose
-    /// difference would become significant with the fewest replications, if that can be estimated.
-    NotSignificant(Option<(usize, f64)>),
+    NotSignificant,
     /// Every run of every variation had the same results under all policies.
     Identical,
 }
@@ -76,11 +79,16 @@ pub(crate) struct FindingsTable<'a> {
 
 impl<'a> FindingsTable<'a> {
     pub(crate) fn get(&self, index: FindingIndex) -> &'a Finding {
-        let finding = self.findings.iter().find(|it| it.at == index);
+        // A study lists its findings by variation, metric and policy. A caller of the library may not.
+        let [variation, policy, metric] = index;
+        let usual = self
+            .findings
+            .get((variation * self.plan.metrics.len() + metric) * self.plan.rules.len() + policy);
+        let finding = usual.into_iter().chain(self.findings).find(|finding| finding.at == index);
         finding.expect("every variation, policy and metric has a finding")
     }
 
-    fn for_metric(&self, metric: usize) -> impl Iterator<Item = &'a Finding> + Clone {
+    pub(crate) fn for_metric(&self, metric: usize) -> impl Iterator<Item = &'a Finding> + Clone {
         self.findings.iter().filter(move |it| it.at[2] == metric)
     }
 
@@ -116,6 +124,27 @@ impl<'a> FindingsTable<'a> {
             study_metric.better.is_none() || study_metric.name == "jain.carried",
             metric,
         )
+    }
+
+    /// Returns the metrics that have a preferred direction, most severe first.
+    pub(crate) fn directed_metrics(&self) -> Vec<usize> {
+        let metrics = &self.plan.metrics;
+        let mut indices: Vec<_> =
+            (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect();
+        indices.stable_sort_by_key(|&index| {
+            let (rank, is_minor, _) = self.severity_key(index);
+            (
+                harm_rank(&metrics[index].name.replace("undelivered", "refused")).unwrap_or(rank),
+                is_minor,
+            )
+        });
+        indices
+    }
+
+    /// Returns whether `metric` says how evenly the servers share the work, and not how faxes fare.
+    pub(crate) fn is_load_balance(&self, metric: usize) -> bool {
+        let name = &self.plan.metrics[metric].name;
+        LOAD_BALANCE_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
     }
 
     /// Returns the first finding with the worst mean of `metric`, among the variations for which
@@ -232,15 +261,19 @@ impl<'a> FindingsTable<'a> {
         {
             return Comparison::Identical;
         }
-        let replications_by_metric =
-            non_baseline_findings().filter_map(|it| Some((it.at[2], replications_needed(it)?)));
-        Comparison::NotSignificant(
-            replications_by_metric.min_by(|first, other| first.1.total_cmp(&other.1)),
-        )
+        Comparison::NotSignificant
     }
 }
 
 impl Conclusion {
+    /// Returns the metric in which a policy beats the baseline in the worst variation.
+    pub(crate) fn winning_metric(&self) -> Option<usize> {
+        let Some(Comparison::Better { at: [variation, _, metric], .. }) = self.comparison else {
+            return None;
+        };
+        (variation == self.worst_variation).then_some(metric)
+    }
+
     pub(crate) fn new(table: FindingsTable<'_>) -> Self {
         let worst = table.worst_findings();
         let (variation, near_worst) = table.worst_variation(&mut worst.iter().map(|at| at[2]));
@@ -259,16 +292,6 @@ pub(crate) fn is_significant(finding: &Finding) -> bool {
     finding
         .difference
         .is_some_and(|it| matches!(it.verdict, PairedVerdict::More | PairedVerdict::Less))
-}
-
-/// Estimates the number of replications at which a difference of the observed size would be
-/// significant. The confidence interval must shrink until it excludes zero, and halving its width
-/// takes four times as many replications. Returns `None` if no difference was observed.
-fn replications_needed(finding: &Finding) -> Option<f64> {
-    let difference = finding.difference.filter(|it| it.value.abs() > 0.0)?;
-    let Interval { low, high } = difference.interval?;
-    let shrink_factor = ((high - low) / 2.0 / difference.value.abs()).max(1.0);
-    Some(shrink_factor * shrink_factor * finding.mean?.count as f64)
 }
 
 /// Returns the metric's value if it is the same in every run of all `findings`.

@@ -192,6 +192,8 @@ pub(crate) struct Impact {
     /// The outage that the figures describe. `targets` may come from other outage times.
     pub(crate) outage: Window,
     pub(crate) faxes: HarmEstimates,
+    /// The same counts in each run, including the faxes that suffer without the failure.
+    pub(crate) totals: Vec<[f32; HarmEstimates::NAMES.len()]>,
     /// The mean number of received faxes that the outage keeps from their readers.
     pub(crate) unreadable: f64,
     /// The directions in which no fax gets through for the whole outage.
@@ -213,6 +215,8 @@ pub(crate) struct Impact {
     pub(crate) targets: Vec<TargetResult>,
     /// The start of an outage at which a target is missed, if none is missed in `outage`.
     pub(crate) missed_only_at: Option<Time>,
+    /// If this is the worst of several outage times, the impact at each of them.
+    pub(crate) by_time: Vec<Self>,
 }
 
 impl Impact {

@@ -48,6 +48,8 @@ pub enum Better {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MetricSpec {
     pub(crate) metric: Metric,
+    /// The words for the metric in headings and sentences, with the placeholder of its name.
+    pub(crate) title: &'static str,
     pub(crate) kind: ValueKind,
     /// The preferred direction, if there is one.
     pub(crate) better: Option<Better>,

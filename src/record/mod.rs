@@ -6,6 +6,7 @@
 //! part, such as a line, hands a job over to a peer. That server is the requester, and the peer is
 //! the helper.
 
+pub(crate) mod alternatives;
 pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
@@ -13,9 +14,12 @@ pub(crate) mod decision;
 pub(crate) mod designs;
 pub(crate) mod events;
 pub(crate) mod failover;
+pub(crate) mod failure_changes;
+pub(crate) mod file_changes;
 pub(crate) mod findings;
 pub(crate) mod load_balance;
 pub mod metrics;
+pub(crate) mod ranking;
 mod results;
 pub mod revision;
 pub(crate) mod service;

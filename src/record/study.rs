@@ -11,6 +11,9 @@ use crate::statistics::significance::Difference;
 #[deprecated]
 pub use crate::compat::record_study::*;
 
+/// Starts the name and the first override of each variation in a study of several files.
+pub(crate) const FILE_PREFIX: &str = "file=";
+
 /// A set of overrides that some runs apply to the scenario file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variation {
@@ -21,6 +24,12 @@ pub struct Variation {
 }
 
 impl Variation {
+    /// Returns the variation's scenario file, if the study compares several.
+    pub(crate) fn file(&self) -> Option<&str> {
+        // A table replaces a part that is called `file`.
+        self.set.first()?.strip_prefix(FILE_PREFIX).filter(|name| !name.ends_with('}'))
+    }
+
     /// Returns the overrides that the study varies, as `(path, value)`. These are the ones that
     /// also appear in the variation's name, which has the form `path=value, path=value`.
     pub fn varied(&self) -> impl Iterator<Item = (&str, &str)> {
@@ -85,6 +94,28 @@ impl StudyPlan {
         if all_same { first.varied().map(|(path, _)| path).collect() } else { Vec::new() }
     }
 
+    /// Returns the policy that a variation runs in place `policy`. A file may bring its own.
+    pub(crate) fn policy(&self, variation: usize, policy: usize) -> &str {
+        let variation = &self.variations[variation];
+        let own = variation.set.iter().find_map(|option| option.strip_prefix("rules="));
+        own.filter(|_| variation.file().is_some()).unwrap_or(&self.rules[policy])
+    }
+
+    /// Returns every policy that the study runs.
+    pub(crate) fn policies(&self) -> Vec<&str> {
+        let mut policies: Vec<_> = self.rules.iter().map(String::as_str).collect();
+        for own in (0..self.variations.len()).map(|variation| self.policy(variation, 0)) {
+            if !policies.contains(&own) {
+                policies.push(own);
+            }
+        }
+        policies
+    }
+
+    pub(crate) fn compares_files(&self) -> bool {
+        self.variations.iter().any(|variation| variation.file().is_some())
+    }
+
     /// Returns the name of the baseline policy.
     pub fn baseline(&self) -> &str {
         &self.rules[self.baseline]
@@ -108,26 +139,35 @@ pub struct SweepAxis {
     pub values: Vec<f64>,
 }
 
+impl SweepAxis {
+    /// Reads `texts` as numbers in one unit, in any order.
+    pub(super) fn parse(path: &str, texts: &[&str]) -> Option<Self> {
+        let (mut values, mut common_unit) = (Vec::new(), None);
+        for text in texts {
+            let unit = text.trim_start_matches(|symbol: char| {
+                symbol.is_ascii_digit() || ".-".contains(symbol)
+            });
+            values.push(text[..text.len() - unit.len()].parse().ok()?);
+            if *common_unit.get_or_insert(unit) != unit || unit.contains('=') {
+                return None;
+            }
+        }
+        Some(Self { path: path.to_owned(), unit: common_unit?.to_owned(), values })
+    }
+}
+
 impl StudyPlan {
     /// Returns the swept quantity, if the variations are ascending values of one quantity in one
     /// unit.
     pub fn scale(&self) -> Option<SweepAxis> {
-        let parsed = self.variations.iter().map(|variation| {
-            let (path, value) = variation.name.split_once('=')?;
-            let number_end = value.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-');
-            let (number, unit) = value.split_at(number_end.unwrap_or(value.len()));
-            Some((path, number.parse::<f64>().ok()?, unit))
-        });
-        // Each point is `(path, number, unit)`.
-        let points: Vec<_> = parsed.collect::<Option<_>>()?;
-        let (path, _, unit) = *points.first()?;
-        let is_one_quantity = points.iter().all(|it| (it.0, it.2) == (path, unit));
-        let is_ascending = points.len() > 1 && points.windows(2).all(|pair| pair[0].1 < pair[1].1);
-        (is_one_quantity && is_ascending && !unit.contains('=')).then(|| SweepAxis {
-            path: path.to_owned(),
-            unit: unit.to_owned(),
-            values: points.iter().map(|it| it.1).collect(),
-        })
+        let (path, _) = self.variations.first()?.name.split_once('=')?;
+        let values = self
+            .variations
+            .iter()
+            .map(|variation| variation.name.strip_prefix(path)?.strip_prefix('='));
+        let axis = SweepAxis::parse(path, &values.collect::<Option<Vec<_>>>()?)?;
+        (axis.values.len() > 1 && axis.values.is_sorted_by(|first, second| first < second))
+            .then_some(axis)
     }
 }
 

@@ -5,20 +5,26 @@
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
 
+use std::collections::BTreeMap;
 use std::io;
 
 use anstyle::Style;
 
-use super::conclusion::{StudySummary, prose_term};
+use super::conclusion::RANKING_HEADINGS;
 use super::csv::text_cell;
 use super::format;
 use super::format::policy_name;
 use super::json::round_portably;
 pub use super::json::verdict_name;
+use super::metric_labels::{direction_hint, prose_term};
 use super::tables::render_table;
 use crate::ordering::StableSort as _;
+use crate::record::alternatives::{Alternative, Dimension};
+use crate::record::conclusion::FindingsTable;
 pub use crate::record::conclusion::constant_value;
+use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{Better, population_suffix};
+use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
@@ -50,25 +56,34 @@ fn table_verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'stat
 /// metrics without a preferred direction, and "not told apart" means not significant.
 pub const VERDICT_NAMES: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
 
-/// Renders the study's conclusion, which precedes the tables.
-pub(crate) fn headline(plan: &StudyPlan, findings: &[Finding]) -> String {
-    let (bold, [result, details]) =
-        (Style::new().bold(), StudySummary::new(plan, findings).sentences());
-    format!("{bold}{result}{bold:#}\n{details}\n\n")
+/// Renders the study's conclusion, its ranking and the `changes` between its files.
+pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> String {
+    const MAX_RANKS: usize = 12;
+    let (bold, [result, details]) = (Style::new().bold(), study.sentences(changes));
+    let mut text = format!("{bold}{result}{bold:#}\n{details}\n\n");
+    let rows = study.ranking_rows(study.main(study.subject), MAX_RANKS);
+    if rows.len() > 2 {
+        text = text + &render_table(RANKING_HEADINGS, |column| column == 0, rows, None) + "\n";
+    }
+    text.extend(changes.iter().map(FileChanges::to_text));
+    text
 }
 
-/// Renders one table per metric. If there are several policies, adds a count of how often each is
-/// better or worse than the baseline. Ends with a warning if consecutive batch means are
-/// correlated.
+/// Renders one table per metric. Ends with a warning if consecutive batch means are correlated.
 pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
+    render_tables(&RankedStudy::without_runs(FindingsTable { plan, findings }), false)
+}
+
+/// Like [`tables`], with the paired differences between variations if `pairs_variations` is set.
+pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> String {
+    let FindingsTable { plan, findings } = study.table;
+    let pairs_variations = pairs_variations && study.subject == Dimension::Variation;
     let mut text = String::new();
-    for (metric, study_metric) in plan.metrics.iter().enumerate() {
-        let metric_findings = findings.iter().filter(|finding| finding.at[2] == metric);
-        text += &metric_table(plan, study_metric, metric_findings);
+    for metric in 0..plan.metrics.len() {
+        text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }
-    if plan.rules.len() > 1 {
-        text += &verdict_counts_table(plan, findings);
+    if plan.rules.len() > 1 || pairs_variations {
         text += &legend();
     }
     text + &correlated_batches_warning(plan, findings)
@@ -87,7 +102,7 @@ fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String 
         return String::new();
     };
     let (variation, policy) =
-        (&plan.variations[*variation].name, policy_name(&plan.rules[*policy]));
+        (&plan.variations[*variation].name, policy_name(plan.policy(*variation, *policy)));
     let (metric, value) = (&plan.metrics[*metric].name, correlation.value);
     let others = match correlated.len() {
         1 => String::new(),
@@ -103,22 +118,15 @@ fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String 
 
 /// Renders the findings of one metric as a table, or as one line if the metric has the same value
 /// in every run.
-fn metric_table<'f>(
-    plan: &StudyPlan,
-    study_metric: &StudyMetric,
-    findings: impl Iterator<Item = &'f Finding>,
-) -> String {
+fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) -> String {
+    let (plan, study_metric) = (study.table.plan, &study.table.plan.metrics[metric]);
     let bold = Style::new().bold();
     let unit = match study_metric.unit {
         "1" => String::new(),
         unit => format!(" in {unit}{}", population_suffix(&study_metric.name)),
     };
-    let preference = match study_metric.better {
-        Some(Better::Less) => ": lower is better",
-        Some(Better::More) => ": higher is better",
-        None => "",
-    };
-    let findings: Vec<_> = findings.collect();
+    let preference = direction_hint(study_metric.better);
+    let findings: Vec<_> = study.table.for_metric(metric).collect();
     if let Some(value) = constant_value(&findings) {
         let [value, _] = format_estimate(value, None, "");
         return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", study_metric.name);
@@ -127,80 +135,55 @@ fn metric_table<'f>(
     let per_run = format::per_run_note(&study_metric.name);
     let mut text =
         format!("{bold}{}{bold:#}{unit}{preference}{term}{per_run}\n", study_metric.name);
-    let rows: Vec<_> = findings
-        .into_iter()
-        .map(|Finding { at, mean, difference, .. }| {
-            let [variation, policy, _] = *at;
-            let mean_cells = mean.as_ref().map_or_else(
-                || ["-".to_owned(), String::new()],
-                |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
-            );
-            let difference_cells =
-                difference.as_ref().map_or_else(Default::default, |difference| {
-                    format_estimate(difference.value, difference.interval.as_ref(), "+")
-                });
-            let verdict =
-                difference.as_ref().map(|it| table_verdict_label(it.verdict, study_metric.better));
-            let is_first_policy = policy == 0;
-            let variation =
-                if is_first_policy { plan.variations[variation].name.as_str() } else { "" };
-            let [mean_text, margin] = mean_cells;
-            let [difference_text, difference_margin] = difference_cells;
-            vec![
-                variation.to_owned(),
-                policy_name(&plan.rules[policy]).into_owned(),
-                mean_text,
-                margin,
-                difference_text,
-                difference_margin,
-                verdict.unwrap_or_default().to_owned(),
-            ]
-        })
-        .collect();
-    let verdict_heading = format!("vs {}", policy_name(plan.baseline()));
-    let is_single_policy = plan.rules.len() == 1;
-    // A single policy has no columns for the difference and the verdict.
-    let column_count = if is_single_policy { 4 } else { 7 };
-    let headings = ["variation", "policy", "mean", "", "difference", "", verdict_heading.as_str()];
-    let rows = rows.into_iter().map(|mut row| {
-        row.truncate(column_count);
-        row
-    });
+    let mut headings = ["variation", "policy", "mean", ""].map(str::to_owned).to_vec();
+    let mut rows = BTreeMap::new();
+    for &Finding { at: [variation, policy, _], mean, .. } in findings {
+        let member = Alternative { variation, policy };
+        let name = if policy == 0 { study.variation_name(variation) } else { "" };
+        let mut row = vec![name.to_owned(), study.policy_name(member)];
+        row.extend(mean.map_or_else(
+            || ["-".to_owned(), String::new()],
+            |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
+        ));
+        rows.insert(member, row);
+    }
+    let dimensions = [
+        (plan.rules.len() > 1).then_some(Dimension::Policy),
+        pairs_variations.then_some(Dimension::Variation),
+    ];
+    for rankings in dimensions.into_iter().flatten().map(|dimension| study.rankings(dimension)) {
+        let baseline = study.name(&rankings[0].group, rankings[0].group.baseline);
+        for ranking in rankings {
+            // `--only` can remove the usual baseline from a group.
+            let own_baseline = study.name(&ranking.group, ranking.group.baseline);
+            let note = if own_baseline == baseline {
+                String::new()
+            } else {
+                format!(" (vs {own_baseline})")
+            };
+            for gap in ranking.from_baseline.values().filter(|gap| gap.metric == metric) {
+                let row = rows.entry(gap.own).or_default();
+                row.resize(headings.len(), String::new());
+                row.extend(format_estimate(
+                    gap.difference.value,
+                    gap.difference.interval.as_ref(),
+                    "+",
+                ));
+                let verdict = table_verdict_label(gap.difference.verdict, study_metric.better);
+                let size =
+                    if gap.is_significant() && gap.is_negligible { ", but negligible" } else { "" };
+                row.push(format!("{verdict}{size}{note}"));
+            }
+        }
+        headings.extend(["difference".to_owned(), String::new(), format!("vs {baseline}")]);
+    }
     text += &render_table(
-        headings[..column_count].iter().copied(),
-        |column| [2, 4].contains(&column),
-        rows,
+        headings.iter().map(String::as_str),
+        |column| [2, 4, 7].contains(&column),
+        rows.into_values(),
         None,
     );
     text
-}
-
-/// Renders how often each policy gets each verdict against the baseline.
-fn verdict_counts_table(plan: &StudyPlan, findings: &[Finding]) -> String {
-    let bold = Style::new().bold();
-    let text = format!(
-        "{bold}Compared with {}{bold:#}, over all variations and metrics ({} {})\n",
-        policy_name(plan.baseline()),
-        plan.comparisons(),
-        if plan.comparisons() == 1 { "comparison" } else { "comparisons" },
-    );
-    let policies = plan.rules.iter().enumerate().filter(|(policy, _)| *policy != plan.baseline);
-    let count = |policy: usize, label: &str| {
-        let policy_findings = findings.iter().filter(|finding| finding.at[1] == policy);
-        let labels = policy_findings.filter_map(|finding| {
-            let verdict = finding.difference.as_ref()?.verdict;
-            Some(table_verdict_label(verdict, plan.metrics[finding.at[2]].better))
-        });
-        labels.filter(|candidate| *candidate == label).count()
-    };
-    let has_identical = (0..plan.rules.len()).any(|policy| count(policy, IDENTICAL_LABEL) > 0);
-    let columns = || VERDICT_LABELS.into_iter().chain(has_identical.then_some(IDENTICAL_LABEL));
-    let rows = policies.map(|(policy, name)| {
-        let counts = columns().map(|label| count(policy, label).to_string());
-        std::iter::once(policy_name(name).into_owned()).chain(counts).collect()
-    });
-    let headings = std::iter::once("policy").chain(columns());
-    text + &render_table(headings, |column| column > 0, rows, None)
 }
 
 /// Explains how to read the intervals and differences.
@@ -208,7 +191,7 @@ fn legend() -> String {
     let percent = DEFAULT_CONFIDENCE * 100.0;
     format!(
         "± covers a {percent} % confidence interval: individual for means, joint for differences \
-         (Bonferroni).\nDifferences are paired: in each replication, all policies get the same traffic, pages and faults.\n"
+         (Bonferroni).\nDifferences are paired: in each replication, all alternatives get the same random numbers.\n"
     )
 }
 
@@ -275,14 +258,14 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
         let [difference_low, difference_high] = bounds(difference.and_then(|it| it.interval));
         let cells = [
             plan.variations[variation].name.as_str(),
-            &plan.rules[policy],
+            plan.policy(variation, policy),
             name,
             unit,
             &mean.map_or(0, |mean| mean.count).to_string(),
             &cell(mean.map(|mean| mean.value)),
             &low,
             &high,
-            plan.baseline(),
+            plan.policy(variation, plan.baseline),
             &cell(difference.map(|it| it.value)),
             &difference_low,
             &difference_high,
@@ -296,9 +279,42 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
     Ok(out.flush()?)
 }
 
+pub(crate) const DIFFERENCES_HEADER: &str = "variation,rules,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
+
+/// Writes the paired differences between variations as CSV.
+pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
+    let (plan, mut out) = (study.table.plan, csv::Writer::from_writer(out));
+    let paths = plan.varied();
+    out.write_record(DIFFERENCES_HEADER.split(',').chain(paths.iter().copied()))?;
+    for gap in study
+        .rankings(Dimension::Variation)
+        .iter()
+        .flat_map(|ranking| ranking.from_baseline.values())
+    {
+        let (Alternative { variation, policy }, metric) = (gap.own, &plan.metrics[gap.metric]);
+        let (low, high) =
+            gap.difference.interval.map(|interval| (interval.low, interval.high)).unzip();
+        let cells = [
+            plan.variations[variation].name.as_str(),
+            plan.policy(variation, policy),
+            &metric.name,
+            metric.unit,
+            &plan.variations[gap.other.variation].name,
+            &cell(Some(gap.difference.value)),
+            &cell(low),
+            &cell(high),
+            verdict_name(gap.difference.verdict, metric.better),
+        ];
+        out.write_record(
+            cells.into_iter().chain(varied_values(plan, variation, paths.len())).map(text_cell),
+        )?;
+    }
+    Ok(out.flush()?)
+}
+
 /// Renders the findings as JSON, with the same rows as the CSV.
 pub fn json(plan: &StudyPlan, findings: &[Finding]) -> String {
-    super::json::study::render(REVISION, plan, findings, &[])
+    super::json::study::render_findings(REVISION, plan, findings)
 }
 
 fn cell(value: Option<f64>) -> String {
@@ -342,7 +358,8 @@ impl<W: io::Write> RunsWriter<W> {
         let first_number = u64::from(replication - 1) * u64::from(plan.batches) + 1;
         for (number, batch) in (first_number..).zip(value_rows.chunks(plan.rules.len())) {
             let number = number.to_string();
-            for (policy, values) in plan.rules.iter().zip(batch) {
+            for (policy, values) in batch.iter().enumerate() {
+                let policy = plan.policy(variation, policy);
                 for (metric, value) in plan.metrics.iter().zip(values) {
                     // Do not round: this is the shortest text that parses back to the same number.
                     let value = value.map_or_else(String::new, |value| value.to_string());

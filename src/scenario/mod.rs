@@ -21,6 +21,7 @@ mod tests;
 
 mod action_log;
 pub mod calendar;
+mod changes;
 mod checks;
 pub mod hours;
 pub mod limits;

@@ -16,6 +16,8 @@ use super::journal::read_headers;
 use crate::experiment::Source;
 use crate::experiment::cases::CaseRules;
 use crate::experiment::design::Design;
+use crate::record::alternatives::Focus;
+use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
 use crate::record::revision::REVISION;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
@@ -79,6 +81,13 @@ pub(crate) struct StudyManifest {
     /// The sentences that should accompany the results.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) warnings: Vec<String>,
+    /// The name and hash of each further scenario file that the study compares.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    further_files: Vec<(String, String)>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) file_changes: Vec<FileChanges>,
+    #[serde(default, skip_serializing_if = "Focus::is_default")]
+    pub(crate) focus: Focus,
 }
 
 /// A program that was given with `--node`.
@@ -106,6 +115,9 @@ pub(crate) struct FailoverEntry {
     pub(crate) options: serde_json::Value,
     /// The value of `--replications`, if it was given.
     pub(crate) replications: Option<u32>,
+    /// The folders, within the study's, of the files with which its own is compared.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) earlier_files: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -159,9 +171,25 @@ impl StudyManifest {
             headerless_metrics: None,
             command: Some(command.line()),
             failover: None,
-            nodes: plan.rules.iter().filter_map(|name| NodeEntry::current(name)).collect(),
+            nodes: plan.policies().into_iter().filter_map(NodeEntry::current).collect(),
             warnings: Vec::new(),
+            further_files: Vec::new(),
+            file_changes: Vec::new(),
+            focus: Focus::default(),
         }
+    }
+
+    /// Adds a file to those that the study compares.
+    pub(crate) fn add_file(&mut self, loaded: &LoadedScenario, changes: FileChanges) {
+        self.further_files.push((changes.file.clone(), fingerprint(loaded, "")));
+        self.warnings.extend(changes.traffic_warning());
+        self.file_changes.push(changes);
+    }
+
+    /// Returns the name and hash of each scenario file.
+    pub(super) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
+        let further = self.further_files.iter().map(|(name, hash)| (&**name, &**hash));
+        std::iter::once((&*self.scenario, &*self.blake3)).chain(further)
     }
 
     /// Marks the study as a failure analysis.
@@ -190,9 +218,9 @@ impl StudyManifest {
 
     /// Returns whether `text` may be the unedited scenario of the study. If it replays logs, which
     /// are part of the fingerprint but not of the folder, an edit cannot be detected.
-    pub(super) fn could_be_scenario(&self, text: &str) -> bool {
-        let has_fingerprint =
-            |text: &str| blake3::hash(text.as_bytes()).to_hex()[..] == self.blake3;
+    pub(super) fn could_be_scenario(&self, name: &str, text: &str) -> bool {
+        let Some((_, hash)) = self.files().find(|(known, _)| *known == name) else { return false };
+        let has_fingerprint = |text: &str| blake3::hash(text.as_bytes()).to_hex()[..] == *hash;
         // Git may have converted the line endings.
         has_fingerprint(text) || has_fingerprint(&text.replace("\r\n", "\n")) || replays_logs(text)
     }
@@ -213,10 +241,13 @@ impl StudyManifest {
         mut self,
         existing: &Self,
         folder: &Path,
-        scenario: &LoadedScenario,
+        scenarios: &[&LoadedScenario],
     ) -> Result<Result<Self, &'static str>, StoreError> {
         let journal_metrics = existing.default_journal_metrics();
-        if self.blake3 != existing.blake3 && !existing.has_equivalent_scenario(folder, scenario) {
+        let mut files = existing.files().zip(scenarios);
+        if !files
+            .all(|((name, hash), scenario)| is_same_scenario(&folder.join(name), hash, scenario))
+        {
             return Ok(Err("a different scenario"));
         }
         if let Some(reason) = self.incompatibility(existing) {
@@ -232,15 +263,6 @@ impl StudyManifest {
         self.headerless_metrics =
             Some(journal_metrics).filter(|journal_metrics| *journal_metrics != self.metric_names());
         Ok(Ok(self))
-    }
-
-    /// Returns whether the study's copy of its scenario differs from `scenario` only in wording and
-    /// layout, and replays the same log rows.
-    fn has_equivalent_scenario(&self, folder: &Path, scenario: &LoadedScenario) -> bool {
-        self.scenario_copy(folder).is_some_and(|copy| {
-            fingerprint_with_text(&copy, scenario, "") == self.blake3
-                && are_equivalent(&copy, scenario.text())
-        })
     }
 
     /// Returns the value of `--rules` in the command that started the study.
@@ -294,16 +316,17 @@ impl StudyManifest {
         })
     }
 
-    /// Writes the manifest and a copy of the scenario into `folder`, each atomically.
-    pub(crate) fn write(&self, folder: &Path, scenario_text: &str) -> Result<(), StoreError> {
+    /// Writes the manifest and a copy of each scenario into `folder`, each atomically.
+    pub(crate) fn write(&self, folder: &Path, scenario_texts: &[String]) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
         write_atomically(&folder.join(MANIFEST_FILE), |out| out.write_all(text.as_bytes()))?;
-        if self.scenario_copy(folder).is_some_and(|copy| copy == scenario_text) {
-            return Ok(());
+        for ((name, _), text) in self.files().zip(scenario_texts) {
+            let path = folder.join(name);
+            if !fs::read_to_string(&path).is_ok_and(|copy| copy == *text) {
+                write_atomically(&path, |out| out.write_all(text.as_bytes()))?;
+            }
         }
-        write_atomically(&folder.join(&self.scenario), |out| {
-            out.write_all(scenario_text.as_bytes())
-        })
+        Ok(())
     }
 
     /// Returns the first difference from `other` in policies, variations or batches, any of which
@@ -359,18 +382,36 @@ impl StudyManifest {
     /// copy in `folder`. Returns `None` if the copy cannot be loaded, or if it does not reproduce
     /// the manifest's fingerprint and `plan`.
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
-        let path = folder.join(&self.scenario);
-        let loaded = load(&path, &Overrides::default()).ok()?;
-        let name = path.display().to_string();
-        let source = Source { name: &name, text: loaded.text() };
+        let mut copies = Vec::new();
+        for (name, hash) in self.files() {
+            let path = folder.join(name);
+            let loaded = load(&path, &Overrides::default())
+                .ok()
+                .filter(|loaded| fingerprint(loaded, "") == hash)?;
+            copies.push((name, path.display().to_string(), loaded));
+        }
+        let files: Vec<_> = copies
+            .iter()
+            .map(|(name, path, loaded)| (*name, Source { name: path, text: loaded.text() }))
+            .collect();
         let rules: Vec<_> = plan.rules.iter().map(String::as_str).collect();
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let variations = plan.variations.clone();
-        let design = Design::new(source, variations, &rules, plan.baseline, &metrics);
-        let mut design = design.ok().filter(|_| fingerprint(&loaded, "") == self.blake3)?;
+        let mut design =
+            Design::of_files(&files, variations, &rules, plan.baseline, &metrics).ok()?;
         design.plan.batches = plan.batches;
         (design.plan == *plan).then_some(design)
     }
+}
+
+/// Returns whether `scenario` has this `hash`, or differs from the study's `copy` only in wording and
+/// layout, and replays the same log rows.
+fn is_same_scenario(copy: &Path, hash: &str, scenario: &LoadedScenario) -> bool {
+    fingerprint(scenario, "") == hash
+        || fs::read_to_string(copy).is_ok_and(|copy| {
+            fingerprint_with_text(&copy, scenario, "") == hash
+                && are_equivalent(&copy, scenario.text())
+        })
 }
 
 /// Returns whether the scenario `text` has traffic from a log.

@@ -13,8 +13,12 @@ use std::path::Path;
 use super::StoreError;
 use super::journal::{is_journal_start, journal_paths};
 use super::manifest::StudyManifest;
-use super::results::{RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE};
+use super::results::SUMMARY_JSON_FILE;
 use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
+use crate::report::figure::study::{
+    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_names,
+};
+use crate::report::{comparison, diagram};
 use crate::report::{json, page};
 
 /// The number of bytes at the start of a file by which it is recognised.
@@ -50,30 +54,48 @@ pub(crate) fn check_journals(folder: &Path) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Fails if saving `text` as the scenario of the study `new` would overwrite anything but the
-/// unedited scenario of the `existing` study.
-pub(crate) fn check_scenario_copy(
+/// Fails if saving `texts` as the scenarios of the study `new` would overwrite anything but the
+/// unedited scenarios of the `existing` study.
+pub(crate) fn check_scenario_copies(
     folder: &Path,
     existing: &StudyManifest,
     new: &StudyManifest,
-    text: &str,
+    texts: &[String],
 ) -> Result<(), StoreError> {
-    let path = new.scenario_path(folder);
-    if path.symlink_metadata().is_err() {
-        return Ok(());
+    for ((name, _), text) in new.files().zip(texts) {
+        let path = folder.join(name);
+        let is_known = |copy: String| copy == *text || existing.could_be_scenario(name, &copy);
+        if path.symlink_metadata().is_ok() && !fs::read_to_string(&path).is_ok_and(is_known) {
+            return Err(in_the_way(&path));
+        }
     }
-    let is_old_copy =
-        |copy: &str| path == existing.scenario_path(folder) && existing.could_be_scenario(copy);
-    match new.scenario_copy(folder) {
-        Some(copy) if copy == text || is_old_copy(&copy) => Ok(()),
-        _ => Err(in_the_way(&path)),
+    Ok(())
+}
+
+/// Removes the further parts of charts to which the folder's page links. Another size may need fewer.
+pub(super) fn remove_further_parts(folder: &Path) -> Result<(), StoreError> {
+    let page = fs::read_to_string(folder.join(page::FILE)).unwrap_or_default();
+    for (name, _) in page.split("<a href=\"").filter_map(|rest| rest.split_once(".svg\">part ")) {
+        if !name.contains(PART_SUFFIX) || name.contains(['/', '\\']) {
+            continue;
+        }
+        // A PNG figure is recognised by its SVG file.
+        for path in
+            ["png", "pdf", "svg"].map(|extension| folder.join(format!("{name}.{extension}")))
+        {
+            if is_result(&path) {
+                fs::remove_file(&path).map_err(|error| StoreError::writing(&path, error))?;
+            }
+        }
     }
+    Ok(())
 }
 
 /// Removes the journals and results of the study that `manifest` describes. Its copy of the
 /// scenario stays, because that may be the file that the user works with. The journals must have
 /// passed [`check_journals`].
 pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<(), StoreError> {
+    remove_further_parts(folder)?;
     let page = fs::read_to_string(folder.join(page::FILE)).unwrap_or_default();
     let results = result_names(manifest, &page).into_iter().map(|name| folder.join(name));
     // Decide on all files first, because a PNG figure is recognised by its SVG file.
@@ -103,8 +125,8 @@ fn result_names(manifest: &StudyManifest, page: &str) -> BTreeSet<String> {
             (vec![FAILURES_FILE, BACKLOG_FILE, json::failover::FILE], charts)
         }
         None => (
-            vec![RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE, page::study::LOAD_FILE],
-            page::study::chart_names(&manifest.metric_names()),
+            vec![RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, LOAD_FILE, DIFFERENCES_FILE],
+            [chart_names(&manifest.metric_names()), vec![diagram::NAME.to_owned()]].concat(),
         ),
     };
     let mut names = BTreeSet::from([page::FILE.to_owned()]);
@@ -124,9 +146,10 @@ fn is_result(path: &Path) -> bool {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     match (name, path.extension().and_then(|extension| extension.to_str())) {
         (RUNS_FILE, _) => matches("variation,", ",metric,value"),
-        (SUMMARY_CSV_FILE, _) => matches("variation,", ",mean_low,mean_high,"),
+        (SUMMARY_FILE, _) => matches("variation,", ",mean_low,mean_high,"),
         (SUMMARY_JSON_FILE, _) => matches("{", "\"comparisons\": "),
-        (page::study::LOAD_FILE, _) => head.starts_with(super::load_balance::HEADER),
+        (DIFFERENCES_FILE, _) => head.starts_with(comparison::DIFFERENCES_HEADER),
+        (LOAD_FILE, _) => head.starts_with(super::load_balance::HEADER),
         (FAILURES_FILE, _) => head.starts_with("rules,part,single_point,"),
         (BACKLOG_FILE, _) => head.starts_with("part,from_s,backlog"),
         (json::failover::FILE, _) => matches("{", "\"outage_s\": "),

@@ -3,8 +3,11 @@
 use super::StoreError;
 use super::journal::Journal;
 use crate::experiment::design::WorkUnit;
-use crate::experiment::findings::Findings;
+use crate::experiment::findings::{Findings, PairedRuns};
+use crate::record::alternatives::{Alternative, Focus};
+use crate::record::conclusion::FindingsTable;
 use crate::record::metrics::{self, UNTRIGGERED_FAULTS};
+use crate::record::ranking::RankedStudy;
 use crate::record::study::StudyPlan;
 use crate::scenario::quoted_list;
 
@@ -49,6 +52,45 @@ impl StoredFindings {
         let weights = values.iter_mut().map(|row| row.split_off(plan.metrics.len())).collect();
         self.findings.add_weighted(unit.variation as usize, &values, &weights);
         Ok(())
+    }
+
+    /// Ranks the alternatives in `table`, whose variations have these numbers of `replications`.
+    pub(crate) fn rank<'a>(
+        &self,
+        table: FindingsTable<'a>,
+        focus: &Focus,
+        journal: &mut Journal,
+        replications: &[u32],
+    ) -> Result<RankedStudy<'a>, StoreError> {
+        let mut failure = None;
+        let study = RankedStudy::new(table, focus, &mut |pair| {
+            let shared = replications[pair[0].variation].min(replications[pair[1].variation]);
+            let runs = self.pair_runs(journal, pair, shared);
+            Some(runs.map_err(|error| failure = Some(error)).ok()?.differences())
+        });
+        failure.map_or(Ok(study), Err)
+    }
+
+    fn pair_runs(
+        &self,
+        journal: &mut Journal,
+        pair: [Alternative; 2],
+        replications: u32,
+    ) -> Result<PairedRuns, StoreError> {
+        let StudyPlan { rules, metrics, .. } = self.findings.plan();
+        let mut runs = PairedRuns::new(metrics.len());
+        for replication in 1..=replications {
+            let [own, other] = pair.map(|member| {
+                journal.named_values(
+                    WorkUnit { variation: member.variation as u32, replication },
+                    &self.columns,
+                )
+            });
+            for (own, other) in own?.chunks(rules.len()).zip(other?.chunks(rules.len())) {
+                runs.add(&own[pair[0].policy], &other[pair[1].policy]);
+            }
+        }
+        Ok(runs)
     }
 
     /// Returns the warnings that follow from the runs, rather than from the scenario.

@@ -9,17 +9,20 @@ use super::journal::Journal;
 use super::load_balance;
 use super::manifest::{is_read_only, write_atomically};
 use super::ownership::check_replaceable;
+use super::ownership::remove_further_parts;
 use crate::experiment::design::{Design, WorkUnit};
-use crate::record::study::{Finding, StudyPlan};
-use crate::report::conclusion::StudySummary;
+use crate::record::alternatives::Dimension;
+use crate::record::conclusion::FindingsTable;
+use crate::record::file_changes::FileChanges;
+use crate::record::ranking::RankedStudy;
 use crate::report::diagram::{self, Diagram};
 use crate::report::figure::Size;
+use crate::report::figure::study::{
+    DIFFERENCES_FILE, LOAD_FILE, RUNS_FILE, RunDetails, SUMMARY_FILE, StudyCharts, shown_members,
+};
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
 
-/// The table with the values of each run.
-pub(super) const RUNS_FILE: &str = "runs.csv";
-pub(super) const SUMMARY_CSV_FILE: &str = "summary.csv";
 pub(super) const SUMMARY_JSON_FILE: &str = "summary.json";
 
 /// Whether [`write_tables`] wrote the result files.
@@ -27,24 +30,26 @@ pub(super) const SUMMARY_JSON_FILE: &str = "summary.json";
 #[must_use]
 pub(crate) enum WriteStatus {
     Written,
+    /// The user has a file with the name of the table of differences, which earlier releases did not use.
+    WithoutDifferences,
     /// The folder is read-only and keeps its earlier results.
     ReadOnly,
 }
 
-/// Writes the result tables. `journal` holds the values of the finished runs, `replications` the
-/// number of replications of each variation, and `findings` the statistical summary of those runs.
+/// Writes the result tables. `journal` holds the values of the finished runs, and `replications` the
+/// number of replications of each variation.
 pub(crate) fn write_tables(
     folder: &Path,
-    plan: &StudyPlan,
+    study: &RankedStudy<'_>,
     journal: &mut Journal,
     replications: &[u32],
-    findings: &[Finding],
     warnings: &[String],
 ) -> Result<WriteStatus, StoreError> {
+    let FindingsTable { plan, findings } = study.table;
     if folder.join(RUNS_FILE).exists() && is_read_only(folder) {
         return Ok(WriteStatus::ReadOnly);
     }
-    check_replaceable(folder, [RUNS_FILE, SUMMARY_CSV_FILE, SUMMARY_JSON_FILE])?;
+    check_replaceable(folder, [RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE])?;
     let mut journal_error = None;
     let runs_path = folder.join(RUNS_FILE);
     let write_result = write_atomically(&runs_path, |out| {
@@ -64,9 +69,17 @@ pub(crate) fn write_tables(
         rows.finish()
     });
     journal_error.map_or(write_result, Err)?;
-    write_atomically(&folder.join(SUMMARY_CSV_FILE), |out| comparison::csv(plan, findings, out))?;
-    let json = json::study::render(journal.revision(), plan, findings, warnings);
+    write_atomically(&folder.join(SUMMARY_FILE), |out| comparison::csv(plan, findings, out))?;
+    let json = json::study::render(journal.revision(), study, warnings);
     write_atomically(&folder.join(SUMMARY_JSON_FILE), |out| out.write_all(json.as_bytes()))?;
+    if plan.variations.len() > 1 {
+        if check_replaceable(folder, [DIFFERENCES_FILE]).is_err() {
+            return Ok(WriteStatus::WithoutDifferences);
+        }
+        write_atomically(&folder.join(DIFFERENCES_FILE), |out| {
+            comparison::differences_csv(study, out)
+        })?;
+    }
     Ok(WriteStatus::Written)
 }
 
@@ -77,6 +90,7 @@ const MAX_RUNS_SHOWN: u32 = 200;
 pub(crate) struct ReportContext<'a> {
     pub(crate) provenance: page::StudyProvenance,
     pub(crate) warnings: &'a [String],
+    pub(crate) changes: &'a [FileChanges],
     /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
     pub(crate) design: Option<&'a Design>,
 }
@@ -93,12 +107,28 @@ fn has_free_names(folder: &Path, names: &[&str], figure: &str, warnings: &mut Ve
     taken.is_none()
 }
 
+/// Returns the variations whose sites the report shows: one for each file, or else the worst.
+fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
+    let plan = study.table.plan;
+    if !plan.compares_files() {
+        return vec![study.conclusion.worst_variation];
+    }
+    let mut variations: Vec<_> = study
+        .main(Dimension::Variation)
+        .group
+        .members
+        .iter()
+        .map(|member| member.variation)
+        .collect();
+    variations.dedup_by_key(|variation| plan.variations[*variation].file());
+    variations
+}
+
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
-/// `before_figure` is called with the path and SVG text of each summary figure before it is written,
-/// but not for the charts of individual runs.
+/// `before_figure` is called with the path and SVG text of each chart before it is written.
 pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
-    (plan, findings): (&StudyPlan, &[Finding]),
+    study: &RankedStudy<'_>,
     (journal, replications): (&mut Journal, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
@@ -107,41 +137,50 @@ pub(crate) fn write_report<E: From<StoreError>>(
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
-    let figures = page::figures_sized(size, plan, findings);
-    let summary = StudySummary::new(plan, findings);
-    // Individual runs are plotted for one variation only, the one that the conclusion names as the
-    // worst.
-    let variation = summary.conclusion.worst_variation as u32;
-    let shown_replications =
-        1..=replications[summary.conclusion.worst_variation].min(MAX_RUNS_SHOWN);
-    let outcomes =
-        shown_replications.map(|replication| journal.outcome(WorkUnit { variation, replication }));
-    let run_charts = page::run_charts(&summary, &outcomes.collect::<Result<Vec<_>, _>>()?);
-    let worst = summary.conclusion.worst_variation;
-    let mut warnings = context.warnings.to_vec();
-    let load_files = [page::LOAD_FILE, &format!("{}.svg", page::LOAD_CHART)];
-    let load = load_balance::read(folder, plan, journal, replications, worst)
-        .filter(|_| has_free_names(folder, &load_files, "chart of load balance", &mut warnings));
-    let diagram_file = format!("{}.svg", diagram::NAME);
-    let diagram = (context.design)
-        .filter(|_| has_free_names(folder, &[&diagram_file], "diagram", &mut warnings))
-        .map(|design| Diagram::of_site(design.scenario(worst, plan.baseline)));
-    let extras = page::Extras {
-        run_charts,
-        load_chart: load.as_ref().map(|load| (load.variation, page::load_chart(&summary, load))),
-        diagram,
+    let (plan, mut details) = (study.table.plan, RunDetails::default());
+    for member in shown_members(study, study.main(study.series())) {
+        let mut runs = Vec::new();
+        for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
+            let rows =
+                journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
+            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.rules.len()));
+        }
+        details.runs.push((member, runs));
+    }
+    let (variations, mut warnings) = (shown_variations(study), context.warnings.to_vec());
+    let load_files = [LOAD_FILE, &format!("{}.svg", crate::report::page::load_balance::NAME)];
+    details.loads = load_balance::read(folder, plan, journal, replications, &variations)
+        .filter(|_| has_free_names(folder, &load_files, "chart of load balance", &mut warnings))
+        .unwrap_or_default();
+    let mut sites = Vec::new();
+    if let Some(design) = context.design
+        && has_free_names(folder, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
+    {
+        for variation in variations {
+            sites.push((
+                study.variation_name(variation).to_owned(),
+                Diagram::of_site(design.scenario(variation, study.main_policy)),
+            ));
+        }
+    }
+    let figures = StudyCharts { study, details: &details, size }.figures();
+    let page = page::StudyPage {
+        study,
+        details: &details,
+        figures: &figures,
+        sites: &sites,
+        changes: context.changes,
         warnings: &warnings,
+        provenance: &context.provenance,
     };
-    let mut files = extras.files(size);
-    files.push((
-        FILE.to_owned(),
-        page::html_with_extras(&summary, &figures, &extras, &context.provenance),
-    ));
+    let mut files = Vec::from_iter(sites.last().map(|(_, diagram)| diagram.file()));
+    files.push((FILE.to_owned(), page.render()));
     check_replaceable(folder, figures.iter().map(|figure| format!("{}.svg", figure.name)))?;
     check_replaceable(folder, files.iter().map(|(name, _)| name))?;
-    if let Some(load) = &load {
-        write_atomically(&folder.join(page::LOAD_FILE), |out| {
-            load_balance::write_csv(plan, load, out)
+    remove_further_parts(folder)?;
+    if !details.loads.is_empty() {
+        write_atomically(&folder.join(LOAD_FILE), |out| {
+            load_balance::write_csv(plan, &details.loads, out)
         })?;
     }
     for figure in &figures {

@@ -13,6 +13,7 @@ use crate::protocol::{CallResult, HandoverPurpose, Medium, Message, Node, Part};
 use crate::report::animation::{
     self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
 };
+use crate::report::diagram::Diagram;
 use crate::report::page;
 use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence, StoryLine};
 use crate::scenario::{self, Scenario};
@@ -40,7 +41,8 @@ pub(crate) fn html_page(
     job: Option<JobId>,
 ) -> Result<Option<String>, TraceError> {
     let recording = record(run, job)?;
-    Ok(recording.map(|recording| page::animation::html(&recording)))
+    Ok(recording
+        .map(|recording| page::animation::html(&recording, &Diagram::of_site(run.scenario))))
 }
 
 /// An animated SVG.

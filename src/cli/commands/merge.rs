@@ -16,6 +16,8 @@ use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::{
     check_replications, check_revisions, output, unit_repeater, units_between,
 };
+use crate::experiment::design::WorkUnit;
+use crate::record::conclusion::FindingsTable;
 use crate::report::{comparison, format};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
@@ -106,19 +108,7 @@ impl Merge {
             return Err(Failure::new(Exit::Undecided, message));
         }
         if !missing.is_empty() {
-            let listed: Vec<_> =
-                missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
-            let more_suffix = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
-                0 => String::new(),
-                unlisted => format!(", and {unlisted} more"),
-            };
-            let message = format_args!(
-                "{} of {} replications are missing: {}{more_suffix}; rerun their shards",
-                missing.len(),
-                units.len(),
-                listed.join(", "),
-            );
-            return Err(Failure::new(Exit::Undecided, message));
+            return Err(missing_runs_failure(&missing, units.len()));
         }
         let mut stored = StoredFindings::new(&plan, &journal);
         for unit in units {
@@ -127,24 +117,44 @@ impl Merge {
         let warnings = [manifest.warnings.clone(), stored.warnings()].concat();
         scenario_notes::print_new(&warnings);
         let summaries: Vec<_> = stored.findings.all(DEFAULT_CONFIDENCE).collect();
-        output::write_tables(folder, &plan, &mut journal, &replications, &summaries, &warnings)?;
+        let table = FindingsTable { plan: &plan, findings: &summaries };
+        let study = stored.rank(table, &manifest.focus, &mut journal, &replications)?;
+        output::write_tables(folder, &study, &mut journal, &replications, &warnings)?;
         if self.report {
             output::write_report(
                 folder,
-                (&plan, &summaries),
+                &study,
                 (&mut journal, &replications),
                 &ReportContext {
                     provenance: manifest.provenance(&plan, &replications, revision),
                     warnings: &warnings,
+                    changes: &manifest.file_changes,
                     design: design.or_else(|| manifest.design(folder, &plan)).as_ref(),
                 },
                 chart_options,
             )?;
         }
         let headline = match self.format {
-            OutputFormat::Table if !manifest.is_search() => comparison::headline(&plan, &summaries),
+            OutputFormat::Table if !manifest.is_search() => {
+                comparison::headline(&study, &manifest.file_changes)
+            }
             _ => String::new(),
         };
-        screen::print(&(headline + &self.format.render(revision, &plan, &summaries, &warnings)?))
+        screen::print(&(headline + &self.format.render(revision, &study, &warnings)?))
     }
+}
+
+fn missing_runs_failure(missing: &[&WorkUnit], total: usize) -> Failure {
+    let listed: Vec<_> = missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
+    let more_suffix = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
+        0 => String::new(),
+        unlisted => format!(", and {unlisted} more"),
+    };
+    let message = format_args!(
+        "{} of {} replications are missing: {}{more_suffix}; rerun their shards",
+        missing.len(),
+        total,
+        listed.join(", "),
+    );
+    Failure::new(Exit::Undecided, message)
 }

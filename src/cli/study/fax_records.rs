@@ -49,12 +49,12 @@ pub(in crate::cli) fn write(
                     progress: &mut dyn FnMut(_) -> bool| {
         let scenario =
             Scenario { seed: replication.into(), ..design.scenario(variation, policy).clone() };
-        let variation = &plan.variations[variation];
+        let (policy, variation) = (plan.policy(variation, policy), &plan.variations[variation]);
         let varied =
             variation.varied().take(plan.varied().len()).map(|(_, value)| text_cell(value));
         let mut rows = FaxRows {
             scenario: &scenario,
-            run: (text_cell(&variation.name), &plan.rules[policy], replication),
+            run: (text_cell(&variation.name), policy, replication),
             varied: varied.collect(),
             out: csv::WriterBuilder::new().has_headers(false).from_writer(Vec::new()),
         };

@@ -12,7 +12,7 @@ const DEFAULT_FONT_SIZE: f64 = 8.0;
 /// Options for the size and format of a report's figures.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct FigureArguments {
-    /// Figure size for print, in millimetres, such as 85x60. Figures with one row per value grow as high as needed
+    /// Figure size for print, in millimetres, such as 85x60. A chart that does not fit is split into several files
     #[arg(long, value_name = "WIDTHxHEIGHT", requires = "report", value_parser = parse_size)]
     figure_size: Option<[f64; 2]>,
     /// Font size of the figures in points [default: 8]

@@ -63,9 +63,9 @@ impl StudyArguments {
         &self,
         report: Option<&Path>,
         manifest: StudyManifest,
-        scenario: &LoadedScenario,
+        scenarios: &[&LoadedScenario],
     ) -> Result<StudyDir, Failure> {
-        StudyDir::new(report.or(self.out.as_deref()), manifest, scenario, self.force)
+        StudyDir::new(report.or(self.out.as_deref()), manifest, scenarios, self.force)
     }
 
     /// Returns the rules for the cases of the study that [`Self::open_dir`] would open. That method
@@ -119,7 +119,7 @@ pub(super) enum StudyDir {
 /// is therefore deferred.
 pub(super) struct PendingManifest {
     manifest: StudyManifest,
-    scenario_text: String,
+    texts: Vec<String>,
 }
 
 impl StudyDir {
@@ -145,7 +145,7 @@ impl StudyDir {
     pub(super) fn write_pending_manifest(&self) -> Result<(), Failure> {
         match self {
             Self::Persistent(folder, _, Some(pending)) => {
-                Ok(pending.manifest.write(folder, &pending.scenario_text)?)
+                Ok(pending.manifest.write(folder, &pending.texts)?)
             }
             _ => Ok(()),
         }
@@ -157,7 +157,7 @@ impl StudyDir {
     fn new(
         folder: Option<&Path>,
         mut manifest: StudyManifest,
-        scenario: &LoadedScenario,
+        scenarios: &[&LoadedScenario],
         force: bool,
     ) -> Result<Self, Failure> {
         let Some(folder) = folder else {
@@ -190,7 +190,7 @@ impl StudyDir {
             };
             // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
             // incompatible.
-            match manifest.clone().resume_from(existing, folder, scenario)? {
+            match manifest.clone().resume_from(existing, folder, scenarios)? {
                 Ok(_) if force && has_other_revision()? => is_replaced = true,
                 Ok(merged) => (manifest, may_be_rejected) = (merged, has_other_revision()?),
                 Err(_) if force => is_replaced = true,
@@ -206,10 +206,11 @@ impl StudyDir {
         // A finished study can be displayed even from a read-only folder.
         let is_read_only_study = existing.is_some() && is_read_only(folder);
         let (assumed_metrics, mut pending) = (manifest.default_journal_metrics(), None);
+        let texts: Vec<_> = scenarios.iter().map(|scenario| scenario.text().to_owned()).collect();
         let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
         if let Some(existing) = &existing {
             if writes_manifest {
-                ownership::check_scenario_copy(folder, existing, &manifest, scenario.text())?;
+                ownership::check_scenario_copies(folder, existing, &manifest, &texts)?;
             }
             if is_replaced {
                 ownership::remove_study(folder, existing)?;
@@ -217,10 +218,9 @@ impl StudyDir {
         }
         if writes_manifest {
             if may_be_rejected {
-                let scenario_text = scenario.text().to_owned();
-                pending = Some(Box::new(PendingManifest { manifest, scenario_text }));
+                pending = Some(Box::new(PendingManifest { manifest, texts }));
             } else {
-                manifest.write(folder, scenario.text())?;
+                manifest.write(folder, &texts)?;
             }
         }
         Ok(Self::Persistent(folder.to_owned(), assumed_metrics, pending))
@@ -296,7 +296,7 @@ impl<'a> StudyRunner<'a> {
         let mut completed = vec![0; self.design.plan.variations.len()];
         loop {
             let completed_by_variation = completed.iter().enumerate();
-            let target: Vec<_> = completed_by_variation
+            let mut target: Vec<_> = completed_by_variation
                 .map(|(variation, completed)| {
                     stopping.target_replications(
                         &stored.findings,
@@ -306,6 +306,11 @@ impl<'a> StudyRunner<'a> {
                     )
                 })
                 .collect();
+            if self.design.plan.compares_files() {
+                // Only the runs that all files have can be paired.
+                let most = target.iter().copied().max().unwrap_or_default();
+                target.fill(most);
+            }
             if target == completed {
                 return Ok((stored, completed));
             }

@@ -7,45 +7,46 @@ use std::path::Path;
 use super::figure_options::FigureOptions;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
-use crate::record::study::{Finding, StudyPlan};
+use crate::record::ranking::RankedStudy;
+use crate::report::figure::study::DIFFERENCES_FILE;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::write_atomically;
 use crate::study_store::ownership::check_replaceable;
 use crate::study_store::results::{self, ReportContext, WriteStatus};
 
-/// Writes the result tables, or prints a note if the folder is read-only. `journal` holds the
-/// finished runs, `replications` the number of replications of each variation, and `summaries` the
-/// statistics computed from them.
+/// Writes the result tables, with a note if any cannot be. `replications` has the number of each
+/// variation's runs in `journal`.
 pub(in crate::cli) fn write_tables(
     folder: &Path,
-    plan: &StudyPlan,
+    study: &RankedStudy<'_>,
     journal: &mut Journal,
     replications: &[u32],
-    summaries: &[Finding],
     warnings: &[String],
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    if results::write_tables(folder, plan, journal, replications, summaries, warnings)?
-        == WriteStatus::ReadOnly
-    {
-        let folder = folder.display();
-        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
-    }
+    let note = match results::write_tables(folder, study, journal, replications, warnings)? {
+        WriteStatus::Written => return Ok(()),
+        WriteStatus::ReadOnly => "is read-only; its files are unchanged".to_owned(),
+        WriteStatus::WithoutDifferences => {
+            format!("has a {DIFFERENCES_FILE} that faxsim did not write; it is unchanged")
+        }
+    };
+    let _ = writeln!(io::stderr(), "note: {} {note}", folder.display());
     Ok(())
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG. `findings` holds the
-/// study's plan and the statistics computed from its runs. `runs` holds the journal of finished
+/// Writes the report, and each figure in the requested format next to its SVG.
+/// `runs` holds the journal of finished
 /// runs and the number of replications of each variation.
 pub(in crate::cli) fn write_report(
     folder: &Path,
-    findings: (&StudyPlan, &[Finding]),
+    study: &RankedStudy<'_>,
     runs: (&mut Journal, &[u32]),
     context: &ReportContext<'_>,
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, findings, runs, context, size, &|path, svg| {
+    results::write_report(folder, study, runs, context, size, &|path, svg| {
         if let Some(format) = format {
             let path = path.with_extension(format.extension());
             check_replaceable(folder, path.file_name())?;

@@ -215,6 +215,11 @@ impl<'a> FailoverDesign<'a> {
         })
     }
 
+    /// Leaves the remedies out of the analysis.
+    pub(crate) fn clear_remedies(&mut self) {
+        self.remedies.fill_with(Vec::new);
+    }
+
     /// Returns the `--set` options of `case`.
     pub(super) fn options(&self, case: usize) -> &[String] {
         &self.cases[case].set

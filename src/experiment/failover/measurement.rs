@@ -163,7 +163,13 @@ impl Measurement {
 
         let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
         let first_interval = first_count + self.count_names().count();
+        let mut totals = Vec::new();
+        for run in runs {
+            totals
+                .push(std::array::from_fn(|count| run[first_count + count].unwrap_or(0.0) as f32));
+        }
         let mut impact = Impact {
+            totals,
             outage: self.outage,
             unreadable: self.further_count(0, runs),
             faxes: HarmEstimates { missed, late, lost, duplicated, unfinished },
@@ -177,6 +183,7 @@ impl Measurement {
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets: Vec::new(),
             missed_only_at: None,
+            by_time: Vec::new(),
         };
         self.check_stop(&mut impact, runs, baseline.unwrap_or(runs));
         for result in

@@ -194,7 +194,10 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             worse.1.include_targets(milder.1);
             worse
         };
-        Ok(impacts.into_iter().reduce(worse_of).expect("there is an outage time"))
+        let by_time =
+            impacts.iter().filter(|_| cases.len() > 1).map(|(_, impact)| impact.clone()).collect();
+        let (case, worst) = impacts.into_iter().reduce(worse_of).expect("there is an outage time");
+        Ok((case, Impact { by_time, ..worst }))
     }
 
     fn has_runs(&self, case: usize) -> bool {

@@ -80,6 +80,14 @@ impl ValueAxis {
         Self { low, high, is_logarithmic: false }
     }
 
+    /// Creates a linear axis that covers `values`, with a margin at both ends.
+    pub(in crate::report) fn around(values: &[f64]) -> Self {
+        let low = values.iter().copied().reduce(f64::min).unwrap_or(0.0);
+        let high = values.iter().copied().fold(low, f64::max);
+        let margin = if high > low { (high - low) * 0.05 } else { 0.5 };
+        Self { low: low - margin, high: high + margin, is_logarithmic: false }
+    }
+
     /// Returns the position of `value` along the axis, from 0 to 1.
     pub(in crate::report) fn position(self, value: f64) -> f64 {
         let value = value.clamp(self.low, self.high);
@@ -106,7 +114,11 @@ impl ValueAxis {
 
     /// Returns the axis title for `quantity`, noting a logarithmic scale.
     pub(in crate::report) fn title(self, quantity: &str) -> String {
-        if self.is_logarithmic { format!("{quantity} (log scale)") } else { quantity.to_owned() }
+        match (self.is_logarithmic, quantity.strip_suffix(')')) {
+            (false, _) => quantity.to_owned(),
+            (true, Some(with_unit)) => format!("{with_unit}, log scale)"),
+            (true, None) => format!("{quantity} (log scale)"),
+        }
     }
 }
 

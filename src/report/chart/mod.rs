@@ -3,7 +3,7 @@
 //! - `palette` defines the colours.
 //! - `svg` writes responsive SVG with the `maud` crate; `plotting` wraps the `plotters` crate.
 //! - `axis` chooses ranges, ticks and labels; `size` defines figure sizes for screen and print.
-//! - `series` prepares the means of a study for plotting.
+//! - `series` draws the line and marker of each series.
 
 pub(super) mod axis;
 pub(super) mod palette;

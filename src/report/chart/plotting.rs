@@ -85,7 +85,8 @@ pub(in crate::report) fn render_svg(
     });
     let min_width = match size.mm_per_unit {
         Some(_) => lengths[0].clone(),
-        None => format!("{}px", width.min(MIN_WIDTH)),
+        None if size.is_narrow() => "0".to_owned(),
+        None => format!("{MIN_WIDTH}px"),
     };
     let [svg_width, svg_height] = lengths;
     format!(
@@ -154,6 +155,39 @@ pub(in crate::report) fn draw_text_lines(
     for (index, line) in (0..).zip(lines) {
         area.draw(&Text::new(line.as_str(), (x, y + scaled(index * LINE_HEIGHT)), style))
             .expect(DRAWING_CANNOT_FAIL);
+    }
+}
+
+pub(in crate::report) fn draw_line(
+    area: &Canvas<'_>,
+    points: &[(i32, i32)],
+    colour: RGBColor,
+    width: f64,
+) {
+    area.draw(&PathElement::new(points, line_style(colour, width))).expect(DRAWING_CANNOT_FAIL);
+}
+
+/// Draws an x axis from `left` to `right` at height `y`, with `ticks` as positions and labels. A label
+/// that would overlap the previous one, or leave the figure, is omitted.
+pub(in crate::report) fn draw_x_axis(
+    area: &Canvas<'_>,
+    [left, right, y]: [i32; 3],
+    ticks: Vec<(i32, String)>,
+) {
+    draw_line(area, &[(left, y), (right, y)], PALE, 1.0);
+    let (mut occupied_until, width) = (0, area.dim_in_pixel().0 as i32);
+    for (x, label) in ticks {
+        draw_line(area, &[(x, y), (x, y + scaled(4))], PALE, 1.0);
+        let half_width = scaled(text_width(&label, 12)) / 2;
+        if x - half_width >= occupied_until && x + half_width <= width {
+            draw_text_lines(
+                area,
+                &[label],
+                (x, y + scaled(7)),
+                &text_style(12, PALE, HPos::Center, VPos::Top),
+            );
+            occupied_until = x + half_width + scaled(4);
+        }
     }
 }
 

@@ -21,6 +21,9 @@ impl Size {
     /// The size used in HTML reports.
     pub const SCREEN: Self = Self { units: [760, 320], mm_per_unit: None };
 
+    /// The size of a chart within a page. It fits a phone.
+    pub(in crate::report) const INLINE: Self = Self { units: [360, 290], mm_per_unit: None };
+
     /// Returns the size of a printed figure of `width` by `height` millimetres, with text of
     /// `font_size` points.
     ///
@@ -45,6 +48,11 @@ impl Size {
     /// Whether the figure is too narrow for a legend beside the plot.
     pub(in crate::report) const fn is_narrow(self) -> bool {
         self.units[0] < 560
+    }
+
+    /// Returns whether a figure may be this high. On a screen, it can grow.
+    pub(in crate::report) const fn allows(self, height: i32) -> bool {
+        self.mm_per_unit.is_none() || height <= self.units[1] as i32
     }
 
     /// Returns a size with the same width and the given `height`.

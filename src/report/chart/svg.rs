@@ -17,7 +17,6 @@ use std::sync::LazyLock;
 use maud::{Markup, PreEscaped, Render, html};
 
 use super::palette;
-use super::size::Size;
 use crate::report::format;
 
 /// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
@@ -115,25 +114,6 @@ impl SvgChart {
         standalone_svg(&self.alt_text, &self.title, &self.legend, size, false, &self.body)
     }
 
-    /// Like [`Self::to_svg`], with the width and the text size of a printed figure.
-    pub(crate) fn to_sized_svg(&self, size: Size) -> String {
-        let Some(mm_per_unit) = size.mm_per_unit else { return self.to_svg() };
-        let width = size.units[0] as i32 - 2 * FILE_MARGIN;
-        let hides_wide_labels = f64::from(width) < BREAKPOINTS[1];
-        let body = html! { @if hides_wide_labels { style { ".w{display:none}" } } (self.body) };
-        let frame = Frame {
-            size: [width, self.height],
-            has_view_box: false,
-            mm_per_unit: Some(mm_per_unit),
-        };
-        frame.render(
-            &self.alt_text,
-            &format::abbreviate(&self.title, (width / 10) as usize),
-            &self.legend,
-            &body,
-        )
-    }
-
     /// Renders the chart for embedding in a page, with download links.
     pub(crate) fn to_html(&self) -> Markup {
         html! { (inline_svg(&self.to_svg())) (download_links(&self.name, self.data_file)) }
@@ -152,58 +132,39 @@ pub(crate) fn standalone_svg(
     has_view_box: bool,
     body: &Markup,
 ) -> String {
-    Frame { size, has_view_box, mm_per_unit: None }.render(alt_text, title, legend, body)
-}
+    let [width, height] = size;
+    let (mut x, mut row) = (0, 0);
+    let place_entry = |entry: &LegendEntry| {
+        let entry_width = 34 + self::text_width(&entry.label, 12.0) as i32;
+        if x > 0 && x + entry_width > width {
+            (x, row) = (0, row + 1);
+        }
+        x += entry_width;
+        (x - entry_width, row * 18)
+    };
+    let positions: Vec<_> = legend.iter().map(place_entry).collect();
+    let header_height = if legend.is_empty() { 40 } else { 58 + row * 18 };
+    let outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
+    let outer_view_box = format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
 
-/// The dimensions of a standalone document.
-#[derive(Clone, Copy)]
-struct Frame {
-    size: [i32; 2],
-    has_view_box: bool,
-    /// The printed length of a pixel, for a figure in a paper.
-    mm_per_unit: Option<f64>,
-}
-
-impl Frame {
-    fn render(self, alt_text: &str, title: &str, legend: &[LegendEntry], body: &Markup) -> String {
-        let Self { size: [width, height], has_view_box, mm_per_unit } = self;
-        let (mut x, mut row) = (0, 0);
-        let place_entry = |entry: &LegendEntry| {
-            let entry_width = 34 + self::text_width(&entry.label, 12.0) as i32;
-            if x > 0 && x + entry_width > width {
-                (x, row) = (0, row + 1);
-            }
-            x += entry_width;
-            (x - entry_width, row * 18)
-        };
-        let positions: Vec<_> = legend.iter().map(place_entry).collect();
-        let header_height = if legend.is_empty() { 40 } else { 58 + row * 18 };
-        let outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
-        let outer_view_box =
-            format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
-        let outer_size = outer_size.map(|length| match mm_per_unit {
-            Some(mm_per_unit) => format!("{:.1}mm", f64::from(length) * mm_per_unit),
-            None => length.to_string(),
-        });
-        let view_box = has_view_box.then(|| format!("0 0 {width} {height}"));
-        let document = html! {
-            svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(outer_size[0]) height=(outer_size[1]) {
-                style { (PreEscaped(STYLE.as_str())) "svg{background:var(--bg)}" }
-                (PreEscaped(HATCHING))
-                svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
-                    title { (alt_text) }
-                    g.head data-above=(header_height) {
-                        text.b y=(16 - header_height) font-size="15" { (title) }
-                        @for (LegendEntry { symbol, label }, (x, y)) in legend.iter().zip(positions) {
-                            g transform={ "translate(" (x) " " (30 - header_height + y) ")" } { (symbol) text x="20" y="9" { (label) } }
-                        }
+    let view_box = has_view_box.then(|| format!("0 0 {width} {height}"));
+    let document = html! {
+        svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(outer_size[0]) height=(outer_size[1]) {
+            style { (PreEscaped(STYLE.as_str())) "svg{background:var(--bg)}" }
+            (PreEscaped(HATCHING))
+            svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
+                title { (alt_text) }
+                g.head data-above=(header_height) {
+                    text.b y=(16 - header_height) font-size="15" { (title) }
+                    @for (LegendEntry { symbol, label }, (x, y)) in legend.iter().zip(positions) {
+                        g transform={ "translate(" (x) " " (30 - header_height + y) ")" } { (symbol) text x="20" y="9" { (label) } }
                     }
-                    (body)
                 }
+                (body)
             }
-        };
-        format::sanitise_xml(&document.0) + "\n"
-    }
+        }
+    };
+    format::sanitise_xml(&document.0) + "\n"
 }
 
 /// Extracts the part of a standalone SVG `document` to embed in a page. The page already has the

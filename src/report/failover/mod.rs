@@ -4,12 +4,13 @@
 //! - `decision` has the sentences that only the page shows.
 //! - `csv` writes the data behind the page.
 
+mod comparison;
 pub(crate) mod csv;
 pub(super) mod decision;
 pub(super) mod tables;
 mod terminal;
 
-pub(crate) use self::terminal::{render_brief, render_text};
+pub(crate) use self::terminal::{render_brief, render_method, render_text};
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
 use crate::record::capacity::TargetResult;

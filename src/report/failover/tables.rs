@@ -17,7 +17,8 @@ const BASELINE: &str = "no failure (totals)";
 pub(in crate::report) const WORST_TARGET: &str = "worst target";
 
 /// The headings of the counts, in the order of [`HarmEstimates::NAMES`].
-const COUNT_HEADINGS: [&str; 5] = ["undelivered", "late", "lost", "duplicates", "unfinished"];
+pub(super) const COUNT_HEADINGS: [&str; 5] =
+    ["undelivered", "late", "lost", "duplicates", "unfinished"];
 
 /// A table whose first column holds names. Headings may contain line breaks.
 pub(in crate::report) struct TextTable {

@@ -15,7 +15,7 @@ use crate::report::text_table::render_table;
 /// Longer names of rows continue on further lines.
 const NAME_WIDTH: usize = 48;
 
-const BOLD: Style = Style::new().bold();
+pub(super) const BOLD: Style = Style::new().bold();
 
 /// The number of failures that a brief table lists.
 const BRIEF_ROWS: usize = 8;
@@ -27,6 +27,21 @@ fn render_conclusions(findings: &FailoverFindings) -> String {
         let _ = writeln!(text, "{sentence}");
     }
     text + &format!("\n{}\n\n", method(findings))
+}
+
+/// Renders the end of a comparison whose last file has these `findings`.
+pub(crate) fn render_method(findings: &FailoverFindings, caveats: &[String]) -> String {
+    let windows: Vec<_> = findings
+        .outages
+        .iter()
+        .map(|&outage| super::clock(findings).format_window(outage))
+        .collect();
+    let warnings: String = caveats.iter().map(|caveat| warning(caveat) + "\n").collect();
+    format!(
+        "{warnings}In the last file, each part is down {}. Figures are means of {} paired runs.\n",
+        format::join_with_and(&windows),
+        findings.replications
+    )
 }
 
 /// Renders what fits on a screen: the conclusions, the worst failures, and the best remedy for each
@@ -110,7 +125,7 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
     text
 }
 
-fn render(TextTable { headings, mut rows }: TextTable) -> String {
+pub(super) fn render(TextTable { headings, mut rows }: TextTable) -> String {
     for row in &mut rows {
         row[0] = format::wrap(&row[0], NAME_WIDTH).join("\n  ");
     }

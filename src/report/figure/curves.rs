@@ -1,17 +1,17 @@
 //! A line chart of means against a varied parameter, with a confidence band around each curve.
 
-use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
 use crate::record::conclusion::IDEAL_POLICY;
-use crate::report::chart::axis::{linear_ticks, logarithmic_ticks, tick_labels};
+use crate::report::chart::axis::{ValueAxis, linear_ticks, logarithmic_ticks, tick_labels};
 use crate::report::chart::plotting::{
-    Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_text_lines,
-    fill_style, line_style, render_svg, scaled, text_style, text_width, wrap_to_width,
+    Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_line,
+    draw_text_lines, draw_x_axis, fill_style, render_svg, scaled, text_style, text_width,
+    wrap_to_width,
 };
-use crate::report::chart::series::{dashes, marker_offsets, value_axis};
+use crate::report::chart::series::{REFERENCE_STYLE, draw_cross, draw_curve, draw_marker};
 
 #[doc(hidden)]
 #[deprecated]
@@ -43,8 +43,10 @@ pub struct Axes<'a> {
 /// The width of the marker before a name in the legend. Like all lengths here, it is in drawing
 /// units (pixels, on a screen) until `scaled` converts it to the finer units of the canvas.
 const MARKER_WIDTH: i32 = 26;
-/// The minimum height of the plot area. The figure grows if its text would leave less.
-const MIN_PLOT_HEIGHT: i32 = 70;
+/// The minimum height of the plot area. A figure whose legend would leave less is split.
+const MIN_PLOT_HEIGHT: i32 = 90;
+/// The distance from the ends of the axes to the outermost markers.
+const INSET: i32 = 7;
 
 /// The layout of the legend: beside the plot, or in rows below it if the figure is narrow. Long
 /// names are wrapped, never truncated.
@@ -106,143 +108,215 @@ pub fn draw_sized(
     curves: &[Curve<'_>],
     exact: Option<&ExactValues<'_>>,
 ) -> String {
-    let names: Vec<_> = curves.iter().map(|it| it.name).chain(exact.map(|it| it.name)).collect();
-    let legend = Legend::new(size, &names);
-    let means = curves.iter().flat_map(|it| it.points.iter().flatten().copied());
-    let exact_values = exact.into_iter().flat_map(|exact| exact.points.iter().flatten().copied());
-    let y_axis = value_axis(means, exact_values);
-    let [width, height] = size.units.map(|length| length as i32);
-    let y_and_x_titles = [y_axis.title(&axes.up), axes.across.clone()]
-        .map(|title| wrap_to_width(&title, width - 16, 12));
-    let top = 16 + y_and_x_titles[0].len() as i32 * LINE_HEIGHT;
-    let x_axis_height = 32 + y_and_x_titles[1].len() as i32 * LINE_HEIGHT;
-    // The space that the legend takes from the plot: height if the legend is below, width if it is
-    // beside.
-    let [left_margin, legend_column_width, legend_rows_height] =
-        if size.is_narrow() { [52, 0, legend.height] } else { [78, legend.width + 8, 0] };
-    let height = height
-        .max(top + MIN_PLOT_HEIGHT + x_axis_height + legend_rows_height)
-        .max(top + legend.height);
-    let legend_origin = if size.is_narrow() {
-        [8, height - legend_rows_height + 5]
-    } else {
-        [width - legend_column_width, top + 8]
-    };
-    let legend_entry = |index: usize| {
-        let (lines, [x, y]) = &legend.entries[index];
-        (lines, scaled(legend_origin[0] + x), scaled(legend_origin[1] + y))
-    };
-    let (first, last) = (axes.values[0], axes.values[axes.values.len() - 1]);
-    let (left, right) = (scaled(left_margin), scaled(width - legend_column_width - 14));
-    let (plot_top, plot_bottom) =
-        (scaled(top), scaled(height - x_axis_height - legend_rows_height));
-    let tick_count_for = |length: i32, spacing: i32| (length / scaled(spacing)).max(3) as u32;
-    let is_logarithmic = needs_logarithmic_axis(axes.values);
-    let distance_from_first =
-        |value: f64| if is_logarithmic { libm::log10(value / first) } else { value - first };
-    // Markers that stand side by side need some space at both ends.
-    let inset = scaled(10);
-    let to_x = |value: f64| {
-        let fraction = distance_from_first(value) / distance_from_first(last);
-        left + inset + (fraction * f64::from(right - left - 2 * inset)) as i32
-    };
-    let to_y = |value: f64| {
-        plot_bottom - (y_axis.position(value) * f64::from(plot_bottom - plot_top)) as i32
-    };
-    render_svg(title, size.with_height(height as u32), |area| {
-        let stroke = |points: Vec<(i32, i32)>, style: ShapeStyle| {
-            area.draw(&PathElement::new(points, style)).expect(DRAWING_CANNOT_FAIL);
-        };
-        let draw_text = |label: &str, at: (i32, i32), style: TextStyle<'_>| {
-            area.draw(&Text::new(label, at, style)).expect(DRAWING_CANNOT_FAIL);
-        };
-        for (tick, label) in y_axis.ticks(tick_count_for(plot_bottom - plot_top, 48)) {
-            stroke(vec![(left, to_y(tick)), (right, to_y(tick))], line_style(GRID, 1.0));
-            let style = text_style(12, PALE, HPos::Right, VPos::Center);
-            draw_text(&label, (left - scaled(8), to_y(tick)), style);
-        }
-        let choose_ticks: fn(f64, f64, u32) -> Vec<f64> =
-            if is_logarithmic { logarithmic_ticks } else { linear_ticks };
-        let x_ticks = choose_ticks(first, last, tick_count_for(right - left, 59));
-        for (&tick, label) in x_ticks.iter().zip(tick_labels(&x_ticks)) {
-            stroke(
-                vec![(to_x(tick), plot_bottom), (to_x(tick), plot_bottom + scaled(5))],
-                line_style(PALE, 1.0),
-            );
-            let style = text_style(12, PALE, HPos::Center, VPos::Top);
-            draw_text(&label, (to_x(tick), plot_bottom + scaled(8)), style);
-        }
-        stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
-        let title_style = text_style(12, PALE, HPos::Left, VPos::Top);
-        draw_text_lines(area, &y_and_x_titles[0], (scaled(8), scaled(8)), &title_style);
-        let middle = if size.is_narrow() { scaled(width / 2) } else { i32::midpoint(left, right) };
-        let centred = text_style(12, PALE, HPos::Center, VPos::Top);
-        draw_text_lines(area, &y_and_x_titles[1], (middle, plot_bottom + scaled(25)), &centred);
-        let legend_style = text_style(12, INK, HPos::Left, VPos::Center);
-        for (index, curve) in curves.iter().enumerate() {
-            let style_index = style_of(index, curve);
-            let colour = SERIES_COLOURS[style_index];
-            let points = axes.values.iter().zip(&curve.points);
-            let points: Vec<_> = points.filter_map(|(at, point)| Some((*at, (*point)?))).collect();
-            let upper = points.iter().map(|&(at, [_, _, high])| (to_x(at), to_y(high)));
-            let lower = points.iter().rev().map(|&(at, [_, low, _])| (to_x(at), to_y(low)));
-            let band: Vec<_> = upper.chain(lower).collect();
-            area.draw(&Polygon::new(band, fill_style(colour, 0.18))).expect(DRAWING_CANNOT_FAIL);
-            let means: Vec<_> =
-                points.iter().map(|&(at, [mean, ..])| (to_x(at), to_y(mean))).collect();
-            draw_curve(area, style_index, means);
-            let (name_lines, x, y) = legend_entry(index);
-            draw_curve(area, style_index, vec![(x, y), (x + scaled(20), y)]);
-            draw_marker(area, style_index, (x + scaled(10), y));
-            draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
-        }
-        draw_markers(area, curves, axes.values, &|at, value| (to_x(at), to_y(value)));
-        if let Some(exact) = exact {
-            let points = axes.values.iter().zip(exact.points);
-            for (at, value) in points.filter_map(|(at, point)| Some((*at, (*point)?))) {
-                draw_cross(area, (to_x(at), to_y(value)));
+    let mut points: Vec<_> =
+        curves.iter().flat_map(|curve| &curve.points).flatten().copied().collect();
+    points.extend(exact.iter().flat_map(|exact| exact.points).flatten().map(|&value| [value; 3]));
+    let mut series = Vec::new();
+    for (index, curve) in curves.iter().enumerate() {
+        series.push(Series {
+            name: curve.name.to_owned(),
+            style: if curve.name == IDEAL_POLICY {
+                REFERENCE_STYLE
+            } else {
+                index % REFERENCE_STYLE
+            },
+            points: with_x_values(axes.values, &curve.points),
+            exact: exact
+                .filter(|_| index == 0)
+                .map_or_else(Vec::new, |exact| with_x_values(axes.values, exact.points)),
+        });
+    }
+    let formula = exact.map_or("", |exact| exact.name);
+    CurvePlot { size, alt_text: title, axes, y_axis: ValueAxis::new(&points, true), formula }
+        .draw(&series)
+}
+
+fn with_x_values<T: Copy>(values: &[f64], points: &[Option<T>]) -> Vec<(f64, T)> {
+    values.iter().zip(points).filter_map(|(x, point)| Some((*x, (*point)?))).collect()
+}
+
+/// A curve with its style. Points are in ascending order of x.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Series {
+    pub(super) name: String,
+    pub(super) style: usize,
+    pub(super) points: Vec<(f64, [f64; 3])>,
+    pub(super) exact: Vec<(f64, f64)>,
+}
+
+/// The properties that all parts of a chart share.
+pub(super) struct CurvePlot<'a> {
+    pub(super) size: Size,
+    pub(super) alt_text: &'a str,
+    pub(super) axes: &'a Axes<'a>,
+    pub(super) y_axis: ValueAxis,
+    /// The source of any exact values.
+    pub(super) formula: &'a str,
+}
+
+/// The positions within one part.
+struct Frame {
+    legend: Legend,
+    legend_origin: [i32; 2],
+    y_title: Vec<String>,
+    x_title: Vec<String>,
+    y_ticks: Vec<(f64, String)>,
+    /// The left, top, right and bottom edge of the plot area, in canvas units.
+    edges: [i32; 4],
+    height: i32,
+}
+
+impl CurvePlot<'_> {
+    /// Draws `series` in as many parts as the size requires, and so that no part repeats a style.
+    pub(super) fn draw_parts(&self, mut series: &[Series]) -> Vec<String> {
+        let mut parts = Vec::new();
+        while !series.is_empty() {
+            let mut count = 1;
+            while count < series.len()
+                && series[..count].iter().all(|earlier| earlier.style != series[count].style)
+                && self.size.allows(self.frame(&series[..=count]).height)
+            {
+                count += 1;
             }
-            let (name_lines, x, y) = legend_entry(curves.len());
-            draw_cross(area, (x + scaled(10), y));
-            draw_text_lines(area, name_lines, (x + scaled(MARKER_WIDTH), y), &legend_style);
+            // Even out the parts, so that the last is not left with one curve.
+            let (part, rest) = series.split_at(series.len().div_ceil(series.len().div_ceil(count)));
+            parts.push(self.draw(part));
+            series = rest;
         }
-    })
-}
+        parts
+    }
 
-/// There are seven styles. The last is reserved for the idealised reference policy.
-fn style_of(index: usize, curve: &Curve<'_>) -> usize {
-    if curve.name == IDEAL_POLICY { 6 } else { index % 6 }
-}
+    fn frame(&self, series: &[Series]) -> Frame {
+        let mut names: Vec<_> = series.iter().map(|curve| curve.name.as_str()).collect();
+        names.extend(series.iter().any(|curve| !curve.exact.is_empty()).then_some(self.formula));
+        let (legend, [width, height]) =
+            (Legend::new(self.size, &names), self.size.units.map(|length| length as i32));
+        let [y_title, x_title] = [&self.y_axis.title(&self.axes.up), &self.axes.across]
+            .map(|title| wrap_to_width(title, width - 16, 12));
+        let top = 10 + y_title.len() as i32 * LINE_HEIGHT;
+        let (beside, below) =
+            if self.size.is_narrow() { (0, legend.height) } else { (legend.width + 8, 0) };
+        let bottom_margin = 27 + x_title.len() as i32 * LINE_HEIGHT + below;
+        let min_plot_height = match self.size.mm_per_unit {
+            None => 2 * MIN_PLOT_HEIGHT,
+            // A single curve cannot be split.
+            Some(_) if series.len() == 1 => MIN_PLOT_HEIGHT / 3,
+            Some(_) => MIN_PLOT_HEIGHT,
+        };
+        let height = height.max(top + min_plot_height + bottom_margin).max(top + legend.height);
+        let y_ticks = self.y_axis.ticks(((height - bottom_margin - top) / 40).max(3) as u32);
+        let left = 16 + y_ticks.iter().map(|(_, label)| text_width(label, 12)).max().unwrap_or(0);
+        let legend_origin =
+            if self.size.is_narrow() { [8, height - below + 6] } else { [width - beside, top + 8] };
+        let edges = [left, top, width - beside - 14, height - bottom_margin].map(scaled);
+        Frame { legend, legend_origin, y_title, x_title, y_ticks, edges, height }
+    }
 
-fn draw_curve(area: &Canvas<'_>, style_index: usize, points: Vec<(i32, i32)>) {
-    let style = line_style(SERIES_COLOURS[style_index], 2.0);
-    match dashes(style_index) {
-        None => area.draw(&PathElement::new(points, style)),
-        Some([dash, gap]) => {
-            area.draw(&DashedPathElement::new(points, scaled(dash), scaled(gap), style))
+    fn x_range(&self) -> (f64, f64) {
+        (self.axes.values[0], self.axes.values[self.axes.values.len() - 1])
+    }
+
+    fn to_canvas(&self, frame: &Frame, x: f64, y: f64) -> (i32, i32) {
+        let ([left, top, right, bottom], (first, last), inset) =
+            (frame.edges, self.x_range(), scaled(INSET));
+        let fraction = if needs_logarithmic_axis(self.axes.values) {
+            libm::log(x / first) / libm::log(last / first)
+        } else {
+            (x - first) / (last - first)
+        };
+        (
+            left + inset + (fraction * f64::from(right - left - 2 * inset)) as i32,
+            bottom - inset - (self.y_axis.position(y) * f64::from(bottom - top - inset)) as i32,
+        )
+    }
+
+    fn draw(&self, series: &[Series]) -> String {
+        let frame = self.frame(series);
+        render_svg(self.alt_text, self.size.with_height(frame.height as u32), |area| {
+            self.draw_axes(area, &frame);
+            self.draw_series(area, &frame, series);
+            draw_legend(area, &frame, series);
+        })
+    }
+
+    fn draw_axes(&self, area: &Canvas<'_>, frame: &Frame) {
+        let ([left, _, right, bottom], (first, last)) = (frame.edges, self.x_range());
+        for (tick, label) in frame.y_ticks.clone() {
+            let (_, y) = self.to_canvas(frame, first, tick);
+            draw_line(area, &[(left, y), (right, y)], GRID, 1.0);
+            draw_text_lines(
+                area,
+                &[label],
+                (left - scaled(6), y),
+                &text_style(12, PALE, HPos::Right, VPos::Center),
+            );
+        }
+        let choose_ticks =
+            if needs_logarithmic_axis(self.axes.values) { logarithmic_ticks } else { linear_ticks };
+        let mut ticks = choose_ticks(first, last, ((right - left) / scaled(50)).max(3) as u32);
+        if self.axes.values.iter().all(|value| value.fract() == 0.0) {
+            ticks.retain(|tick| (tick - tick.round()).abs() < 1e-9);
+        }
+        let positions = ticks.iter().map(|&tick| self.to_canvas(frame, tick, 0.0).0);
+        draw_x_axis(area, [left, right, bottom], positions.zip(tick_labels(&ticks)).collect());
+        draw_text_lines(
+            area,
+            &frame.y_title,
+            (scaled(8), scaled(4)),
+            &text_style(12, PALE, HPos::Left, VPos::Top),
+        );
+        let middle = if self.size.is_narrow() {
+            scaled(self.size.units[0] as i32 / 2)
+        } else {
+            left.midpoint(right)
+        };
+        draw_text_lines(
+            area,
+            &frame.x_title,
+            (middle, bottom + scaled(23)),
+            &text_style(12, PALE, HPos::Center, VPos::Top),
+        );
+    }
+
+    fn draw_series(&self, area: &Canvas<'_>, frame: &Frame, series: &[Series]) {
+        for Series { style, points, .. } in series {
+            let upper = points.iter().map(|&(x, [_, _, high])| self.to_canvas(frame, x, high));
+            let lower = points.iter().rev().map(|&(x, [_, low, _])| self.to_canvas(frame, x, low));
+            area.draw(&Polygon::new(
+                upper.chain(lower).collect::<Vec<_>>(),
+                fill_style(SERIES_COLOURS[*style], 0.15),
+            ))
+            .expect(DRAWING_CANNOT_FAIL);
+        }
+        for Series { style, points, exact, .. } in series {
+            let means: Vec<_> =
+                points.iter().map(|&(x, [mean, ..])| self.to_canvas(frame, x, mean)).collect();
+            draw_curve(area, *style, means.clone());
+            for mean in means {
+                draw_marker(area, *style, mean);
+            }
+            for &(x, value) in exact {
+                draw_cross(area, self.to_canvas(frame, x, value));
+            }
         }
     }
-    .expect(DRAWING_CANNOT_FAIL);
 }
 
-/// Draws the markers of `curves` at the x `values`, side by side where they coincide. `to_canvas`
-/// converts an x and a y value.
-fn draw_markers(
-    area: &Canvas<'_>,
-    curves: &[Curve<'_>],
-    values: &[f64],
-    to_canvas: &dyn Fn(f64, f64) -> (i32, i32),
-) {
-    let unit = f64::from(scaled(1));
-    for (position, &at) in values.iter().enumerate() {
-        let point = |curve: &Curve<'_>| Some(to_canvas(at, (*curve.points.get(position)?)?[0]));
-        let heights: Vec<_> =
-            curves.iter().map(|it| Some(f64::from(point(it)?.1) / unit)).collect();
-        for (index, (curve, offset)) in curves.iter().zip(marker_offsets(&heights)).enumerate() {
-            if let Some((x, y)) = point(curve) {
-                draw_marker(area, style_of(index, curve), (x + (offset * unit) as i32, y));
-            }
+fn draw_legend(area: &Canvas<'_>, frame: &Frame, series: &[Series]) {
+    for (index, (lines, [x, y])) in frame.legend.entries.iter().enumerate() {
+        let (x, y) = (scaled(frame.legend_origin[0] + x), scaled(frame.legend_origin[1] + y));
+        if let Some(curve) = series.get(index) {
+            draw_curve(area, curve.style, vec![(x, y), (x + scaled(20), y)]);
+            draw_marker(area, curve.style, (x + scaled(10), y));
+        } else {
+            draw_cross(area, (x + scaled(10), y));
         }
+        draw_text_lines(
+            area,
+            lines,
+            (x + scaled(MARKER_WIDTH), y),
+            &text_style(12, INK, HPos::Left, VPos::Center),
+        );
     }
 }
 
@@ -253,35 +327,4 @@ fn needs_logarithmic_axis(values: &[f64]) -> bool {
     let crowded_count =
         values.iter().filter(|&&value| value - first < (last - first) / 10.0).count();
     first > 0.0 && values.len() > 2 && crowded_count * 2 > values.len()
-}
-
-/// Draws the marker of an exact value.
-fn draw_cross(area: &Canvas<'_>, (x, y): (i32, i32)) {
-    let radius = scaled(6);
-    for ends in [[(x - radius, y), (x + radius, y)], [(x, y - radius), (x, y + radius)]] {
-        area.draw(&PathElement::new(ends.to_vec(), line_style(INK, 1.5)))
-            .expect(DRAWING_CANNOT_FAIL);
-    }
-}
-
-/// Draws the marker for `style_index`. Each style has a different shape, so that curves can be told
-/// apart without colour.
-fn draw_marker(area: &Canvas<'_>, style_index: usize, (x, y): (i32, i32)) {
-    let (radius, long, short) = (scaled(4), scaled(5), scaled(2));
-    // In order: circle, square, upward and downward triangle, wide and tall bar, diamond.
-    let corners: &[(i32, i32)] = match style_index {
-        0 => {
-            let dot = Circle::new((x, y), radius, SERIES_COLOURS[0].filled());
-            return area.draw(&dot).expect(DRAWING_CANNOT_FAIL);
-        }
-        1 => &[(-radius, -radius), (radius, -radius), (radius, radius), (-radius, radius)],
-        2 => &[(0, -long), (long, radius), (-long, radius)],
-        3 => &[(0, long), (long, -radius), (-long, -radius)],
-        4 => &[(-long, -short), (long, -short), (long, short), (-long, short)],
-        5 => &[(-short, -long), (short, -long), (short, long), (-short, long)],
-        _ => &[(0, -long), (long, 0), (0, long), (-long, 0)],
-    };
-    let corners: Vec<_> = corners.iter().map(|(dx, dy)| (x + dx, y + dy)).collect();
-    area.draw(&Polygon::new(corners, SERIES_COLOURS[style_index].filled()))
-        .expect(DRAWING_CANNOT_FAIL);
 }

@@ -4,11 +4,13 @@ use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::report::chart::axis::{linear_ticks, tick_labels};
+use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::plotting::{
-    DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_text_lines, line_style,
-    render_svg, scaled, text_style, text_width, wrap_to_width,
+    Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, SERIES_COLOURS, draw_line,
+    draw_text_lines, draw_x_axis, line_style, render_svg, scaled, text_style, text_width,
+    wrap_to_width,
 };
+use crate::report::chart::series::draw_cross;
 
 #[doc(hidden)]
 #[deprecated]
@@ -34,11 +36,9 @@ pub struct Dot<'a> {
 }
 
 // Layout lengths, in the drawing units of `Size`.
-const RIGHT_MARGIN: i32 = 122;
-const ROW_HEIGHT: i32 = 24;
-const HEADING_HEIGHT: i32 = 28;
-const TOP_MARGIN: i32 = 10;
-const BOTTOM_MARGIN: i32 = 32;
+const ROW_GAP: i32 = 4;
+const TOP_MARGIN: i32 = 6;
+const BOTTOM_MARGIN: i32 = 25;
 
 /// Draws `groups`, each a name and its rows, as SVG at screen size. If there are several groups,
 /// their names are shown as headings. If `has_zero_line` is set, the axis includes 0 and a vertical
@@ -52,19 +52,6 @@ pub fn draw(
     draw_sized(Size::SCREEN, title, x_title, has_zero_line, groups)
 }
 
-/// Returns a range that covers `values`, and zero if `has_zero_line`, with a margin at both ends.
-fn axis_range(values: &[f64], has_zero_line: bool) -> [f64; 2] {
-    let x_min = values.iter().copied().fold(f64::INFINITY, f64::min);
-    let x_max = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-    let [x_min, x_max] = match (x_min <= x_max, has_zero_line) {
-        (false, _) => [0.0, 1.0],
-        (true, true) => [x_min.min(0.0), x_max.max(0.0)],
-        (true, false) => [x_min, x_max],
-    };
-    let margin = if x_max > x_min { (x_max - x_min) * 0.05 } else { 0.5 };
-    [x_min - margin, x_max + margin]
-}
-
 /// Like [`draw`], with the width of `size`. The height depends on the number of rows.
 pub fn draw_sized(
     size: Size,
@@ -73,105 +60,197 @@ pub fn draw_sized(
     has_zero_line: bool,
     groups: &[(&str, Vec<Dot<'_>>)],
 ) -> String {
-    // `units` is `[width, height]` in drawing units, which `scaled` converts to canvas units. The
-    // recurring argument 12 is the font size.
-    let width = size.units[0] as i32;
-    let has_headings = groups.len() > 1;
-    let dots = || groups.iter().flat_map(|(_, dots)| dots);
-    let name_width = dots().map(|dot| text_width(dot.name, 12)).max().unwrap_or(0);
-    let left_margin = (name_width + 24).clamp(84, 240).min(width * 3 / 10);
-    // Long headings and names wrap onto several lines.
-    let heading_lines = |group_name: &str| {
-        if has_headings { wrap_to_width(group_name, width - 16, 12) } else { Vec::new() }
-    };
-    let name_lines = |dot: &Dot<'_>| wrap_to_width(dot.name, left_margin - 20, 12);
-    let height_of = |lines: &[String], first_line_height: i32| {
-        if lines.is_empty() {
-            0
-        } else {
-            first_line_height + (lines.len() as i32 - 1) * LINE_HEIGHT
-        }
-    };
-    let heading_heights =
-        groups.iter().map(|(group_name, _)| height_of(&heading_lines(group_name), HEADING_HEIGHT));
-    let rows_height: i32 =
-        heading_heights.chain(dots().map(|dot| height_of(&name_lines(dot), ROW_HEIGHT))).sum();
-    let x_title_lines = wrap_to_width(x_title, width - 16, 12);
-    let values: Vec<_> = dots().filter_map(|dot| dot.value).flatten().collect();
-    let [x_min, x_max] = axis_range(&values, has_zero_line);
-    let has_no_annotations = dots().all(|dot| dot.said.is_empty());
-    let right_margin = if has_no_annotations && size.is_narrow() { 14 } else { RIGHT_MARGIN };
-    let (left, right) = (scaled(left_margin), scaled(width - right_margin));
-    let x =
-        |value: f64| left + ((value - x_min) / (x_max - x_min) * f64::from(right - left)) as i32;
-    let plot_bottom = scaled(TOP_MARGIN + rows_height);
-    let size = size.with_height(
-        (TOP_MARGIN + rows_height + BOTTOM_MARGIN + x_title_lines.len() as i32 * LINE_HEIGHT)
-            as u32,
-    );
-    render_svg(title, size, |area| {
-        let stroke = |points: Vec<(i32, i32)>, style: ShapeStyle| {
-            area.draw(&PathElement::new(points, style)).expect(DRAWING_CANNOT_FAIL);
-        };
-        let draw_text = |label: &str, at: (i32, i32), style: TextStyle<'_>| {
-            area.draw(&Text::new(label, at, style)).expect(DRAWING_CANNOT_FAIL);
-        };
-        let x_ticks = linear_ticks(x_min, x_max, ((right - left) / scaled(75)).clamp(3, 6) as u32);
-        // Omit any label that would overlap the previous one.
-        let mut occupied_until = i32::MIN;
-        for (&tick, label) in x_ticks.iter().zip(tick_labels(&x_ticks)) {
-            stroke(
-                vec![(x(tick), scaled(TOP_MARGIN)), (x(tick), plot_bottom + scaled(4))],
-                line_style(GRID, 1.0),
-            );
-            let half_width = scaled(text_width(&label, 12)) / 2;
-            if x(tick) - half_width >= occupied_until {
-                draw_text(
-                    &label,
-                    (x(tick), plot_bottom + scaled(7)),
-                    text_style(12, PALE, HPos::Center, VPos::Top),
-                );
-                occupied_until = x(tick) + half_width + scaled(2);
+    let mut rows = Vec::new();
+    for (heading, dots) in groups {
+        rows.extend(dots.iter().map(|dot| Row {
+            heading: if groups.len() > 1 { (*heading).to_owned() } else { String::new() },
+            name: dot.name.to_owned(),
+            style: dot.place % SERIES_COLOURS.len(),
+            value: dot.value,
+            annotation: dot.said.to_owned(),
+            is_hollow: !dot.full,
+            ..Row::default()
+        }));
+    }
+    RowPlot {
+        size,
+        alt_text: title,
+        x_title,
+        axis: linear_axis(&rows, has_zero_line),
+        has_zero_line,
+        rows: &rows,
+    }
+    .draw(&rows)
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Row {
+    /// Stands once above the consecutive rows that share it. May be empty.
+    pub(super) heading: String,
+    pub(super) name: String,
+    pub(super) style: usize,
+    /// As in [`Dot`].
+    pub(super) value: Option<[f64; 3]>,
+    pub(super) annotation: String,
+    pub(super) is_hollow: bool,
+    pub(super) exact: Option<f64>,
+    /// The values of single runs.
+    pub(super) runs: Vec<f64>,
+}
+
+pub(super) fn linear_axis(rows: &[Row], includes_zero: bool) -> ValueAxis {
+    let values = rows.iter().filter_map(|row| row.value).flatten();
+    ValueAxis::around(&values.chain(includes_zero.then_some(0.0)).collect::<Vec<_>>())
+}
+
+pub(super) struct RowPlot<'a> {
+    pub(super) size: Size,
+    pub(super) alt_text: &'a str,
+    pub(super) x_title: &'a str,
+    pub(super) axis: ValueAxis,
+    pub(super) has_zero_line: bool,
+    pub(super) rows: &'a [Row],
+}
+
+/// The wrapped texts of a row.
+struct RowLabels {
+    /// The lines that span the figure, above the row.
+    heading: Vec<String>,
+    name: Vec<String>,
+}
+
+impl RowLabels {
+    fn height(&self) -> i32 {
+        block_height(&self.heading) + block_height(&self.name)
+    }
+}
+
+const fn block_height(lines: &[String]) -> i32 {
+    if lines.is_empty() { 0 } else { lines.len() as i32 * LINE_HEIGHT + ROW_GAP }
+}
+
+impl RowPlot<'_> {
+    /// Draws the rows in as many parts as the size requires, all on the same axis.
+    pub(super) fn draw_parts(&self) -> Vec<String> {
+        let (mut rows, mut parts) = (self.rows, Vec::new());
+        while !rows.is_empty() {
+            let mut count = rows.len();
+            if !self.size.allows(self.height(rows)) {
+                count = (2..count)
+                    .take_while(|&count| self.size.allows(self.height(&rows[..count])))
+                    .last()
+                    .unwrap_or(1);
+                let is_new_group = |&index: &usize| {
+                    rows.get(index).is_some_and(|row| row.heading != rows[index - 1].heading)
+                };
+                count = (1..=count).rfind(is_new_group).unwrap_or(count);
             }
+            parts.push(self.draw(&rows[..count]));
+            rows = &rows[count..];
         }
-        if has_zero_line {
-            stroke(vec![(x(0.0), scaled(TOP_MARGIN)), (x(0.0), plot_bottom)], line_style(INK, 1.0));
+        parts
+    }
+
+    const fn width(&self) -> i32 {
+        self.size.units[0] as i32
+    }
+
+    /// Returns the left and the right end of the axis.
+    fn ends(&self) -> [i32; 2] {
+        let names = self.rows.iter().map(|row| text_width(&row.name, 12)).max().unwrap_or(0);
+        let annotations =
+            self.rows.iter().map(|row| text_width(&row.annotation, 12)).max().unwrap_or(0);
+        let right = self.width() - annotations - 14;
+        [(names + 16).min(right * 11 / 20), right]
+    }
+
+    fn labels(&self, rows: &[Row]) -> Vec<RowLabels> {
+        let ([left, _], mut previous, mut labels) = (self.ends(), "", Vec::new());
+        for row in rows {
+            let heading = if row.heading == previous {
+                Vec::new()
+            } else {
+                wrap_to_width(&row.heading, self.width() - 8, 12)
+            };
+            labels.push(RowLabels { heading, name: wrap_to_width(&row.name, left - 16, 12) });
+            previous = &row.heading;
         }
-        stroke(vec![(left, plot_bottom), (right, plot_bottom)], line_style(PALE, 1.0));
-        let style = text_style(12, PALE, HPos::Center, VPos::Top);
-        let x_title_origin = (scaled(width / 2), plot_bottom + scaled(25));
-        draw_text_lines(area, &x_title_lines, x_title_origin, &style);
-        let mut y = TOP_MARGIN;
-        for (group_name, dots) in groups {
-            let heading = heading_lines(group_name);
+        labels
+    }
+
+    fn x_title_lines(&self) -> Vec<String> {
+        wrap_to_width(&self.axis.title(self.x_title), self.width() - 16, 12)
+    }
+
+    fn height(&self, rows: &[Row]) -> i32 {
+        let rows_height: i32 = self.labels(rows).iter().map(RowLabels::height).sum();
+        TOP_MARGIN + rows_height + BOTTOM_MARGIN + block_height(&self.x_title_lines())
+    }
+
+    fn draw(&self, rows: &[Row]) -> String {
+        render_svg(self.alt_text, self.size.with_height(self.height(rows) as u32), |area| {
+            self.draw_on(area, rows);
+        })
+    }
+
+    fn draw_on(&self, area: &Canvas<'_>, rows: &[Row]) {
+        let ([left, right], radius) = (self.ends().map(scaled), scaled(4));
+        let x = |value: f64| {
+            left + radius
+                + (self.axis.position(value) * f64::from(right - left - 2 * radius)) as i32
+        };
+        let ticks = self.axis.ticks(((right - left) / scaled(60)).clamp(3, 6) as u32);
+        let ticks: Vec<_> = ticks.into_iter().map(|(tick, label)| (x(tick), label)).collect();
+        let (mut bottom, first_line) = (scaled(TOP_MARGIN), scaled(LINE_HEIGHT + ROW_GAP) / 2);
+        let ink = text_style(12, INK, HPos::Left, VPos::Center);
+        for (row, labels) in rows.iter().zip(self.labels(rows)) {
+            draw_text_lines(area, &labels.heading, (scaled(4), bottom + first_line), &ink);
+            let top = bottom + scaled(block_height(&labels.heading));
+            bottom += scaled(labels.height());
+            let grid = ticks.iter().map(|(position, _)| (*position, GRID));
+            for (position, colour) in grid.chain(self.has_zero_line.then(|| (x(0.0), INK))) {
+                draw_line(area, &[(position, top), (position, bottom)], colour, 1.0);
+            }
             draw_text_lines(
                 area,
-                &heading,
-                (scaled(8), scaled(y + HEADING_HEIGHT - 9)),
-                &text_style(12, INK, HPos::Left, VPos::Center),
+                &labels.name,
+                (left - scaled(8), top + first_line),
+                &text_style(12, PALE, HPos::Right, VPos::Center),
             );
-            y += height_of(&heading, HEADING_HEIGHT);
-            for dot in dots {
-                let label_lines = name_lines(dot);
-                let height = height_of(&label_lines, ROW_HEIGHT);
-                let middle = scaled(y + height / 2);
+            let (middle, colour) = (top.midpoint(bottom), SERIES_COLOURS[row.style]);
+            for &run in &row.runs {
+                draw_line(
+                    area,
+                    &[(x(run), middle - scaled(6)), (x(run), middle + scaled(6))],
+                    colour,
+                    1.2,
+                );
+            }
+            if let Some([value, low, high]) = row.value {
+                draw_line(area, &[(x(low), middle), (x(high), middle)], colour, 1.5);
+                let style = if row.is_hollow { line_style(colour, 1.4) } else { colour.filled() };
+                area.draw(&Circle::new((x(value), middle), radius, style))
+                    .expect(DRAWING_CANNOT_FAIL);
+            }
+            if let Some(exact) = row.exact {
+                draw_cross(area, (x(exact), middle));
+            }
+            if !row.annotation.is_empty() {
                 draw_text_lines(
                     area,
-                    &label_lines,
-                    (left - scaled(10), scaled(y + ROW_HEIGHT / 2)),
-                    &text_style(12, PALE, HPos::Right, VPos::Center),
+                    std::slice::from_ref(&row.annotation),
+                    (right + scaled(8), middle),
+                    &ink,
                 );
-                if let Some([value, low, high]) = dot.value {
-                    let colour = SERIES_COLOURS[dot.place % SERIES_COLOURS.len()];
-                    stroke(vec![(x(low), middle), (x(high), middle)], line_style(colour, 2.0));
-                    let style = if dot.full { colour.filled() } else { line_style(colour, 2.0) };
-                    area.draw(&Circle::new((x(value), middle), scaled(5), style))
-                        .expect(DRAWING_CANNOT_FAIL);
-                }
-                let style = text_style(12, INK, HPos::Left, VPos::Center);
-                draw_text(dot.said, (right + scaled(12), middle), style);
-                y += height;
             }
         }
-    })
+        draw_x_axis(area, [left, right, bottom], ticks);
+        let origin = (scaled(self.width() / 2), bottom + scaled(BOTTOM_MARGIN));
+        draw_text_lines(
+            area,
+            &self.x_title_lines(),
+            origin,
+            &text_style(12, PALE, HPos::Center, VPos::Top),
+        );
+    }
 }

@@ -12,6 +12,8 @@ pub mod distributions;
 pub mod intervals;
 pub mod outages;
 pub mod over_time;
+#[cfg(feature = "figures")]
+pub(crate) mod study;
 pub mod topology;
 
 pub use super::chart::size::Size;

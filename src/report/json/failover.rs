@@ -8,6 +8,8 @@ use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     failure_name,
 };
+use crate::record::failure_changes::FileComparison;
+use crate::record::metrics::Better;
 use crate::report::failover::replay_command;
 
 /// The name of the file that holds the JSON in a study's folder.
@@ -15,7 +17,11 @@ pub(crate) const FILE: &str = "failover.json";
 
 /// Renders the findings. The top level has those of the first policy. `file` is the path of the
 /// scenario, for commands.
-pub(crate) fn render(findings: &FailoverFindings, file: &str) -> String {
+pub(crate) fn render(
+    findings: &FailoverFindings,
+    comparisons: &[FileComparison<'_>],
+    file: &str,
+) -> String {
     let mut document = json!({
         "revision": findings.revision,
         "verdict": findings.verdict().map(verdict_name),
@@ -34,6 +40,9 @@ pub(crate) fn render(findings: &FailoverFindings, file: &str) -> String {
     if let Some(year) = &findings.year {
         document["year"] = super::year::to_json(year);
     }
+    if !comparisons.is_empty() {
+        document["comparisons"] = comparisons.iter().map(comparison_json).collect();
+    }
     pretty_print(&with_warnings(document, &findings.caveats))
 }
 
@@ -42,6 +51,31 @@ fn extend(object: &mut Json, more: Json) {
     if let (Json::Object(object), Json::Object(more)) = (object, more) {
         object.extend(more);
     }
+}
+
+fn comparison_json(comparison: &FileComparison<'_>) -> Json {
+    let mut failures = Vec::new();
+    for change in &comparison.failures {
+        let mut object = json!({ "parts": change.names, "change": change.trend().name() });
+        for (side, impact) in ["before", "after"].into_iter().zip(change.impacts) {
+            object[side] = json!(impact.map(impact_json));
+            let Some(impact) = impact else { continue };
+            for (count, name) in HarmEstimates::NAMES.into_iter().enumerate() {
+                object[side]["totals"][name] = json!(round_portably(impact.total(count)));
+            }
+        }
+        for (name, difference) in HarmEstimates::NAMES.into_iter().zip(&change.differences) {
+            object["differences"][name] =
+                super::study::difference_json(*difference, Some(Better::Less));
+        }
+        failures.push(object);
+    }
+    let mut object = json!(comparison.files);
+    extend(
+        &mut object,
+        json!({ "rules": comparison.designs.map(|design| design.policy), "failures": failures }),
+    );
+    object
 }
 
 fn policy_json(policy: &PolicyFindings, file: &str) -> Json {

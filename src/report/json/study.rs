@@ -9,37 +9,83 @@ use serde_json::{Value as Json, json};
 use super::{
     estimator_name, interval_json, pretty_print, round_portably, verdict_name, with_warnings,
 };
+use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, Conclusion, FindingIndex, FindingsTable};
+use crate::record::file_changes::FileChanges;
+use crate::record::metrics::Better;
+use crate::record::ranking::{Gap, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::significance::Difference;
 
 /// Renders every mean and every difference from the baseline policy. `revision` is the model
 /// revision that produced the runs.
-pub(crate) fn render(
-    revision: u32,
-    plan: &StudyPlan,
-    findings: &[Finding],
-    warnings: &[String],
-) -> String {
-    pretty_print(&build_document(revision, plan, findings, warnings))
+pub(crate) fn render_findings(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> String {
+    pretty_print(&build_document(revision, plan, findings, &[]))
+}
+
+/// Like [`render_findings`], with the differences between variations.
+pub(crate) fn render(revision: u32, study: &RankedStudy<'_>, warnings: &[String]) -> String {
+    pretty_print(&with_variation_differences(revision, study, warnings))
+}
+
+fn with_variation_differences(revision: u32, study: &RankedStudy<'_>, warnings: &[String]) -> Json {
+    let FindingsTable { plan, findings } = study.table;
+    let mut document = build_document(revision, plan, findings, warnings);
+    if plan.variations.len() > 1 {
+        let gaps = study
+            .rankings(Dimension::Variation)
+            .iter()
+            .flat_map(|ranking| ranking.from_baseline.values());
+        document["variation_differences"] = gaps.map(|gap| gap_json(plan, gap)).collect();
+    }
+    document
+}
+
+fn alternative_json(plan: &StudyPlan, Alternative { variation, policy }: Alternative) -> Json {
+    json!({ "variation": plan.variations[variation].name, "rules": plan.policy(variation, policy) })
+}
+
+fn gap_json(plan: &StudyPlan, gap: &Gap) -> Json {
+    let (mut object, metric) = (alternative_json(plan, gap.own), &plan.metrics[gap.metric]);
+    object["metric"] = json!(metric.name);
+    object["against"] = alternative_json(plan, gap.other);
+    object["difference"] = difference_json(gap.difference, metric.better);
+    object["negligible"] = json!(gap.is_negligible);
+    object
+}
+
+pub(super) fn difference_json(difference: Difference, better: Option<Better>) -> Json {
+    json!({
+        "mean": round_portably(difference.value),
+        "interval": interval_json(difference.interval),
+        "verdict": verdict_name(difference.verdict, better),
+    })
+}
+
+fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
+    json!({
+        "best": ranking.leaders.iter().map(|&member| alternative_json(plan, member)).collect::<Json>(),
+        "behind": ranking.behind.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
+        "trade_offs": ranking.trade_offs.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
+    })
 }
 
 /// Like [`render`], but adds the study's conclusion. Despite its name, the key `findings` holds the
 /// conclusion; the findings themselves are under `found`.
 pub(crate) fn render_with_conclusion(
     revision: u32,
-    plan: &StudyPlan,
-    findings: &[Finding],
+    study: &RankedStudy<'_>,
+    changes: &[FileChanges],
     warnings: &[String],
 ) -> String {
-    let table = FindingsTable { plan, findings };
+    let (table, plan) = (study.table, study.table.plan);
     let Conclusion { worst_findings, near_worst, worst_variation, comparison } =
-        Conclusion::new(table);
+        study.conclusion.clone();
     let finding_json = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
             "variation": plan.variations[variation].name,
-            "rules": plan.rules[policy],
+            "rules": plan.policy(variation, policy),
             "metric": plan.metrics[metric].name,
             "mean": table.get(at).mean.map(|mean| round_portably(mean.value)),
         })
@@ -53,17 +99,22 @@ pub(crate) fn render_with_conclusion(
         Comparison::Different(indices) => {
             json!({ "result": "different", "differences": findings_to_json(&indices) })
         }
-        Comparison::NotSignificant(_) => json!({ "result": "not_significant" }),
+        Comparison::NotSignificant => json!({ "result": "not_significant" }),
         Comparison::Identical => json!({ "result": "identical" }),
     });
     let variation_name = |variation: &usize| &plan.variations[*variation].name;
-    let mut object = build_document(revision, plan, findings, warnings);
+    let mut object = with_variation_differences(revision, study, warnings);
     object["findings"] = json!({
         "worst_variation": variation_name(&worst_variation),
         "near_worst": near_worst.iter().map(variation_name).collect::<Vec<_>>(),
         "worst": findings_to_json(&worst_findings),
         "comparison": comparison,
     });
+    object["rankings"] =
+        study.rankings(study.subject).iter().map(|ranking| ranking_json(plan, ranking)).collect();
+    if !changes.is_empty() {
+        object["file_changes"] = json!(changes);
+    }
     pretty_print(&object)
 }
 
@@ -78,16 +129,10 @@ fn build_document(
         .iter()
         .map(|&Finding { at: [variation, policy, metric], mean, difference, correlation }| {
             let StudyMetric { name, unit, better, .. } = &plan.metrics[metric];
-            let difference = difference.map(|Difference { value, interval, verdict }| {
-                json!({
-                    "mean": round_portably(value),
-                    "interval": interval_json(interval),
-                    "verdict": verdict_name(verdict, *better),
-                })
-            });
+            let difference = difference.map(|difference| difference_json(difference, *better));
             json!({
                 "variation": plan.variations[variation].name,
-                "rules": plan.rules[policy],
+                "rules": plan.policy(variation, policy),
                 "metric": name,
                 "unit": unit,
                 "estimator": estimator_name(name),

@@ -5,6 +5,7 @@ use maud::{Markup, PreEscaped, html};
 use super::{page_header, render_page_with_head};
 use crate::report::animation::{Recording, map_legend, render_player_data};
 use crate::report::chart::svg;
+use crate::report::diagram::Diagram;
 use crate::report::format;
 
 /// The page's file name.
@@ -21,7 +22,7 @@ pub(super) fn link(files: &[&str]) -> Markup {
 }
 
 /// Renders the page.
-pub(crate) fn html(recording: &Recording<'_>) -> String {
+pub(crate) fn html(recording: &Recording<'_>, site: &Diagram) -> String {
     let title = if recording.title.is_empty() { "Simulation run" } else { recording.title };
     let (maps, data) = render_player_data(recording);
     let style = html! { style { (PreEscaped(STYLE)) } };
@@ -60,6 +61,7 @@ pub(crate) fn html(recording: &Recording<'_>) -> String {
         }
         div #follow hidden { b #whom { } " " button #all { "Show all" } }
         ol #story { }
+        section { figure #site { h2 { "The site" } (site.to_html()) } }
         details {
             summary { "Current state of each server" }
             div.wide { table #servers {

@@ -15,8 +15,7 @@ mod delivery_times;
 pub(crate) mod designs;
 pub(crate) mod failover;
 pub(crate) mod load_balance;
-#[cfg(feature = "figures")]
-mod means;
+
 pub mod mutants;
 pub mod run;
 #[cfg(feature = "figures")]
@@ -148,6 +147,11 @@ fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
     } }
 }
 
+/// Renders the diagrams of several sites side by side, each under its name.
+fn site_figures(sites: &[(String, Diagram)]) -> Markup {
+    html! { div.grid.sites { @for (name, diagram) in sites { figure { h2 { (name) } (diagram.to_html()) } } } }
+}
+
 /// Renders a check mark or a cross.
 fn status_icon(is_good: bool) -> Markup {
     let (colour, symbol, label) =
@@ -208,6 +212,7 @@ fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Ma
             h2 { (heading) }
             p { (caption) }
             (svg::render_legend(&sequence_svg::legend(svg)))
+            label.enlarge { input type="checkbox"; " Enlarge" }
             div.wide { (svg::inline_svg(svg)) }
             div.get {
                 @for file in files { a href=(file) { (link_text(file)) } }

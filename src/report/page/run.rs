@@ -14,7 +14,7 @@ use super::{
 };
 use crate::ordering::StableSort as _;
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
-use crate::record::load_balance::{Load, ServerLoad};
+use crate::record::load_balance::ServerLoad;
 use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
 use crate::record::verdict::CheckVerdict;
@@ -278,17 +278,17 @@ impl RunReport<'_> {
         let mut servers = Vec::new();
         for server in record.servers.iter().filter(|it| it.lines > 0) {
             let line_utilisation = server.lines_busy_mean / f64::from(server.lines);
-            let load = Load { line_utilisation, faxes: (server.sent + server.received) as f64 };
-            servers.push(ServerLoad { name: server.name.clone(), by_policy: vec![load] });
+            let load = ServerLoad {
+                name: server.name.clone(),
+                line_utilisation,
+                faxes: (server.sent + server.received) as f64,
+            };
+            servers.push(load);
         }
         if servers.len() < 2 {
             return None;
         }
-        let policy = (format::policy_name(&record.rules).into_owned(), "work");
-        let chart = SvgChart {
-            legend: Vec::new(),
-            ..load_balance::chart(&servers, &[policy], 0, SERVERS_FILE)
-        };
+        let chart = load_balance::chart(&servers, SERVERS_FILE);
         let fairness = record
             .values()
             .into_iter()

@@ -2,6 +2,7 @@
 
 use super::{AnalysisOptions, Failover};
 use crate::cli::exit::Failure;
+use crate::cli::options::compared_files::ComparedFile;
 use crate::cli::{interrupts, runner};
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, RunSpec, missing_targets, plan_capacity};
@@ -17,10 +18,10 @@ impl Failover {
     pub(super) fn decide(
         &self,
         request: &FailoverRequest<'_>,
-        loaded: &LoadedScenario,
+        file: &ComparedFile,
         findings: &FailoverFindings,
     ) -> Result<Decision, Failure> {
-        let capacity = self.check_capacity(request, loaded, findings)?;
+        let capacity = self.check_capacity(request, &file.loaded, findings)?;
         let mut simulate = |design: &FailoverDesign<'_>, runs: &[(usize, u32)]| {
             runner::run_parallel(
                 runs,
@@ -34,7 +35,11 @@ impl Failover {
         let joint = find_changes(request, self.replications, findings.main(), &mut simulate)?;
         let (set, rules) = (joint.set.clone(), Vec::new());
         let options = AnalysisOptions { set, rules, pairs: false, ..self.options.clone() };
-        Ok(Decision { capacity, joint, command: self.command_line(&options, loaded).line() })
+        Ok(Decision {
+            capacity,
+            joint,
+            command: self.command_line(&options, std::slice::from_ref(file)).line(),
+        })
     }
 
     /// Answers as `faxsim plan` does for the first policy, without the scenario's own incidents.

@@ -1,5 +1,6 @@
 //! `faxsim failover`: fails each part in turn, ranks the failures, and simulates remedies.
 
+mod comparison;
 mod decision;
 mod output;
 mod runs;
@@ -14,17 +15,20 @@ use self::runs::RunStore;
 use super::compare::OutputFormat;
 use super::plan::parse_span;
 use crate::cli::exit::{Exit, Failure, usage};
+use crate::cli::options::compared_files::ComparedFile;
 use crate::cli::options::policy_names;
+use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
 use crate::cli::study::output::report_location;
 use crate::cli::study::{StudyArguments, StudyDir, check_replications, shard};
-use crate::cli::{file_name, help_footer, load, option_args, runner};
+use crate::cli::{help_footer, load, option_args, runner};
 use crate::experiment::cases::{CaseRules, Requirements};
 use crate::experiment::failover::{
     DEFAULT_REPLICATIONS, FailoverDesign, FailoverRequest, analyse, failure_runs,
 };
 use crate::experiment::{Source, year};
 use crate::record::failover::FailoverFindings;
+use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::record::year::Year;
 use crate::report::origin::Command;
@@ -37,6 +41,7 @@ use crate::study_store::shard::Shard;
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
+  faxsim failover old.toml new.toml
   faxsim failover office.toml --at 14:00 --for \"4 h\" --target \"recovery_time < 1 h\"
   faxsim failover office.toml --part server1 --part sip --pairs
   faxsim failover office.toml --policy conventional,patent,hardened
@@ -50,9 +55,9 @@ const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Failover {
-    /// The scenario file
-    #[arg(value_name = "FILE")]
-    file: PathBuf,
+    /// The scenario file. Several files are compared with the first, and the last decides the exit code
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
     #[command(flatten)]
     options: AnalysisOptions,
     /// Number of runs of each failure. Default: 20, and more until its verdict is clear
@@ -130,8 +135,19 @@ impl Failover {
                  logs are not copied; to combine the shards, repeat `faxsim failover` without --shard"
             )));
         }
+        let mut files = Vec::new();
+        for earlier in entry.earlier_files.iter().map(|name| folder.join(name)) {
+            let manifest = StudyManifest::read(&earlier)?.ok_or_else(|| {
+                Failure::new(
+                    Exit::Undecided,
+                    format_args!("{} has no runs; rerun the shards", earlier.display()),
+                )
+            })?;
+            files.push(manifest.scenario_path(&earlier));
+        }
+        files.push(file);
         let command = Self {
-            file,
+            files,
             options,
             replications: entry.replications,
             study: StudyArguments { jobs: None, out: Some(folder.to_owned()), force: false },
@@ -147,74 +163,146 @@ impl Failover {
     /// If `is_merge` is set, the runs that shards make must exist already.
     fn execute(&self, format: OutputFormat, is_merge: bool) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
-        let loaded = load(&self.file, &Overrides { seed: None, set: self.options.set.clone() })?;
-        let policies = self.options.rules.iter().map(|name| vec![format!("rules={name}")]);
-        let (set, policies) = (&self.options.set, policies.collect::<Vec<_>>());
-        crate::cli::output::scenario_notes::print_for_choices(
-            &loaded.scenario,
-            &self.file,
-            set,
-            &policies,
-        );
-        let path = self.file.display().to_string();
-        let (source, rules) = (
-            Source { name: &path, text: loaded.text() },
-            self.study.case_rules(self.report.as_deref()),
-        );
-        let request = self.options.request(source, &loaded, rules)?;
-        let replications = self.replications.unwrap_or(DEFAULT_REPLICATIONS);
-        let design = plan_cases(&request, &loaded.scenario, replications)?;
-        let (plan, command) = (design.study_plan(), self.command_line(&self.options, &loaded));
-        check_replications(u64::from(replications) * plan.variations.len() as u64)?;
-        let options = serde_json::to_value(&self.options).expect("the options are serializable");
-        let manifest = StudyManifest::new(&self.file, &loaded, &plan, replications, None, &command)
-            .for_failover(FailoverEntry { options, replications: self.replications });
-        let dir = self.study.open_dir(self.report.as_deref(), manifest, &loaded)?;
-        let mut store = RunStore::new(&design, &plan, &dir, self.shard, self.study.jobs)?;
-        let first_runs = failure_runs(&design, replications);
-        if let Some(shard) = self.shard {
-            let own = (0_u64..).zip(first_runs).filter(|(index, _)| shard.contains(*index));
-            let own: Vec<_> = own.map(|(_, run)| run).collect();
-            store.run_missing("failures", &own)?;
-            return screen::print(&format!(
-                "shard {} of {} is done ({} runs); combine the shards with `{} {}`\n",
-                shard.number,
-                shard.count,
-                own.len(),
-                format::command("merge"),
-                format::path_argument(dir.path()),
-            ));
+        let files = ComparedFile::load_all(&self.files, &self.options.set)?;
+        let policies: Vec<_> =
+            self.options.rules.iter().map(|name| vec![format!("rules={name}")]).collect();
+        for (file, path) in files.iter().zip(&self.files) {
+            scenario_notes::print_for_choices(
+                &file.loaded.scenario,
+                path,
+                &self.options.set,
+                &policies,
+            );
         }
-        if is_merge {
-            store.require(&first_runs)?;
-        }
-        let mut findings = analyse(&design, self.replications, &mut store)?;
-        findings.revision = store.revision();
-        findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
-        let file = file_name(&self.file);
-        let mut is_written = false;
-        if let StudyDir::Persistent(folder, ..) = &dir {
-            dir.write_pending_manifest()?;
-            is_written = output::write_data(folder, &findings, &file)?;
-        }
-        screen::print(&output::render(&findings, &path, format, screen::is_brief(self.all)))?;
+        let findings = match &files[..] {
+            [file] => self.analyse_one(file, format, is_merge)?,
+            files => self.compare(files, format, is_merge)?,
+        };
+        let Some(findings) = findings else { return Ok(()) };
         if let Some(folder) = &self.report {
-            if is_written {
-                // New runs cannot be combined with those of an earlier model.
-                let decision = store.is_current.then(|| self.decide(&request, &loaded, &findings));
-                let (decision, scenario) = (decision.transpose()?, design.baseline());
-                let page =
-                    page::failover::files(&findings, decision.as_ref(), &scenario, &file, &command);
-                output::write_page(folder, page)?;
-            }
             if format == OutputFormat::Table {
                 screen::print(&format!("\n{}", report_location(folder)))?;
             }
-        }
-        if let (Some(folder), true) = (&self.report, self.open) {
-            screen::open(&folder.join(page::FILE))?;
+            if self.open {
+                screen::open(&folder.join(page::FILE))?;
+            }
         }
         check_targets(&findings)
+    }
+
+    /// Analyses and reports a single file. A shard has no findings.
+    fn analyse_one(
+        &self,
+        file: &ComparedFile,
+        format: OutputFormat,
+        is_merge: bool,
+    ) -> Result<Option<FailoverFindings>, Failure> {
+        let (ComparedFile { name, loaded, .. }, source) = (file, file.source());
+        let request =
+            self.options.request(source, loaded, self.study.case_rules(self.report.as_deref()))?;
+        let design = plan_cases(&request, &loaded.scenario, self.first_replications())?;
+        let command = self.command_line(&self.options, std::slice::from_ref(file));
+        let manifest = self.manifest(file, &design, &command, Vec::new())?;
+        let dir = self.study.open_dir(self.report.as_deref(), manifest, &[loaded])?;
+        if let Some(shard) = self.shard {
+            return self.run_shard(shard, &[(&design, &dir)]).map(|()| None);
+        }
+        let mut findings = self.findings(&design, &dir, is_merge)?;
+        findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
+        let is_written = output::write_data(&dir, &findings, &[], name)?;
+        screen::print(&output::render(
+            &findings,
+            &[],
+            source.name,
+            format,
+            screen::is_brief(self.all),
+        ))?;
+        if let Some(folder) = self.report.as_ref().filter(|_| is_written) {
+            // New runs cannot be combined with those of an earlier model.
+            let decision = (findings.revision == REVISION)
+                .then(|| self.decide(&request, file, &findings))
+                .transpose()?;
+            output::write_page(
+                folder,
+                page::failover::files(
+                    &findings,
+                    decision.as_ref(),
+                    &design.baseline(),
+                    name,
+                    &command,
+                ),
+            )?;
+        }
+        Ok(Some(findings))
+    }
+
+    /// Returns the number of runs that every failure gets.
+    fn first_replications(&self) -> u32 {
+        self.replications.unwrap_or(DEFAULT_REPLICATIONS)
+    }
+
+    fn manifest(
+        &self,
+        file: &ComparedFile,
+        design: &FailoverDesign<'_>,
+        command: &Command,
+        earlier_files: Vec<String>,
+    ) -> Result<StudyManifest, Failure> {
+        let (plan, replications) = (design.study_plan(), self.first_replications());
+        check_replications(u64::from(replications) * plan.variations.len() as u64)?;
+        let options = serde_json::to_value(&self.options).expect("the options are serializable");
+        let manifest = StudyManifest::new(
+            file.name.as_ref(),
+            &file.loaded,
+            &plan,
+            replications,
+            None,
+            command,
+        );
+        Ok(manifest.for_failover(FailoverEntry {
+            options,
+            replications: self.replications,
+            earlier_files,
+        }))
+    }
+
+    /// Runs a shard of each of `studies`. The folder of the last holds the others.
+    fn run_shard(
+        &self,
+        shard: Shard,
+        studies: &[(&FailoverDesign<'_>, &StudyDir)],
+    ) -> Result<(), Failure> {
+        let mut count = 0;
+        for (design, dir) in studies {
+            let runs = (0_u64..).zip(failure_runs(design, self.first_replications()));
+            let own: Vec<_> =
+                runs.filter_map(|(index, run)| shard.contains(index).then_some(run)).collect();
+            RunStore::new(design, &design.study_plan(), dir, Some(shard), self.study.jobs)?
+                .run_missing("failures", &own)?;
+            count += own.len();
+        }
+        screen::print(&format!(
+            "shard {} of {} is done ({count} runs); combine the shards with `{} {}`\n",
+            shard.number,
+            shard.count,
+            format::command("merge"),
+            format::path_argument(studies[studies.len() - 1].1.path())
+        ))
+    }
+
+    fn findings(
+        &self,
+        design: &FailoverDesign<'_>,
+        dir: &StudyDir,
+        is_merge: bool,
+    ) -> Result<FailoverFindings, Failure> {
+        let plan = design.study_plan();
+        let mut store = RunStore::new(design, &plan, dir, None, self.study.jobs)?;
+        if is_merge {
+            store.require(&failure_runs(design, self.first_replications()))?;
+        }
+        let findings = analyse(design, self.replications, &mut store)?;
+        Ok(FailoverFindings { revision: store.revision(), ..findings })
     }
 
     /// Estimates a year of the scenario's own random failures under the policy `rules`.
@@ -231,9 +319,10 @@ impl Failover {
     }
 
     /// Returns the command line with only the options that define the results.
-    fn command_line(&self, options: &AnalysisOptions, loaded: &LoadedScenario) -> Command {
+    fn command_line(&self, options: &AnalysisOptions, files: &[ComparedFile]) -> Command {
         let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = options;
-        let words = ["failover".to_owned(), file_name(&self.file)].into_iter();
+        let words = std::iter::once("failover".to_owned())
+            .chain(files.iter().map(|file| file.name.clone()));
         let words = words
             .chain(option_args("--at", at))
             .chain(option_args("--for", duration))
@@ -243,7 +332,7 @@ impl Failover {
             .chain(option_args("--target", targets))
             .chain(option_args("--set", set))
             .chain(option_args("--replications", self.replications));
-        Command::new(words, Some(fingerprint(loaded, "")))
+        Command::new(words, files.last().map(|file| fingerprint(&file.loaded, "")))
     }
 }
 

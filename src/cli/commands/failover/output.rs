@@ -7,7 +7,10 @@ use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
+use crate::cli::study::StudyDir;
 use crate::record::failover::FailoverFindings;
+use crate::record::failure_changes::FileComparison;
+use crate::report::failover::render_method;
 use crate::report::failover::{csv, render_brief, render_text};
 use crate::report::json;
 use crate::study_store::manifest::{is_read_only, write_atomically};
@@ -16,16 +19,23 @@ use crate::study_store::ownership::check_replaceable;
 /// Formats the findings for standard output. `file` is the path of the scenario.
 pub(super) fn render(
     findings: &FailoverFindings,
+    comparisons: &[FileComparison<'_>],
     file: &str,
     format: OutputFormat,
     is_brief: bool,
 ) -> String {
     match format {
-        OutputFormat::Json => json::failover::render(findings, file),
+        OutputFormat::Json => json::failover::render(findings, comparisons, file),
         OutputFormat::Csv => {
             let mut bytes = Vec::new();
             csv::failures(findings, &mut bytes).expect("writing to memory succeeds");
             String::from_utf8_lossy(&bytes).into_owned()
+        }
+        OutputFormat::Table if !comparisons.is_empty() => {
+            let mut caveats = findings.caveats.clone();
+            scenario_notes::remove_printed(&mut caveats);
+            let text: String = comparisons.iter().map(FileComparison::to_text).collect();
+            text + &render_method(findings, &caveats)
         }
         OutputFormat::Table => {
             let mut findings = findings.clone();
@@ -35,13 +45,16 @@ pub(super) fn render(
     }
 }
 
-/// Writes the data files. Returns `false` if the folder is read-only. `file` is the name of the
+/// Writes the data files. Returns `false` if there is no writable folder. `file` is the name of the
 /// folder's copy of the scenario.
 pub(super) fn write_data(
-    folder: &Path,
+    dir: &StudyDir,
     findings: &FailoverFindings,
+    comparisons: &[FileComparison<'_>],
     file: &str,
 ) -> Result<bool, Failure> {
+    let StudyDir::Persistent(folder, ..) = dir else { return Ok(false) };
+    dir.write_pending_manifest()?;
     let _deferral = interrupts::defer_exit();
     if is_read_only(folder) {
         let folder = folder.display();
@@ -51,7 +64,7 @@ pub(super) fn write_data(
     check_replaceable(folder, [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE])?;
     write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
     write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
-    let json = json::failover::render(findings, file);
+    let json = json::failover::render(findings, comparisons, file);
     write_atomically(&folder.join(json::failover::FILE), |out| out.write_all(json.as_bytes()))?;
     Ok(true)
 }

@@ -25,7 +25,7 @@ pub(super) struct RunStore<'a> {
     shard: Option<Shard>,
     jobs: Option<NonZeroUsize>,
     /// Whether the runs are from the current model, so that new ones can be combined with them.
-    pub(super) is_current: bool,
+    is_current: bool,
 }
 
 fn unit_of(&(case, replication): &(usize, u32)) -> WorkUnit {

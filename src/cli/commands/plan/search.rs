@@ -63,7 +63,7 @@ impl Plan {
         let report = self.start_report(&report_command)?;
         let (plan, command) = (&study.design.plan, self.command_line());
         let manifest = StudyManifest::new(&self.file, loaded, plan, limit.most, None, &command);
-        let dir = self.study.open_dir(None, manifest, loaded)?;
+        let dir = self.study.open_dir(None, manifest, &[loaded])?;
         let runner = StudyRunner::new(&study.design, &dir, None, self.study.jobs)?;
         let revision = runner.journal.revision();
         let mut executor = StudyExecutor::new(&study, runner);

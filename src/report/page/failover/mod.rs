@@ -13,8 +13,10 @@ use super::{
 };
 use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
+use crate::record::failure_changes::FileComparison;
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::svg::{self, SvgChart};
+use crate::report::diagram::Diagram;
 use crate::report::failover::tables::{self, TextTable};
 use crate::report::failover::{self as text, csv};
 use crate::report::origin::Command;
@@ -106,6 +108,37 @@ pub(crate) fn files(
     let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
     let charts = charts.iter().map(|chart| (format!("{}.svg", chart.name), chart.to_svg()));
     charts.chain([(format!("{MAP_NAME}.svg"), map.svg), (super::FILE.to_owned(), page)]).collect()
+}
+
+/// Returns the name and contents of the page that compares several files, whose diagrams are `sites`.
+pub(crate) fn comparison_file(
+    findings: &FailoverFindings,
+    comparisons: &[FileComparison<'_>],
+    sites: &[(String, Diagram)],
+    command: &Command,
+) -> (String, String) {
+    const TITLE: &str = "Failures before and after";
+    let mut data_files = vec![json::failover::FILE];
+    data_files.extend(sites.last().map(|(name, _)| name.as_str()));
+    let body = html! {
+        @for (index, comparison) in comparisons.iter().enumerate() {
+            @let (headline, sentences) = comparison.summary();
+            @if index == 0 { (page_header(&html! { b { (TITLE) } }, &headline, &sentences.join(" "), &[])) }
+            @else { section { h2 { (headline) } p.statement { (sentences.join(" ")) } } }
+            section { h2 { "Each failure" } p { (comparison.caption()) } (table(&comparison.table(), &|_, name| html! { (name) })) }
+            (comparison.files.to_html())
+        }
+        @for caveat in &findings.caveats { (render_warning(caveat)) }
+        (super::site_figures(sites))
+        section {
+            p.pale { (text::render_method(findings, &[])) }
+            (collapsible("How this page was made", "", &provenance(command, &data_files, &html! {})))
+        }
+    };
+    (
+        super::FILE.to_owned(),
+        render_page_with_head(TITLE, &html! { style { (PreEscaped(STYLE)) } }, &body),
+    )
 }
 
 /// Returns the ID of the element that shows the failure with the zero-based `rank`.

@@ -2,6 +2,7 @@
 
 mod assumptions;
 mod availability;
+mod comparison;
 mod contingency;
 mod decision;
 mod outages;

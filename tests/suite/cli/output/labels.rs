@@ -50,9 +50,9 @@ fn chrome_trace_names_each_kind_of_outage() {
 fn study_page_says_which_runs_its_means_cover() {
     let dir = TestDir::new(&SITE.replace("at = [\"1 min\", \"12 min\"]", "rate = \"20 /h\""));
     for (options, label) in [
-        ("conventional,hardened --vary load=1..14", "Means of this variation"),
-        ("conventional --vary load=1,2", "Means of each variation"),
-        ("conventional,hardened", "Means of all runs"),
+        ("conventional,hardened --vary load=1..14", "<h2>Means with load="),
+        ("conventional --vary load=1,2", "<b>load=2</b>"),
+        ("conventional,hardened", "<h2>Means</h2>"),
     ] {
         let command = "compare office.toml --replications 2 --metric offered --force --report page";
         dir.faxsim(&format!("{command} --policy {options}")).expect_success();

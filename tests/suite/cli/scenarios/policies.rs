@@ -17,7 +17,7 @@ fn policy_can_be_defined_and_compared_in_one_command() {
     let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
                    hardened/by-idle-share,hardened/most-free --set";
     let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
-    assert!(text.contains("\nCompared with hardened/by-idle-share, "), "{text}");
+    assert!(text.contains("vs hardened/by-idle-share\n"), "{text}");
     let plot = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plot.contains("hardened/by-idle-share"), "{plot}");
     let stderr = dir.faxsim("compare office.toml --rules hardened/by-idle-share").expect_error(2);

@@ -45,41 +45,38 @@ fn headline_names_better_policy_only_if_significant() {
     for (options, sentence) in [
         (
             format!("--rules conventional,seed --replications 8 {metric}"),
-            "seed has a mean outgoing delivery time of 32.4 s, compared with 36.1 s for conventional.\nThe difference is ",
+            "seed is best. Mean outgoing delivery time: 32.4 s for seed, against 36.1 s for conventional.\nThe difference is ",
         ),
-        (
-            format!("--rules seed,conventional --replications 8 {metric}"),
-            "No policy is significantly better than seed.\nSignificantly worse: conventional has a mean ",
-        ),
+        (format!("--rules seed,conventional --replications 8 {metric}"), "seed is best. "),
         (
             "--rules conventional,hardened --replications 2 --metric refused".to_owned(),
             "All policies had the same results for these metrics in every run.\n",
         ),
         (
             format!("--rules conventional,seed --replications 2 {metric} --set length=15min"),
-            "No policy differs significantly from conventional.\nAbout ",
+            "No policy is clearly better than another.\nAbout ",
         ),
         (
             format!("--rules conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
-            "With load=4, seed has a mean outgoing delivery time of ",
+            "seed is best with load=4. ",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {metric}"),
-            "ideal-pool has a mean outgoing delivery time of ",
+            "ideal-pool is best. ",
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {metric}"),
-            "with 95 % confidence. Mean outgoing delivery time under the other policies: 32.",
+            "and hardened are jointly best. ",
         ),
         (
             format!(
                 "--rules conventional,seed --replications 8 {metric},outgoing.delivery_time.p50"
             ),
-            "seed is significantly worse on outgoing.delivery_time.p50.\n",
+            "seed is best. ",
         ),
         (
             format!("--rules seed --replications 3 --vary load=1,3 {metric}"),
-            "delivery time: 36 s with load=3 (the worst mean).\nOther variations: 32.4 s with load=1.",
+            "delivery time: 36 s for load=3, against 32.4 s for load=1.",
         ),
         (
             format!("--rules seed --replications 3 {metric}"),
@@ -565,11 +562,8 @@ fn study_report_is_identical_with_and_without_shards() {
     assert!(files("one") == files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
-    let differences_chart = dir.path("one/01-outgoing.delivery_time.mean-differences.svg");
-    assert!(page.contains(fs::read_to_string(differences_chart).unwrap().trim_end()));
-    for verdict in ["significantly better", "no significant difference"] {
-        assert!(page.contains(&format!(": {verdict}\"")), "missing verdict: {verdict}");
-    }
+    assert!(page.contains("<figure id=\"01-outgoing.delivery_time.mean-differences\">"));
+    assert!(page.contains("<h2>Ranking with load=") && page.contains("<div>better: -"));
     // Replacing the study removes the old report.
     dir.faxsim("compare office.toml --rules seed --metric late --replications 2 --out one --force")
         .expect_success();

@@ -1,8 +1,15 @@
-//! Tests the size and file formats of publication figures, with and without the `pictures` feature.
+//! Tests the geometry, size and file formats of publication figures, with and without the `pictures`
+//! feature.
 
+use std::collections::BTreeMap;
 use std::fs;
 
-use crate::cli::{TestDir, endless_office};
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use regex_lite::Regex;
+
+use super::alternatives::site;
+use crate::cli::{TestDir, endless_office, file_names};
 
 /// Compares two policies (`seed` is the patent's) by Jain's fairness index, and writes the figures
 /// to the folder `study`.
@@ -14,6 +21,140 @@ fn figures_have_the_requested_size() {
     dir.faxsim(&format!("{STUDY_COMMAND} --figure-size 85x60")).expect_success();
     let figure = fs::read_to_string(dir.path("study/01-jain.carried-means.svg")).unwrap();
     assert!(figure.contains("width=\"84.9mm\" height=\"60.0mm\""), "{figure}");
+}
+
+/// Returns the groups of each match of `pattern`, as numbers.
+fn numbers(svg: &str, pattern: &str) -> Vec<Vec<f64>> {
+    let mut matches = Vec::new();
+    for found in Regex::new(pattern).unwrap().captures_iter(svg) {
+        matches.push(
+            found.iter().skip(1).map(|group| group.unwrap().as_str().parse().unwrap()).collect(),
+        );
+    }
+    matches
+}
+
+/// Returns the position of `value` on a linear axis with these `[position, label]` ticks.
+fn position_on_axis(ticks: &[Vec<f64>], value: f64) -> f64 {
+    let (first, last) = (&ticks[0], &ticks[ticks.len() - 1]);
+    first[0] + (value - first[1]) / (last[1] - first[1]) * (last[0] - first[0])
+}
+
+/// Returns the centres of the markers in a chart of curves, in the order in which they are drawn.
+fn marker_centres(svg: &str) -> Vec<[f64; 2]> {
+    let marker =
+        Regex::new(r#"<circle cx="(\d+)" cy="(\d+)"|stroke-width="14" points="([^"]*)""#).unwrap();
+    let mut centres = Vec::new();
+    for found in marker.captures_iter(svg) {
+        let text = found.get(3).map_or_else(
+            || format!("{},{}", &found[1], &found[2]),
+            |points| points.as_str().to_owned(),
+        );
+        let mut corners = numbers(&text, r"(\d+),(\d+)");
+        corners.sort_by(|first, second| first.partial_cmp(second).unwrap());
+        corners.dedup();
+        centres.push([0, 1].map(|axis| {
+            corners.iter().map(|corner| corner[axis]).sum::<f64>() / corners.len() as f64
+        }));
+    }
+    centres
+}
+
+#[test]
+fn markers_lie_at_their_values_and_inside_the_axes() {
+    /// In canvas units, of which a marker is about 100 wide.
+    const TOLERANCE: f64 = 5.0;
+    const ROUTINGS: [&str; 4] = ["round-robin", "weighted", "least-busy", "random"];
+    let mut random = ChaCha8Rng::seed_from_u64(1);
+    for _ in 0..4 {
+        let text = site("conventional", random.random_range(2..=4)).replace(
+            "server = 's' }",
+            "server = 's', number = 'main' }\nhunt-groups.main.servers = ['s']",
+        );
+        let dir = TestDir::new(&text);
+        let loads = [0.5, 1.0, 1.5].map(|load| load + f64::from(random.random_range(0..4)) / 8.0);
+        let options = format!(
+            "--vary main.routing={} --vary load={} --metric calls.made --figure-size 85x60",
+            ROUTINGS.join(","),
+            loads.map(|load| load.to_string()).join(",")
+        );
+        dir.faxsim(&format!(
+            "compare office.toml --policy conventional {options} --replications 3 --report f"
+        ))
+        .expect_success();
+        let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
+        let x_ticks = numbers(&svg, r#"<text x="(\d+)"[^>]*"middle"[^>]*>\n([\d.]+)\n"#);
+        let y_ticks = numbers(&svg, r#"<text x="\d+" y="(\d+)"[^>]*"end"[^>]*>\n([\d.]+)\n"#);
+        let x_axis =
+            &numbers(&svg, r##"#5C656F" stroke-width="10" points="(\d+),(\d+) (\d+),"##)[0];
+        let summary = csv::Reader::from_path(dir.path("f/summary.csv")).unwrap();
+        let rows: Vec<BTreeMap<String, String>> =
+            summary.into_deserialize().map(Result::unwrap).collect();
+        let markers = marker_centres(&svg);
+        assert_eq!(markers.len(), rows.len() + ROUTINGS.len(), "the legend has the rest");
+        for (row, [x, y]) in rows.iter().zip(markers) {
+            assert!(
+                (x - position_on_axis(&x_ticks, row["load"].parse().unwrap())).abs() < TOLERANCE,
+                "{row:?}"
+            );
+            assert!(
+                (y - position_on_axis(&y_ticks, row["mean"].parse().unwrap())).abs() < TOLERANCE,
+                "{row:?}"
+            );
+            assert!(
+                x_axis[0] + 60.0 <= x && x + 60.0 <= x_axis[2] && y + 60.0 <= x_axis[1],
+                "{row:?}"
+            );
+        }
+        for routing in ROUTINGS {
+            assert!(svg.contains(&format!("={routing}\n")), "{routing}");
+        }
+    }
+}
+
+#[test]
+fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
+    let dir = TestDir::new(&site("conventional", 2).replace("count = 2", "count = 8"));
+    let policies = [
+        "random",
+        "round-robin",
+        "least-loaded",
+        "d-peers",
+        "threshold",
+        "gossip",
+        "nearest",
+        "most-free",
+    ]
+    .map(|strategy| format!("patent/{strategy}"));
+    let study = format!(
+        "compare office.toml --policy {} --vary load=1,2,3 --metric wait.mean,delivery_time.p95 \
+         --replications 2 --report f",
+        policies.join(",")
+    );
+    dir.faxsim(&format!("{study} --figure-size 85x60")).expect_success();
+    let mut charts = file_names(&dir.path("f"));
+    charts.retain(|name| name.contains(".svg") && name != "site.svg");
+    let mut differences = String::new();
+    for name in &charts {
+        let svg = fs::read_to_string(dir.path(&format!("f/{name}"))).unwrap();
+        let size = &numbers(&svg, r#"width="([\d.]+)mm" height="([\d.]+)mm""#)[0];
+        assert!((size[0] - 85.0).abs() < 0.2 && size[1] <= 60.1, "{name}: {size:?}");
+        if name.starts_with("01-wait.mean-differences") {
+            differences += &svg;
+        }
+    }
+    for name in ["01-wait.mean-means", "01-wait.mean-differences", "load-balance"] {
+        assert!(
+            charts.contains(&format!("{name}.svg"))
+                && charts.contains(&format!("{name}-part2.svg")),
+            "{charts:?}"
+        );
+    }
+    for policy in &policies[1..] {
+        assert_eq!(differences.matches(&format!("\n{policy}\n")).count(), 3, "one row per load");
+    }
+    dir.faxsim(&format!("{study} --figure-size 170x400")).expect_success();
+    assert!(!dir.path("f/load-balance-part2.svg").exists(), "parts of another size are removed");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests of `faxsim compare` and `faxsim merge`.
 
+pub(super) mod alternatives;
 mod cluster;
 mod compare;
 mod figures;

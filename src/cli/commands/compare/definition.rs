@@ -1,0 +1,294 @@
+//! Turns the options of `faxsim compare` into the alternatives, metrics and stopping rule of a study.
+
+use std::collections::BTreeSet;
+use std::io::{self, Write as _};
+
+use super::{Compare, MSER_5};
+use crate::cli::exit::usage;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::options::compared_files::ComparedFile;
+use crate::cli::options::policy_names::resolve;
+use crate::cli::output::scenario_notes;
+use crate::cli::study::to_failure;
+use crate::experiment::design::{Design, path_of, variations};
+use crate::experiment::stopping::{Precision, StoppingRule};
+use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
+use crate::record::metrics::canonical_name;
+use crate::record::study::FILE_PREFIX;
+use crate::record::study::{StudyPlan, Variation};
+use crate::report::format;
+use crate::scenario::{Axis, Combine, Constraint, Scenario, Study};
+use crate::units::Span;
+
+/// `seed` is the internal name of the `patent` policy, not a random seed.
+const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
+
+/// The metrics shown by default. `doubled` counts duplicated faxes.
+const DEFAULT_METRICS: [&str; 9] = [
+    "refused",
+    "abandoned",
+    "lost",
+    "doubled",
+    "late",
+    "takeovers",
+    "delivery_time.p95",
+    "jain.carried",
+    "jain.line_utilisation",
+];
+
+const DEFAULT_REPLICATIONS: u32 = 20;
+
+/// The limit on replications with `--precision`, unless `--replications` is given.
+const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
+
+impl Compare {
+    /// Builds the study's design: its variations, policies and metrics. `warm_ups` holds one
+    /// warm-up period for each variation, or is empty.
+    pub(super) fn design(
+        &self,
+        files: &[ComparedFile],
+        warm_ups: &[Span],
+    ) -> Result<Design, Failure> {
+        let loaded = &files[0].loaded;
+        let mut study = loaded.scenario.study.clone();
+        if let Some(baseline) = &self.baseline
+            && (files.len() > 1 && self.rules.is_empty() || baseline.contains(".toml"))
+        {
+            return Err(usage(
+                "--baseline names one of the policies of --policy; in `compare old.toml new.toml`, \
+                 the first file is the baseline",
+            ));
+        }
+        if files.len() > 1 {
+            (study.rules, study.baseline) = (Some(vec![loaded.scenario.rules]), None);
+            study.vary.clear();
+            study.only.clear();
+        }
+
+        let resolve_policy = |option: &str, name: &str| {
+            let define_hint =
+                "define a selection strategy with --set \"policies.NAME.highest=EXPRESSION\"";
+            resolve(option, name, &loaded.scenario, define_hint).inspect_err(|_| {
+                if files.len() > 1 {
+                    let first = &files[0].name;
+                    scenario_notes::print_new(&[format!(
+                        "--policy applies to every file, so {first} must define it"
+                    )]);
+                }
+            })
+        };
+        let policies: Vec<&str> = if self.rules.is_empty() {
+            study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec()
+        } else {
+            self.rules
+                .iter()
+                .map(|name| resolve_policy("--policy", name))
+                .collect::<Result<_, _>>()?
+        };
+        if let Some(duplicate_index) =
+            (1..policies.len()).find(|&it| policies[..it].contains(&policies[it]))
+        {
+            return Err(usage(format!(
+                "the policy `{}` is listed twice",
+                format::policy_name(policies[duplicate_index])
+            )));
+        }
+        let baseline = match &self.baseline {
+            Some(name) => resolve_policy("--baseline", name)?,
+            None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(policies[0]),
+        };
+        let baseline_index = policies.iter().position(|it| *it == baseline).ok_or_else(|| {
+            let baseline = format::policy_name(baseline);
+            usage(format!(
+                "the baseline `{baseline}` is not among the policies; add it to --policy"
+            ))
+        })?;
+        let requested = for_each_server(&self.metrics, &loaded.scenario);
+        let metrics: Vec<&str> = if !requested.is_empty() {
+            requested.iter().map(String::as_str).collect()
+        } else if let Some(metrics) = &study.metrics {
+            metrics.iter().map(String::as_str).collect()
+        } else {
+            DEFAULT_METRICS.to_vec()
+        };
+        if let Some(duplicate_index) =
+            (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it]))
+        {
+            return Err(usage(format!(
+                "the metric `{}` is listed twice",
+                metrics[duplicate_index]
+            )));
+        }
+        let mut variations = self.variations(&study).map_err(usage)?;
+        if files.len() > 1 {
+            variations = self.for_each_file(files, &variations);
+        }
+        if self.set.iter().any(|option| path_of(option) == "rules") {
+            return Err(usage(
+                "choose the policies to compare with --policy, not with --set".to_owned(),
+            ));
+        }
+        for (variation, warm_up) in variations.iter_mut().zip(warm_ups) {
+            variation.set.push(format!("warm-up={warm_up}"));
+        }
+        if variations.is_empty() {
+            return Err(usage(
+                "no variation satisfies the conditions of --only or `only`".to_owned(),
+            ));
+        }
+        let sources: Vec<_> =
+            files.iter().map(|file| (file.name.as_str(), file.source())).collect();
+        let to_load = if self.list { validation_sample(&variations) } else { variations.clone() };
+        let mut design = Design::of_files(&sources, to_load, &policies, baseline_index, &metrics)
+            .map_err(to_failure)?;
+        design.plan.variations = variations;
+        design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
+        Ok(design)
+    }
+
+    /// Returns the overrides for all runs: `--set`, plus `--warm-up` if it is a duration.
+    pub(super) fn overrides_with_warm_up(&self) -> Vec<String> {
+        let duration = self.warm_up.as_ref().filter(|duration| *duration != MSER_5);
+        let warm_up = duration.map(|warm_up| format!("warm-up={warm_up}"));
+        self.set.iter().cloned().chain(warm_up).collect()
+    }
+
+    /// Returns the variations given by `--vary` or, without that option, by the scenario's
+    /// `[study]` table.
+    fn variations(&self, study: &Study) -> Result<Vec<Variation>, String> {
+        let parse_axis = |text: &String| {
+            Axis::parse(text).map_err(|message| format!("--vary {text}: {message}"))
+        };
+        let parse_constraint = |text: &String| {
+            Constraint::parse(text).map_err(|message| format!("--only {text}: {message}"))
+        };
+        let axes: Vec<_> = self.vary.iter().map(parse_axis).collect::<Result<_, _>>()?;
+        for (axis, text) in axes.iter().zip(&self.vary) {
+            if let Some(last) = axis.truncated_range_end(text) {
+                let _ = writeln!(
+                    io::stderr(),
+                    "note: --vary {text} has a step of 1, so it ends at {last}; give another step after a colon, as in load=0.5..2:0.5"
+                );
+            }
+        }
+        let mut constraints: Vec<_> =
+            self.only.iter().map(parse_constraint).collect::<Result<_, _>>()?;
+        if !axes.is_empty() {
+            let combine = if self.lockstep { Combine::Lockstep } else { Combine::Cartesian };
+            return variations(&axes, combine, &constraints, &self.overrides_with_warm_up());
+        }
+        constraints.extend(study.only.iter().cloned());
+        let combine = if self.lockstep { Combine::Lockstep } else { study.combine };
+        variations(&study.vary, combine, &constraints, &self.overrides_with_warm_up())
+    }
+
+    pub(super) fn stopping_rule(
+        &self,
+        study: &Study,
+        plan: &StudyPlan,
+    ) -> Result<StoppingRule, Failure> {
+        let requested = self.replications;
+        let Some(text) = &self.precision else {
+            let default = if plan.batches > 1 { 1 } else { DEFAULT_REPLICATIONS };
+            let max_replications = requested.or(study.replications).unwrap_or(default);
+            if max_replications == 1 && plan.batches == 1 {
+                let message = "a single run gives no confidence interval; raise --replications, or use --batches";
+                return Err(Failure::new(Exit::Usage, message));
+            }
+            return Ok(StoppingRule { most: max_replications, precision: None });
+        };
+        let invalid = |reason: String| {
+            Failure::new(Exit::Usage, format_args!("--precision {text}: {reason}"))
+        };
+        let Some((metric, percent_text)) = text.split_once('=') else {
+            return Err(invalid("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
+        };
+        let metric_index = plan
+            .metrics
+            .iter()
+            .position(|it| it.name == canonical_name(metric.trim()))
+            .ok_or_else(|| {
+                invalid(format!("`{metric}` is not among the metrics; add it with --metric"))
+            })?;
+        let percent =
+            percent_text.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
+        let fraction = percent.map(|percent| percent / 100.0).filter(|fraction| *fraction > 0.0);
+        let fraction = fraction
+            .ok_or_else(|| invalid("the precision must be a percentage, such as 5%".to_owned()))?;
+        let max_replications = requested.unwrap_or(DEFAULT_MAX_REPLICATIONS);
+        Ok(StoppingRule {
+            most: max_replications,
+            precision: Some(Precision { metric: metric_index, share: fraction }),
+        })
+    }
+
+    /// Repeats the `variations` for each of the `files`.
+    fn for_each_file(&self, files: &[ComparedFile], variations: &[Variation]) -> Vec<Variation> {
+        let mut repeated = Vec::new();
+        for ComparedFile { name, loaded, .. } in files {
+            let choice = format!("{FILE_PREFIX}{name}");
+            let mut own = loaded.traffic_alignment(&files[0].loaded);
+            own.extend(self.rules.is_empty().then(|| format!("rules={}", loaded.scenario.rules)));
+            for variation in variations {
+                let name = if self.vary.is_empty() {
+                    choice.clone()
+                } else {
+                    format!("{choice}, {}", variation.name)
+                };
+                repeated.push(Variation {
+                    name,
+                    set: [std::slice::from_ref(&choice), &variation.set, &own].concat(),
+                });
+            }
+        }
+        repeated
+    }
+
+    /// A user who varies the site and names no policy asks about the variations.
+    pub(super) fn focus(&self, scenario: &Scenario, plan: &StudyPlan) -> Result<Focus, Failure> {
+        if let Some(key) = &self.x
+            && Sweep::new(plan, Some(key)).is_none()
+        {
+            return Err(usage(format_args!(
+                "--x {key}: name a key to which --vary gives several numbers in one unit"
+            )));
+        }
+        let names_policies =
+            !self.rules.is_empty() || self.baseline.is_some() || scenario.study.rules.is_some();
+        let varies_site =
+            plan.varied().iter().any(|key| *key != LOAD_KEY && !key.starts_with("settings."));
+        Ok(Focus {
+            x: self.x.clone(),
+            policy: (varies_site && !names_policies).then(|| scenario.rules.to_owned()),
+        })
+    }
+}
+
+/// Replaces each of `metrics` that starts with `SERVER.` with that metric of every server.
+fn for_each_server(metrics: &[String], scenario: &Scenario) -> Vec<String> {
+    let mut expanded = Vec::new();
+    for metric in metrics {
+        match metric.strip_prefix("SERVER.") {
+            Some(rest) => {
+                expanded.extend(scenario.servers.iter().map(|it| format!("{}.{rest}", it.name)));
+            }
+            None => expanded.push(metric.clone()),
+        }
+    }
+    expanded
+}
+
+/// Selects the variations that `--list` loads to validate the study. A variation is selected if it
+/// is the first to use some override, up to a limit. The last variation is always selected. Loading
+/// an override once suffices, because an invalid value is invalid in every variation.
+fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
+    const MAX_VARIATIONS: usize = 200;
+    let mut seen_overrides = BTreeSet::new();
+    // Uses `count` rather than `any`, so that all overrides of a variation are marked as seen.
+    let sample = variations
+        .iter()
+        .filter(|it| it.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0);
+    let mut sample: Vec<_> = sample.take(MAX_VARIATIONS).cloned().collect();
+    sample.extend(variations.last().filter(|last| sample.last() != Some(last)).cloned());
+    sample
+}

@@ -1,0 +1,359 @@
+//! Compares and ranks the alternatives of a study.
+//!
+//! Metrics are taken from the most severe down. Each drops the alternatives that are *clearly* behind
+//! the best remaining one: significantly, and by more than a negligible amount. Those that are left
+//! cannot be distinguished.
+
+use std::collections::BTreeMap;
+
+use super::alternatives::{self, Alternative, Dimension, Focus, Group, LOAD_KEY, Sweep};
+use super::conclusion::{Conclusion, FindingsTable};
+use super::metrics::{Better, MetricSpec, ValueKind};
+use crate::ordering::StableSort as _;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::statistics::moments::Moments;
+use crate::statistics::significance::{self, Difference, PairedVerdict};
+
+/// A difference below this fraction of the values is negligible, unless it amounts to a whole fax.
+const NEGLIGIBLE_FRACTION: f64 = 0.01;
+/// Nobody notices this difference in the time of a fax.
+const NEGLIGIBLE_SECONDS: f64 = 0.1;
+
+/// Returns, for each metric, the moments of the first alternative's runs minus the second's, or `None`
+/// if the runs are not at hand.
+pub(crate) type PairRuns<'r> = &'r mut dyn FnMut([Alternative; 2]) -> Option<Vec<Moments>>;
+
+/// Returns whether `difference` between these two `values` is too small to matter.
+pub(crate) fn is_negligible(kind: ValueKind, difference: f64, values: [f64; 2]) -> bool {
+    let (amount, larger) = (difference.abs(), values[0].abs().max(values[1].abs()));
+    let is_small = amount < NEGLIGIBLE_FRACTION * larger;
+    match kind {
+        ValueKind::Time(_) => is_small || amount < NEGLIGIBLE_SECONDS,
+        ValueKind::Count => is_small && amount < 1.0,
+        // 99.9 % is far better than 99.5 %.
+        ValueKind::Fraction => {
+            is_small && amount < NEGLIGIBLE_FRACTION * (1.0 - values[0].min(values[1]))
+        }
+        ValueKind::Index | ValueKind::Octets | ValueKind::Erlang => is_small,
+    }
+}
+
+/// The difference of `own` from `other` in one metric.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Gap {
+    pub(crate) own: Alternative,
+    pub(crate) other: Alternative,
+    pub(crate) metric: usize,
+    pub(crate) difference: Difference,
+    pub(crate) is_negligible: bool,
+}
+
+impl Gap {
+    pub(crate) const fn is_significant(&self) -> bool {
+        matches!(self.difference.verdict, PairedVerdict::More | PairedVerdict::Less)
+    }
+
+    pub(crate) const fn is_clear(&self) -> bool {
+        self.is_significant() && !self.is_negligible
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Ranking {
+    pub(crate) group: Group,
+    /// The best alternative, and then those that cannot be distinguished from it.
+    pub(crate) leaders: Vec<Alternative>,
+    /// The others in order, each with the gap that put it behind.
+    pub(crate) behind: Vec<Gap>,
+    /// The metrics in which the best alternative is clearly behind another.
+    pub(crate) trade_offs: Vec<Gap>,
+    /// The differences from the group's baseline, by alternative and metric.
+    pub(crate) from_baseline: BTreeMap<(Alternative, usize), Gap>,
+}
+
+impl Ranking {
+    /// Returns all members from the best down. References come last.
+    pub(crate) fn order(&self, table: FindingsTable<'_>) -> Vec<Alternative> {
+        let mut order = self.leaders.clone();
+        order.extend(self.behind.iter().map(|gap| gap.own));
+        order.extend(
+            self.group
+                .members
+                .iter()
+                .filter(|member| self.group.is_reference(**member, table.plan)),
+        );
+        order
+    }
+}
+
+/// The findings of a study with all comparisons between them.
+#[derive(Clone, Debug)]
+pub(crate) struct RankedStudy<'a> {
+    pub(crate) table: FindingsTable<'a>,
+    pub(crate) conclusion: Conclusion,
+    /// Groups the variations. The choice of an x axis does not change it.
+    pub(crate) sweep: Option<Sweep>,
+    pub(crate) x_axis: Option<Sweep>,
+    /// The dimension that the user asks about.
+    pub(crate) subject: Dimension,
+    /// The policy under which variations are shown.
+    pub(crate) main_policy: usize,
+    of_policies: Vec<Ranking>,
+    of_variations: Vec<Ranking>,
+}
+
+impl<'a> RankedStudy<'a> {
+    pub(crate) fn new(table: FindingsTable<'a>, focus: &Focus, pair_runs: PairRuns<'_>) -> Self {
+        let plan = table.plan;
+        let sweep = Sweep::new(plan, None);
+        let [of_policies, of_variations] =
+            [Dimension::Policy, Dimension::Variation].map(|dimension| {
+                let groups = alternatives::groups(plan, sweep.as_ref(), dimension);
+                let metrics = ranking_metrics(table, sweep.as_ref(), dimension);
+                rank_all(table, groups, &metrics, pair_runs)
+            });
+        let own_policy = plan.rules.iter().position(|policy| Some(policy) == focus.policy.as_ref());
+        let is_about_variations = plan.variations.len() > 1
+            && (plan.rules.len() == 1 || own_policy.is_some() || plan.compares_files());
+        Self {
+            table,
+            conclusion: Conclusion::new(table),
+            sweep,
+            x_axis: Sweep::new(plan, focus.x.as_deref()),
+            subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
+            main_policy: own_policy.unwrap_or(plan.baseline),
+            of_policies,
+            of_variations,
+        }
+    }
+
+    /// Ranks by the findings alone, which have paired differences only from the baseline policy.
+    pub(crate) fn without_runs(table: FindingsTable<'a>) -> Self {
+        Self::new(table, &Focus::default(), &mut |_| None)
+    }
+
+    pub(crate) fn rankings(&self, dimension: Dimension) -> &[Ranking] {
+        match dimension {
+            Dimension::Policy => &self.of_policies,
+            Dimension::Variation => &self.of_variations,
+        }
+    }
+
+    /// Returns whether any metric can make one alternative of the subject better than another.
+    pub(crate) fn is_ranked(&self) -> bool {
+        !ranking_metrics(self.table, self.sweep.as_ref(), self.subject).is_empty()
+    }
+
+    /// Returns the dimension whose members are the rows and curves of tables and charts.
+    pub(crate) const fn series(&self) -> Dimension {
+        if self.table.plan.rules.len() > 1 { Dimension::Policy } else { self.subject }
+    }
+
+    /// Returns the ranking to lead with: that of the worst condition, unless only others are clear.
+    pub(crate) fn main(&self, dimension: Dimension) -> &Ranking {
+        let worst =
+            Alternative { variation: self.conclusion.worst_variation, policy: self.main_policy };
+        let relevance = |ranking: &&Ranking| {
+            let group = &ranking.group;
+            (
+                group.baseline.policy == self.main_policy,
+                !ranking.behind.is_empty(),
+                group.members.len() > 1,
+                group.members.contains(&worst),
+            )
+        };
+        self.rankings(dimension)
+            .iter()
+            .max_by_key(relevance)
+            .expect("a study has a variation and a policy")
+    }
+}
+
+/// Returns the metrics that rank the alternatives of `dimension`, most severe first.
+///
+/// Loads are not ranked, because nobody chooses them. A site with spare lines is less evenly loaded and
+/// no worse for it, so load balance ranks variations only if the study has nothing else.
+fn ranking_metrics(
+    table: FindingsTable<'_>,
+    sweep: Option<&Sweep>,
+    dimension: Dimension,
+) -> Vec<usize> {
+    let mut metrics = table.directed_metrics();
+    if dimension == Dimension::Variation {
+        if sweep.is_some_and(|sweep| sweep.axis.path == LOAD_KEY && !sweep.has_other_keys()) {
+            metrics.clear();
+        } else if !metrics.iter().all(|&metric| table.is_load_balance(metric)) {
+            metrics.retain(|&metric| !table.is_load_balance(metric));
+        }
+    }
+    metrics
+}
+
+fn rank_all(
+    table: FindingsTable<'_>,
+    groups: Vec<Group>,
+    metrics: &[usize],
+    pair_runs: PairRuns<'_>,
+) -> Vec<Ranking> {
+    let (mut baseline_pairs, mut all_pairs) = (0, 0);
+    for Group { members, .. } in &groups {
+        baseline_pairs += members.len() - 1;
+        all_pairs += members.len() * (members.len() - 1) / 2;
+    }
+    let mut rankings = Vec::new();
+    for group in groups {
+        rankings.push(
+            Ranker { table, group, baseline_pairs, all_pairs, pair_runs, moments: BTreeMap::new() }
+                .rank(metrics),
+        );
+    }
+    rankings
+}
+
+/// Ranks one group.
+struct Ranker<'a> {
+    table: FindingsTable<'a>,
+    group: Group,
+    /// The pairs in all groups, for the Bonferroni correction. The runs decide which alternative is the
+    /// best, so a comparison with it is one of `all_pairs`.
+    baseline_pairs: usize,
+    all_pairs: usize,
+    pair_runs: PairRuns<'a>,
+    moments: BTreeMap<[Alternative; 2], Option<Vec<Moments>>>,
+}
+
+impl Ranker<'_> {
+    fn rank(mut self, metrics: &[usize]) -> Ranking {
+        let mut ranked = self.group.members.clone();
+        ranked.retain(|&member| !self.group.is_reference(member, self.table.plan));
+        let (mut leaders, mut behind) = (ranked.clone(), Vec::new());
+        for &metric in metrics {
+            let order = self.sorted(&leaders, metric);
+            let (mut kept, mut dropped) = (Vec::new(), Vec::new());
+            for &member in &order {
+                match self.deficit(member, order[0], metric) {
+                    Some(gap) => dropped.push(gap),
+                    None => kept.push(member),
+                }
+            }
+            if !dropped.is_empty() {
+                leaders = kept;
+                behind.splice(0..0, dropped);
+            }
+        }
+        let best = leaders[0];
+        for gap in &mut behind {
+            *gap = self.deficit(gap.own, best, gap.metric).unwrap_or(*gap);
+        }
+        let mut trade_offs = Vec::new();
+        for &metric in metrics {
+            trade_offs.extend(self.deficit(best, self.sorted(&ranked, metric)[0], metric));
+        }
+        let mut from_baseline = BTreeMap::new();
+        for member in self.group.members.clone() {
+            for metric in 0..self.table.plan.metrics.len() {
+                from_baseline.extend(
+                    self.gap(member, self.group.baseline, metric)
+                        .map(|gap| ((member, metric), gap)),
+                );
+            }
+        }
+        Ranking { group: self.group, leaders, behind, trade_offs, from_baseline }
+    }
+
+    /// Orders `members` by their means, best first.
+    fn sorted(&self, members: &[Alternative], metric: usize) -> Vec<Alternative> {
+        let badness = |member: &Alternative| {
+            self.table.badness(self.table.get(member.at(metric))).unwrap_or(f64::INFINITY)
+        };
+        let mut sorted = members.to_vec();
+        sorted.stable_sort_by(|first, second| badness(first).total_cmp(&badness(second)));
+        sorted
+    }
+
+    /// Returns the gap if `own` is clearly worse than `other`.
+    fn deficit(&mut self, own: Alternative, other: Alternative, metric: usize) -> Option<Gap> {
+        let is_more_worse = self.table.plan.metrics[metric].better? == Better::Less;
+        self.gap(own, other, metric)
+            .filter(|gap| gap.is_clear() && (gap.difference.value > 0.0) == is_more_worse)
+    }
+
+    fn gap(&mut self, own: Alternative, other: Alternative, metric: usize) -> Option<Gap> {
+        if own == other {
+            return None;
+        }
+        let values = [
+            self.table.get(own.at(metric)).mean?.value,
+            self.table.get(other.at(metric)).mean?.value,
+        ];
+        let difference = self.difference(own, other, metric)?;
+        let kind = MetricSpec::find(&self.table.plan.metrics[metric].name)
+            .map_or(ValueKind::Index, |spec| spec.kind);
+        Some(Gap {
+            own,
+            other,
+            metric,
+            difference,
+            is_negligible: is_negligible(kind, difference.value, values),
+        })
+    }
+
+    fn difference(
+        &mut self,
+        own: Alternative,
+        other: Alternative,
+        metric: usize,
+    ) -> Option<Difference> {
+        let baseline = self.group.baseline;
+        if own == baseline || other != baseline && own < other {
+            return self.difference(other, own, metric).map(reversed);
+        }
+        if other == baseline && self.group.dimension == Dimension::Policy {
+            return self.table.get(own.at(metric)).difference;
+        }
+        let pairs = if other == baseline { self.baseline_pairs } else { self.all_pairs };
+        match self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other])) {
+            Some(moments) => significance::difference(
+                &moments[metric],
+                DEFAULT_CONFIDENCE,
+                pairs * moments.len(),
+            ),
+            None => self.unpaired_difference(own, other, metric),
+        }
+    }
+
+    /// Bounds a difference by the intervals of the two means.
+    fn unpaired_difference(
+        &self,
+        own: Alternative,
+        other: Alternative,
+        metric: usize,
+    ) -> Option<Difference> {
+        let (own, other) =
+            (self.table.get(own.at(metric)).mean?, self.table.get(other.at(metric)).mean?);
+        let (low, high) =
+            (own.interval?.low - other.interval?.high, own.interval?.high - other.interval?.low);
+        let verdict = match (low > 0.0, high < 0.0) {
+            (true, _) => PairedVerdict::More,
+            (_, true) => PairedVerdict::Less,
+            _ => PairedVerdict::NotToldApart,
+        };
+        Some(Difference {
+            value: own.value - other.value,
+            interval: Some(Interval { low, high }),
+            verdict,
+        })
+    }
+}
+
+fn reversed(Difference { value, interval, verdict }: Difference) -> Difference {
+    Difference {
+        value: -value,
+        interval: interval.map(|Interval { low, high }| Interval { low: -high, high: -low }),
+        verdict: match verdict {
+            PairedVerdict::More => PairedVerdict::Less,
+            PairedVerdict::Less => PairedVerdict::More,
+            undirected => undirected,
+        },
+    }
+}

@@ -1,0 +1,84 @@
+//! Words the differences between scenario files.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use maud::{Markup, html};
+
+use super::format::{abbreviate, join_with_and};
+use super::headline::pluralise;
+use crate::record::file_changes::{Condition, FileChanges, KeyChange};
+
+/// A terminal lists no more changes, and shortens longer values.
+const MAX_LISTED: usize = 20;
+const MAX_VALUE_LENGTH: usize = 200;
+
+/// Returns the sentence that precedes a headline if these `conditions` differ, with a trailing space.
+pub(super) fn conditions_prefix(conditions: &BTreeSet<Condition>) -> String {
+    let name = |condition: &Condition| match condition {
+        Condition::Traffic => "traffic".to_owned(),
+        Condition::RemoteMachines => "remote fax machines".to_owned(),
+        Condition::Faults => "faults".to_owned(),
+        Condition::LateAfter => "`late-after`".to_owned(),
+    };
+    let names: Vec<_> = conditions.iter().map(name).collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    format!(
+        "The files differ in their {}, so this does not compare the designs alone. ",
+        join_with_and(&names)
+    )
+}
+
+impl KeyChange {
+    fn values(&self) -> [&str; 2] {
+        [&self.before, &self.after].map(|value| value.as_deref().unwrap_or("absent"))
+    }
+}
+
+impl FileChanges {
+    pub(crate) fn traffic_warning(&self) -> Option<String> {
+        let Self { baseline, file, .. } = self;
+        (!self.same_traffic).then(|| format!("The traffic of {file} differs from that of {baseline}, so the results do not compare the designs alone."))
+    }
+
+    fn heading(&self) -> String {
+        let Self { baseline, file, .. } = self;
+        match self.keys.len() {
+            0 => format!("{file} has the same settings as {baseline}"),
+            count => format!(
+                "{file} differs from {baseline} in {}",
+                pluralise(count as u64, "setting", "settings")
+            ),
+        }
+    }
+
+    pub(crate) fn to_text(&self) -> String {
+        let mut text = self.heading() + if self.keys.is_empty() { ".\n" } else { ":\n" };
+        for change in self.keys.iter().take(MAX_LISTED) {
+            let [before, after] = change
+                .values()
+                .map(|value| abbreviate(value, MAX_VALUE_LENGTH).replace(char::is_control, " "));
+            let _ = writeln!(text, "  {}: {before} → {after}", change.path);
+        }
+        if self.keys.len() > MAX_LISTED {
+            let _ =
+                writeln!(text, "  and {} more, which --json lists", self.keys.len() - MAX_LISTED);
+        }
+        text + "\n"
+    }
+
+    pub(super) fn to_html(&self) -> Markup {
+        html! { section {
+            h2 { (self.heading()) }
+            @if !self.keys.is_empty() { div.wide { table {
+                thead { tr { th { "key" } th { (self.baseline) } th { (self.file) } } }
+                tbody { @for change in &self.keys { tr {
+                    th scope="row" { (change.path) }
+                    @for value in change.values() { td { (abbreviate(value, MAX_VALUE_LENGTH)) } }
+                } } }
+            } } }
+        } }
+    }
+}

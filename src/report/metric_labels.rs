@@ -1,0 +1,130 @@
+//! The titles and units with which reports show a study's metrics.
+
+use super::capacity::spell_out_span;
+use super::chart::axis::time_unit_for;
+use super::comparison::format_estimate;
+use super::format;
+use crate::record::metrics::{self, Better, MetricSpec};
+use crate::record::service::is_unrecovered;
+use crate::record::study::{Finding, StudyMetric};
+use crate::statistics::interval::Interval;
+use crate::statistics::significance::Difference;
+
+/// Returns the title of a metric, for use within a sentence.
+pub(super) fn metric_title(name: &str) -> String {
+    let Some(spec) = MetricSpec::find(name) else { return name.to_owned() };
+    match (spec.placeholder().zip(name.split_once('.')), metrics::span(name)) {
+        (Some((placeholder, (part, _))), _) => spec.title.replace(placeholder, part),
+        (None, Some(span)) => spec.title.replace("SPAN", &spell_out_span(span)),
+        (None, None) => spec.title.to_owned(),
+    }
+}
+
+pub(super) fn metric_heading(name: &str) -> String {
+    format::capitalise(&metric_title(name))
+}
+
+pub(super) const fn direction_hint(better: Option<Better>) -> &'static str {
+    match better {
+        Some(Better::Less) => ": lower is better",
+        Some(Better::More) => ": higher is better",
+        None => "",
+    }
+}
+
+/// Returns the term that prose uses for a metric with an obscure name, or `None` for any other
+/// metric.
+pub(crate) fn prose_term(name: &str) -> Option<&'static str> {
+    match name {
+        "refused" => Some("rejected faxes"),
+        "abandoned" => Some("failed faxes"),
+        "given_up" => Some("outcome unknown"),
+        "doubled" => Some("duplicates"),
+        _ => None,
+    }
+}
+
+/// The unit in which a metric is displayed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct DisplayUnit {
+    pub(crate) name: &'static str,
+    /// The size of this unit in the metric's base unit, such as 60 for minutes.
+    pub(crate) size: f64,
+}
+
+impl DisplayUnit {
+    /// Chooses a unit that suits the magnitude of the means in the metric's `findings`.
+    pub(crate) fn for_metric(metric: &StudyMetric, findings: &[&Finding]) -> Self {
+        let means = findings.iter().filter_map(|it| it.mean).map(|mean| mean.value.abs());
+        let max = means.filter(|it| !is_unrecovered(*it)).fold(0.0, f64::max);
+        let (name, size) = match metric.unit {
+            "s" => time_unit_for(max),
+            "1" if metrics::is_fraction(&metric.name) => ("%", 0.01),
+            "1" => ("", 1.0),
+            name => (name, 1.0),
+        };
+        Self { name, size }
+    }
+
+    /// Returns the unit's name with a leading space, or an empty string if it has no name.
+    pub(crate) fn suffix(&self) -> String {
+        if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
+    }
+
+    /// Returns enough decimals, up to three, to show one digit of the interval's half-width. If
+    /// there is no interval or its width is zero, a whole number gets no decimals, and for any
+    /// other `value` a tenth of it takes the place of the half-width.
+    fn decimals(&self, value: f64, interval: Option<Interval>) -> usize {
+        let half_width =
+            interval.map_or(0.0, |interval| (interval.high - interval.low) / 2.0) / self.size;
+        let value = value / self.size;
+        match if half_width > 0.0 { half_width } else { value.abs() / 10.0 } {
+            _ if half_width <= 0.0 && value.fract() == 0.0 => 0,
+            0.95.. => 0,
+            0.095.. => 1,
+            0.009_5.. => 2,
+            _ => 3,
+        }
+    }
+
+    /// Formats a mean in this unit, without the unit's name.
+    pub(crate) fn format_value(&self, value: f64, interval: Option<Interval>) -> String {
+        let (value, decimals) = (value / self.size, self.decimals(value, interval));
+        // Add a decimal if a non-zero value would print as zero.
+        let rounds_to_zero = value.abs() <= 0.5 * libm::pow(10.0, -(decimals as f64));
+        let decimals = if rounds_to_zero && value.abs() > 0.0 { decimals + 1 } else { decimals };
+        format!("{value:.decimals$}")
+    }
+
+    pub(crate) fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
+        if is_unrecovered(value) && ["s", "min", "h", "d"].contains(&self.name) {
+            return format::span(value);
+        }
+        self.format_value(value, interval) + &self.suffix()
+    }
+
+    /// Returns the unit of a difference between two values.
+    pub(crate) fn for_differences(self) -> Self {
+        if self.name == "%" { Self { name: "percentage points", ..self } } else { self }
+    }
+
+    /// Formats a difference with its margin, such as "+10.5 ± 4.1 s". `sign` is as for [`format_estimate`].
+    pub(crate) fn format_difference(&self, difference: Difference, sign: &str) -> String {
+        let interval = difference.interval.filter(|interval| interval.low < interval.high).map(
+            |Interval { low, high }| Interval { low: low / self.size, high: high / self.size },
+        );
+        let text = format_estimate(difference.value / self.size, interval.as_ref(), sign).join(" ");
+        let text = if sign.is_empty() { text.trim_start_matches('-') } else { &text };
+        text.trim_end().to_owned() + &self.for_differences().suffix()
+    }
+
+    /// Formats an interval as "low to high". A negative lower bound is shown as 0, since the values
+    /// cannot be negative.
+    pub(crate) fn format_interval(&self, interval: Interval) -> String {
+        let Interval { low, high } = interval;
+        let decimals = self.decimals(high, Some(interval));
+        let low =
+            if low <= 0.0 { "0".to_owned() } else { format!("{:.decimals$}", low / self.size) };
+        format!("{low} to {:.decimals$}", high / self.size)
+    }
+}

@@ -1,0 +1,178 @@
+//! Finds the differences between two scenario files. Defaults count as if they were written.
+
+use toml::{Table, Value};
+
+use super::syntax::explain;
+use super::{Arrivals, DESCRIPTION, LoadedScenario, display_policy_name};
+use crate::record::file_changes::{FileChanges, KeyChange};
+
+/// The top-level keys that do not affect a comparison.
+const IGNORED_KEYS: [&str; 5] = ["title", "seed", "study", "expect", "full"];
+/// The top-level keys that determine which faxes are offered and counted.
+const TRAFFIC_KEYS: [&str; 7] =
+    ["traffic", "documents", "pages", "load", "start", "length", "warm-up"];
+const TABLE_ARRAYS: [&str; 4] = ["traffic", "faults", "drains", "disturbances"];
+/// The sections whose order affects a run.
+const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "terminals", "facsimiles", "documents"];
+
+impl LoadedScenario {
+    /// Returns every key's value. Arrays of tables become tables, by name or else by position.
+    fn effective_values(&self) -> Table {
+        let text = explain::explain(self.root(), &DESCRIPTION, &self.source);
+        let mut root: Table = text.parse().expect("an explained scenario is valid TOML");
+        root.retain(|key, _| !IGNORED_KEYS.contains(&key));
+        root.insert(
+            "rules".to_owned(),
+            display_policy_name(self.scenario.rules).into_owned().into(),
+        );
+        for key in TABLE_ARRAYS {
+            let Some(Value::Array(items)) = root.remove(key) else { continue };
+            let mut named = Table::new();
+            for (position, mut item) in (1..).zip(items) {
+                let name = item.as_table_mut().and_then(|table| table.remove("name"));
+                named.insert(name.as_ref().map_or_else(|| format!("{position}"), plain_text), item);
+            }
+            root.insert(key.to_owned(), named.into());
+        }
+        root
+    }
+
+    /// Returns the overrides that give each traffic source the name of an identical one in `first`. The
+    /// name selects its random numbers, so both files then get the same faxes from it.
+    pub(crate) fn traffic_alignment(&self, first: &Self) -> Vec<String> {
+        let [own, others] =
+            [self, first].map(|loaded| section(&loaded.effective_values(), "traffic"));
+        let (mut unmatched, mut renamed): (Vec<_>, Vec<_>) =
+            ((1..).zip(&others).collect(), Vec::new());
+        for (position, (name, source)) in (1..).zip(&own) {
+            let namesake = unmatched.iter().position(|&(place, (other_name, other))| {
+                other_name == name && first.is_same_source(place, other, source)
+            });
+            match namesake {
+                Some(index) => _ = unmatched.remove(index),
+                None => renamed.push((position, source)),
+            }
+        }
+        let mut options = Vec::new();
+        for (position, source) in renamed {
+            let twin = unmatched
+                .iter()
+                .position(|&(place, (_, other))| first.is_same_source(place, other, source));
+            if let Some((_, (name, _))) = twin.map(|index| unmatched.remove(index)) {
+                options.push(format!("traffic.{position}.name=\"{name}\""));
+            }
+        }
+        // Another source may have the new name, or a target may use the old one.
+        if self.with_overrides(&options).is_ok() { options } else { Vec::new() }
+    }
+
+    /// Returns whether `other` differs only in spelling from `own`, the traffic source at `position`.
+    fn is_same_source(&self, position: usize, own: &Value, other: &Value) -> bool {
+        let (Some(own), Some(other)) = (own.as_table(), other.as_table()) else { return false };
+        own.keys().eq(other.keys())
+            && other.iter().all(|(key, value)| {
+                own[key] == *value || self.has_value(&format!("traffic.{position}.{key}"), value)
+            })
+    }
+
+    /// Returns the differences from `first`. `names` are those of `first` and of this file.
+    pub(crate) fn changes_from(&self, first: &Self, names: [&str; 2]) -> FileChanges {
+        let (before, after) = (first.effective_values(), self.effective_values());
+        let mut keys = Vec::new();
+        first.collect_changes("", &before, &after, &mut keys);
+        let is_traffic = |change: &KeyChange| {
+            change.path.split('.').next().is_some_and(|key| TRAFFIC_KEYS.contains(&key))
+        };
+        let same_traffic =
+            !keys.iter().any(is_traffic) && self.logged_faxes().eq(first.logged_faxes());
+        for key in ORDERED_SECTIONS {
+            let (before, after) = (section(&before, key), section(&after, key));
+            let (before, after) = (common_names(&before, &after), common_names(&after, &before));
+            if before != after {
+                keys.push(KeyChange {
+                    path: format!("order of {key}"),
+                    before: Some(before),
+                    after: Some(after),
+                });
+            }
+        }
+        let [baseline, file] = names.map(str::to_owned);
+        FileChanges { baseline, file, same_traffic, keys }
+    }
+
+    /// Two folders can hold different logs of the same name.
+    fn logged_faxes(&self) -> impl Iterator<Item = impl PartialEq + use<>> {
+        let rows = self.scenario.traffic.iter().flat_map(|source| match &source.arrivals {
+            Arrivals::Log(replay) => &replay.rows[..],
+            _ => &[],
+        });
+        rows.map(|row| (row.at, row.direction, row.pages, row.call_time))
+    }
+
+    /// Appends the differences between this scenario's table `before`, and `after`.
+    fn collect_changes(
+        &self,
+        prefix: &str,
+        before: &Table,
+        after: &Table,
+        changes: &mut Vec<KeyChange>,
+    ) {
+        for key in before.keys().chain(after.keys().filter(|key| !before.contains_key(*key))) {
+            let path = format!("{prefix}{key}");
+            let [old, new] = [before, after]
+                .map(|table| table.get(key).cloned().or_else(|| group_member(table, key)));
+            let (old, new) = (old.as_ref(), new.as_ref());
+            if old == new {
+                continue;
+            }
+            let is_table = old.into_iter().chain(new).all(Value::is_table);
+            // The first level has sections, and the second has parts.
+            let level = path.split('.').count();
+            if is_table && (level == 1 || level == 2 && old.is_some() && new.is_some()) {
+                let [old, new] = [old, new]
+                    .map(|value| value.and_then(Value::as_table).cloned().unwrap_or_default());
+                self.collect_changes(&format!("{path}."), &old, &new, changes);
+            } else if is_table && level == 2 {
+                let [before, after] = [old, new].map(|part| part.and(Some("present".to_owned())));
+                changes.push(KeyChange { path, before, after });
+            } else if !new.is_some_and(|value| self.has_value(&path, value)) {
+                changes.push(KeyChange {
+                    path,
+                    before: old.map(plain_text),
+                    after: new.map(plain_text),
+                });
+            }
+        }
+    }
+
+    /// Returns whether `value` is only another spelling, such as `60 min` for `1 h`.
+    fn has_value(&self, path: &str, value: &Value) -> bool {
+        self.with_overrides(&[format!("{path}={value}")])
+            .is_ok_and(|changed| changed.scenario == self.scenario)
+    }
+}
+
+fn section(root: &Table, key: &str) -> Table {
+    root.get(key).and_then(Value::as_table).cloned().unwrap_or_default()
+}
+
+/// Returns the settings of the part `name`, if one of the groups in `section` has such a member.
+fn group_member(section: &Table, name: &str) -> Option<Value> {
+    section.iter().find_map(|(group, settings)| {
+        let number: i64 = name.strip_prefix(group.as_str())?.parse().ok()?;
+        let mut settings = settings.as_table()?.clone();
+        let count = settings.remove("count")?.as_integer()?;
+        (1..=count).contains(&number).then_some(settings.into())
+    })
+}
+
+/// Lists the names that both sections have, in the order of `own`.
+fn common_names(own: &Table, other: &Table) -> String {
+    let names: Vec<_> =
+        own.keys().map(String::as_str).filter(|name| other.contains_key(*name)).collect();
+    names.join(", ")
+}
+
+fn plain_text(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}

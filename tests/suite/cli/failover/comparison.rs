@@ -1,0 +1,130 @@
+//! Tests `faxsim failover` with several files.
+
+use std::fs;
+
+use serde_json::Value as Json;
+
+use crate::browser;
+use crate::cli::studies::alternatives::two_files;
+
+const OPTIONS: &str = "--replications 8";
+
+/// Returns a site whose `servers` share one number. Each has enough lines for all calls.
+fn site(servers: u32) -> String {
+    format!(
+        "rules = 'conventional'\nfailover = true\nhealth-check = 'service'\nlength = '3 h'\n\
+         servers.s = {{ count = {servers}, lines = 12 }}\n\
+         hunt-groups.main = {{ servers = ['s'] }}\n\
+         terminals.pc = {{ server = 's1', number = 'main' }}\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n\
+         targets = ['calls.incoming.answered >= 90 %']\n\
+         [[traffic]]\nfrom = 'remote'\nrate = '60 /h'\nredials = 0\n"
+    )
+}
+
+fn changes(findings: &Json) -> &Vec<Json> {
+    findings["comparisons"][0]["failures"].as_array().unwrap()
+}
+
+fn change_of<'j>(findings: &'j Json, part: &str) -> &'j Json {
+    let has_part = |change: &&Json| change["parts"].as_array().unwrap().contains(&part.into());
+    changes(findings).iter().find(has_part).unwrap_or_else(|| panic!("no failure of {part}"))
+}
+
+#[test]
+fn file_compared_with_itself_changes_in_no_failure() {
+    let dir = two_files(&site(2), &site(2));
+    let findings = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS} --json")).json();
+    assert!(changes(&findings).len() > 2);
+    for change in changes(&findings) {
+        assert_eq!(change["change"], "no clear change");
+        assert_eq!(change["before"], change["after"]);
+        assert_eq!(change["differences"]["missed"]["interval"], serde_json::json!([0.0, 0.0]));
+    }
+}
+
+#[test]
+fn regressions_come_first_and_the_last_file_decides_the_exit_code() {
+    let dir = two_files(&site(2), &site(1));
+    let output = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS} --json"));
+    let findings = output.json();
+    assert_eq!(output.code, 1);
+    assert_eq!(changes(&findings)[0]["change"], "worse");
+    assert_eq!(change_of(&findings, "s1")["change"], "worse");
+    assert_eq!(change_of(&findings, "s2")["change"], "removed");
+    assert_eq!(change_of(&findings, "s2")["after"], Json::Null);
+    let text = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS}")).stdout;
+    assert!(text.starts_with("new.toml is worse than old.toml in the failure of s1"), "{text}");
+
+    let output = dir.faxsim(&format!("failover new.toml old.toml {OPTIONS} --json"));
+    assert_eq!(output.code, 0);
+    assert_eq!(change_of(&output.json(), "s1")["change"], "better");
+    assert_eq!(change_of(&output.json(), "s2")["change"], "added");
+}
+
+#[test]
+fn each_side_has_the_figures_of_its_file_alone() {
+    let dir = two_files(&site(1), &site(2));
+    let both = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS} --json")).json();
+    for (file, side) in [("old.toml", "before"), ("new.toml", "after")] {
+        let alone = dir.faxsim(&format!("failover {file} {OPTIONS} --json")).json();
+        for failure in alone["failures"].as_array().unwrap() {
+            let change = change_of(&both, failure["part"].as_str().unwrap());
+            for field in ["missed", "late", "lost", "verdict", "targets"] {
+                assert_eq!(change[side][field], failure[field], "{file}: {field}");
+            }
+        }
+    }
+}
+
+#[test]
+fn more_lines_are_worse_at_neither_of_two_peaks() {
+    let site = |lines: u32| {
+        format!(
+            "rules = 'conventional'\nfailover = true\nlength = '8 h'\n\
+             servers.s = {{ count = 2, lines = {lines} }}\n\
+             [[traffic]]\nstages = [{{ at = '1 h', rate = '200 /h' }}, {{ at = '2 h', rate = '10 /h' }}]\n\
+             [[traffic]]\nfrom = 'remote'\n\
+             stages = [{{ at = '5 h', rate = '150 /h' }}, {{ at = '6 h', rate = '10 /h' }}]\n"
+        )
+    };
+    let dir = two_files(&site(3), &site(4));
+    let findings = dir.faxsim("failover old.toml new.toml --part s1.unit --json").json();
+    assert_eq!(changes(&findings).len(), 3, "two times, and no failure");
+    for change in changes(&findings).iter().filter(|change| change["parts"][0] == "s1.unit") {
+        assert_eq!(change["before"]["outage_s"], change["after"]["outage_s"]);
+        assert_eq!(change["change"], "better");
+    }
+}
+
+#[test]
+fn another_yardstick_makes_no_design_better() {
+    let old = site(1)
+        .replace("from = 'remote'", "from = 'pc'")
+        .replace("calls.incoming.answered", "within(5 min)");
+    let new = format!("late-after = '1 d'\n{}", old.replace("5 min", "2 h"));
+    let findings = two_files(&old, &new)
+        .faxsim(&format!("failover old.toml new.toml {OPTIONS} --json"))
+        .json();
+    let change = change_of(&findings, "s1");
+    assert_ne!(change["before"]["verdict"], change["after"]["verdict"]);
+    assert!(changes(&findings).iter().all(|change| change["change"] == "no clear change"));
+}
+
+#[test]
+fn comparison_can_be_saved_and_sharded() {
+    let dir = two_files(&site(1), &site(2));
+    let study = format!("failover old.toml new.toml {OPTIONS}");
+    let text = dir.faxsim(&format!("{study} --report whole")).stdout;
+    assert_eq!(dir.faxsim(&format!("{study} --report whole")).stdout, text);
+    for shard in ["1/2", "0/2"] {
+        assert_eq!(dir.faxsim(&format!("{study} --out shards --shard {shard}")).code, 0);
+    }
+    assert_eq!(dir.faxsim("merge shards --report").code, 0);
+    for name in ["failover.json", "failures.csv", "index.html"] {
+        let [whole, shards] = ["whole", "shards"]
+            .map(|folder| fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap());
+        assert_eq!(whole, shards, "{name}");
+    }
+    browser::assert_page_is_readable(&dir.path("whole/index.html"));
+}

@@ -1,0 +1,279 @@
+//! Tests the comparison and ranking of alternatives: files, and the values of varied keys.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use serde_json::Value as Json;
+
+use crate::browser;
+use crate::cli::{TestDir, file_names, strip_run_count};
+
+const METRICS: &str = "--metric undelivered,calls.busy,outgoing.delivery_time.mean,late";
+const SENT: &str = "[[traffic]]\nfrom = 'pc1'\nrate = '70 /h'\n";
+const RECEIVED: &str = "[[traffic]]\nfrom = 'far'\nrate = '50 /h'\nredials = 0\n";
+
+/// Returns a site with two busy servers, which have `lines` each.
+pub(in crate::cli) fn site(policy: &str, lines: u32) -> String {
+    format!(
+        "rules = '{policy}'\nlength = '3 h'\nservers.s = {{ count = 2, lines = {lines} }}\n\
+         terminals.pc = {{ count = 2, server = 's' }}\nfacsimiles.far.lines = 100\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '2 min' }} }}\n\
+         {SENT}{RECEIVED}"
+    )
+}
+
+/// Returns a folder with `old.toml` and `new.toml`.
+pub(in crate::cli) fn two_files(old: &str, new: &str) -> TestDir {
+    let dir = TestDir::new(old);
+    fs::write(dir.path("old.toml"), old).unwrap();
+    fs::write(dir.path("new.toml"), new).unwrap();
+    dir
+}
+
+fn column<'j>(rows: &'j Json, field: &str) -> Vec<&'j Json> {
+    rows.as_array().unwrap().iter().map(|row| &row[field]).collect()
+}
+
+fn first_line(dir: &TestDir, command: &str) -> String {
+    dir.faxsim(command).expect_success().lines().next().unwrap().to_owned()
+}
+
+#[test]
+fn file_compared_with_itself_differs_by_exactly_zero() {
+    for policy in ["conventional", "patent/random", "hardened", "shared-queue", "ideal-pool"] {
+        let dir = TestDir::new(&site(policy, 2));
+        let command = format!("compare office.toml office.toml {METRICS} --replications 3");
+        let study = dir.faxsim(&format!("{command} --json")).json();
+        let differences = column(&study["variation_differences"], "difference");
+        assert_eq!(differences.len(), 4);
+        for difference in differences {
+            assert_eq!(difference["mean"], 0.0, "{policy}");
+            assert_eq!(difference["interval"], serde_json::json!([0.0, 0.0]), "{policy}");
+        }
+        assert_eq!(study["file_changes"][0]["keys"], serde_json::json!([]));
+        assert!(first_line(&dir, &command).contains("same results"));
+    }
+}
+
+#[test]
+fn files_that_differ_in_one_key_give_the_figures_of_varying_it() {
+    let mut random = ChaCha8Rng::seed_from_u64(1);
+    let keys = [
+        ("late-after", ["1s", "30s"]),
+        ("facsimiles.far.busy", ["0.1", "0.3"]),
+        ("load", ["0.5", "1.5"]),
+        ("facsimiles.far.no-answer", ["0.0", "0.2"]),
+    ];
+    for (key, values) in keys {
+        let policy = ["conventional", "patent", "hardened"][random.random_range(0..3)];
+        let text = site(policy, random.random_range(2..=4));
+        let [old, new] = values.map(|value| {
+            let quote = if value.ends_with('s') { "'" } else { "" };
+            format!("{key} = {quote}{value}{quote}\n{text}")
+        });
+        let dir = two_files(&old, &new);
+        let options = format!("{METRICS} --replications 4 --json");
+        let files = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
+        let vary = format!("--policy {policy} --vary {key}={}", values.join(","));
+        let varied = dir.faxsim(&format!("compare old.toml {vary} {options}")).json();
+        let fields =
+            [("found", "mean"), ("found", "interval"), ("variation_differences", "difference")];
+        for (list, field) in fields {
+            assert_eq!(column(&files[list], field), column(&varied[list], field), "{key}");
+        }
+        assert_eq!(column(&files["file_changes"][0]["keys"], "path"), [key]);
+        assert_eq!(files["file_changes"][0]["same_traffic"], key != "load");
+    }
+}
+
+#[test]
+fn each_file_runs_under_its_own_policy() {
+    let dir = two_files(&site("conventional", 2), &site("hardened", 2));
+    let options = format!("{METRICS} --replications 4 --json");
+    let files = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
+    let policies =
+        dir.faxsim(&format!("compare old.toml --policy conventional,hardened {options}")).json();
+    let mut expected = column(&policies["found"], "difference");
+    expected.retain(|difference| !difference.is_null());
+    assert_eq!(column(&files["variation_differences"], "difference"), expected);
+}
+
+#[test]
+fn same_traffic_in_another_order_gives_the_same_faxes() {
+    let old = site("conventional", 2);
+    let reordered = site("conventional", 3).replace(SENT, "") + &SENT.replace("70 /h", "1680 /d");
+    let command = "compare old.toml new.toml --metric outgoing.offered,incoming.offered";
+    let study = two_files(&old, &reordered).faxsim(&format!("{command} --json")).json();
+    assert_eq!(study["warnings"], Json::Null);
+    for difference in column(&study["variation_differences"], "difference") {
+        assert_eq!(difference["interval"], serde_json::json!([0.0, 0.0]));
+    }
+    let text = two_files(&old, &old.replace("70 /h", "20 /h")).faxsim(command).expect_success();
+    assert!(text.starts_with("The files differ in their traffic, "), "{text}");
+}
+
+#[test]
+fn headline_says_if_more_than_the_design_differs() {
+    let old = site("conventional", 2);
+    for (new, condition) in [
+        (old.clone() + "[[faults]]\npart = 's1'\nat = '1 h'\n", Some("faults")),
+        (format!("facsimiles.far.busy = 0.4\n{old}"), Some("remote fax machines")),
+        (format!("late-after = '1 min'\n{old}"), Some("`late-after`")),
+        (site("hardened", 3), None),
+    ] {
+        let headline =
+            first_line(&two_files(&old, &new), "compare old.toml new.toml --replications 2");
+        let named = headline
+            .strip_prefix("The files differ in their ")
+            .and_then(|rest| rest.split(',').next());
+        assert_eq!(named, condition);
+    }
+}
+
+#[test]
+fn changed_member_of_a_group_is_no_new_part() {
+    let old = site("conventional", 3);
+    let dir = two_files(&old, &format!("servers.s2.lines = 1\n{old}"));
+    for (files, change) in [("old.toml new.toml", "3 → 1"), ("new.toml old.toml", "1 → 3")] {
+        let text = dir.faxsim(&format!("compare {files} --replications 2")).expect_success();
+        assert!(text.contains(&format!("in 1 setting:\n  servers.s2.lines: {change}\n")), "{text}");
+    }
+}
+
+#[test]
+fn precision_gives_all_files_the_same_number_of_runs() {
+    let dir = two_files(&site("conventional", 20), &site("conventional", 5));
+    let options = "--metric refused --precision refused=30% --json";
+    let study = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
+    let runs = column(&study["found"], "replications");
+    assert!(runs[0] == runs[1] && runs[0].as_u64() > Some(10), "{runs:?}");
+}
+
+#[test]
+fn metric_of_only_one_file_gives_no_verdict() {
+    let old = site("conventional", 2);
+    let dir = two_files(&old, &old.replace("count = 2", "count = 3"));
+    let headline = first_line(&dir, "compare old.toml new.toml --metric s3.sent --replications 2");
+    assert!(headline.contains("cannot be compared"), "{headline}");
+}
+
+#[test]
+fn paired_difference_agrees_with_a_recount_of_the_runs() {
+    /// The 97.5th percentile of Student's t with nine degrees of freedom.
+    const T: f64 = 2.262_157;
+    let dir = TestDir::new(&site("patent", 3));
+    let study = "compare office.toml --policy patent --vary s1.lines=2,3 --metric incoming.refused";
+    let text = dir.faxsim(&format!("{study} --replications 10 --out out")).expect_success();
+    assert!(text.starts_with("s1.lines=3 is best."), "{text}");
+    let read = |name: &str| -> Vec<BTreeMap<String, String>> {
+        let reader = csv::Reader::from_path(dir.path(&format!("out/{name}"))).unwrap();
+        reader.into_deserialize().map(Result::unwrap).collect()
+    };
+    let values: Vec<f64> =
+        read("runs.csv").iter().map(|row| row["value"].parse().unwrap()).collect();
+    let pairs: Vec<_> = (0..10).map(|run| values[10 + run] - values[run]).collect();
+    let mean = pairs.iter().sum::<f64>() / 10.0;
+    let variance = pairs.iter().map(|pair| (pair - mean) * (pair - mean)).sum::<f64>() / 9.0;
+    let margin = T * (variance / 10.0).sqrt();
+    let [row] = &read("differences.csv")[..] else { panic!("there is one difference") };
+    for (name, expected) in [
+        ("difference", mean),
+        ("difference_low", mean - margin),
+        ("difference_high", mean + margin),
+    ] {
+        assert!((row[name].parse::<f64>().unwrap() - expected).abs() < 1e-4, "{name}: {row:?}");
+    }
+}
+
+#[test]
+fn ranking_names_the_best_and_those_that_cannot_be_distinguished() {
+    let dir = TestDir::new(&site("conventional", 2));
+    let study = "compare office.toml --policy conventional --metric incoming.refused --json --vary";
+    for order in ["1,2,30,40", "40,1,30,2"] {
+        let study = dir.faxsim(&format!("{study} s.lines={order}")).json();
+        let ranking = &study["rankings"][0];
+        let mut best = column(&ranking["best"], "variation");
+        best.sort_by_key(ToString::to_string);
+        assert_eq!(best, ["s.lines=30", "s.lines=40"]);
+        assert_eq!(column(&ranking["behind"], "variation"), ["s.lines=2", "s.lines=1"]);
+    }
+}
+
+#[test]
+fn negligible_difference_makes_no_headline() {
+    let dir = TestDir::new(&site("conventional", 30));
+    let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean";
+    let text =
+        dir.faxsim(&format!("{study} --vary s.turnaround-before-dial=2s,2.002s")).expect_success();
+    assert!(text.starts_with("No variation is clearly better"), "{text}");
+    assert!(text.contains("worse, but negligible"), "{text}");
+    let headline = first_line(&dir, &format!("{study} --vary s.turnaround-before-dial=2s,20s"));
+    assert!(headline.starts_with("s.turnaround-before-dial=2s is best"), "{headline}");
+}
+
+#[test]
+fn spare_lines_do_not_lose_to_load_balance() {
+    let dir = TestDir::new(&site("conventional", 20));
+    let study = "compare office.toml --policy conventional --vary s2.lines=20,60";
+    assert!(first_line(&dir, study).starts_with("No variation is clearly better"));
+    let headline = first_line(&dir, &format!("{study} --metric jain.line_utilisation"));
+    assert!(headline.starts_with("s2.lines=20 is best"), "{headline}");
+}
+
+#[test]
+fn no_load_is_called_best() {
+    let dir = TestDir::new(&site("conventional", 2));
+    let headline =
+        first_line(&dir, "compare office.toml --policy conventional --vary load=0.5,1,2");
+    assert!(headline.starts_with("Rejected faxes: ") && headline.contains("load=2"), "{headline}");
+}
+
+#[test]
+fn choice_of_x_axis_changes_only_the_charts() {
+    let dir = TestDir::new(&site("conventional", 2));
+    let study = "compare office.toml --policy conventional --metric calls.busy --replications 3 \
+                 --vary load=1,2 --vary s.lines=2,3,4 --json";
+    let chart = |folder: &str| {
+        fs::read_to_string(dir.path(&format!("{folder}/01-calls.busy-means.svg"))).unwrap()
+    };
+    let by_load = dir.faxsim(&format!("{study} --report a")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{study} --report b --x s.lines")).expect_success(), by_load);
+    assert!(chart("a").contains("\ns.lines=3\n") && !chart("a").contains("\nload=2\n"));
+    assert!(chart("b").contains("\nload=2\n") && !chart("b").contains("\ns.lines=3\n"));
+    assert!(dir.faxsim(&format!("{study} --x length")).expect_error(2).contains("--x length"));
+}
+
+#[test]
+fn study_of_files_can_be_resumed_and_sharded() {
+    let dir = two_files(&site("conventional", 2), &site("hardened", 3));
+    let study = format!("compare old.toml new.toml {METRICS} --replications");
+    let text = dir.faxsim(&format!("{study} 4 --report whole")).expect_success();
+    dir.faxsim(&format!("{study} 2 --report resumed")).expect_success();
+    dir.faxsim(&format!("{study} 4 --report resumed")).expect_success();
+    for shard in ["1/2", "0/2"] {
+        dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")).expect_success();
+    }
+    let merged = dir.faxsim("merge shards --report").expect_success();
+    assert!(strip_run_count(&text).starts_with(merged.trim_end()), "{text}\n{merged}");
+    for name in file_names(&dir.path("whole")).iter().filter(|name| !name.starts_with("journal")) {
+        let [whole, resumed, shards] = ["whole", "resumed", "shards"]
+            .map(|folder| fs::read(dir.path(&format!("{folder}/{name}"))).unwrap());
+        assert!(whole == resumed && whole == shards, "{name}");
+    }
+    let page = dir.path("whole/index.html");
+    assert_eq!(fs::read_to_string(&page).unwrap().matches("class=\"diagram\"").count(), 2);
+    browser::assert_page_is_readable(&page);
+
+    fs::write(dir.path("new.toml"), site("hardened", 4)).unwrap();
+    let stderr = dir.faxsim(&format!("{study} 4 --report whole")).expect_error(2);
+    assert!(stderr.contains("a different scenario"), "{stderr}");
+}
+
+#[test]
+fn file_given_as_baseline_is_pointed_to_the_arguments() {
+    let dir = two_files(&site("conventional", 2), &site("conventional", 3));
+    let stderr = dir.faxsim("compare new.toml --baseline old.toml").expect_error(2);
+    assert!(stderr.contains("the first file is the baseline"), "{stderr}");
+}
