@@ -388,17 +388,20 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the diagnosis after probes could not be dialled for `check-after`. A server whose
     /// lines are only busy keeps waiting for one. A server that cannot call at all has to go by the
-    /// missing heartbeats, unless it hears no peer and so may itself be cut off. Nor does it guess if
-    /// a wrong takeover would break `at-most-once`, because a whole LAN of peers may be cut off.
+    /// missing heartbeats, unless it hears no peer and so may itself be cut off. Under `at-most-once`,
+    /// silent peers that could commit without it must be called, because they may only be cut off.
     pub(super) fn on_modem_diagnosed(&mut self, diagnosis: DiagnosisResult) {
         if !diagnosis.unusable.has(Part::Unit) && diagnosis.free.lines_in_all > 0 {
             return;
         }
         let (check_after, silence_timeout) =
             (self.settings.check_after, self.settings.silence_timeout());
-        let forbids_duplicates =
-            self.is_replicating() && self.settings.delivery == Delivery::AtMostOnce;
-        let trusts_silence = self.has_peer_on_lan() && !forbids_duplicates;
+        let heard = self.server.peers.iter().filter(|peer| peer.is_on_lan()).count();
+        let has_majority = 2 * heard >= self.server.peers.len();
+        let risks_duplicates = self.is_replicating()
+            && self.settings.delivery == Delivery::AtMostOnce
+            && (self.settings.accept_one_copy || !has_majority);
+        let trusts_silence = heard > 0 && !risks_duplicates;
         for index in 0..self.server.peers.len() {
             let peer = &mut self.server.peers[index];
             let is_dead = match peer.reachability {

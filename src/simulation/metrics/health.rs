@@ -30,6 +30,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.state.servers.peers_of(server)
     }
 
+    /// Returns when `server` last took over as a standby.
+    pub(crate) fn last_switchover(&self, server: ServerId) -> Option<Time> {
+        self.state.servers.last_switchover(server)
+    }
+
     /// Returns whether `server` is up and not paused.
     pub(crate) fn is_responsive(&self, server: ServerId) -> bool {
         self.state.servers[server].is_responsive()

@@ -17,6 +17,8 @@ use crate::units::Time;
 pub(crate) struct StandbyState {
     server: ServerId,
     phase: Phase,
+    /// When it last took over.
+    activated_at: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +50,7 @@ impl StandbyState {
     pub(crate) fn all_idle(scenario: &Scenario) -> Vec<Self> {
         let servers = (0..scenario.servers.len()).map(ServerId::from);
         let standbys = servers.filter(|&server| scenario.standby(server).is_some());
-        standbys.map(|server| Self { server, phase: Phase::Idle }).collect()
+        standbys.map(|server| Self { server, phase: Phase::Idle, activated_at: None }).collect()
     }
 
     /// Returns the primary and this standby, if it has taken over.
@@ -83,7 +85,7 @@ impl StandbyState {
         down: &[Part],
         detection: &Detection<'_>,
     ) -> Option<Time> {
-        let Self { server, phase } = standbys[index];
+        let Self { server, phase, .. } = standbys[index];
         let is_available = phase == Phase::Idle && !is_out_of_service(server, down);
         let role = scenario.standby(server).filter(|_| is_available)?;
         let primary = role.primaries.iter().copied().find(|&primary| {
@@ -99,7 +101,7 @@ impl StandbyState {
     pub(crate) fn activate_if_due(&mut self, now: Time) -> bool {
         match self.phase {
             Phase::Starting { primary, ready_at } if ready_at <= now => {
-                self.phase = Phase::Active { primary };
+                (self.phase, self.activated_at) = (Phase::Active { primary }, Some(now));
                 true
             }
             _ => false,
@@ -178,6 +180,11 @@ impl Servers<'_> {
             self[server].active_drains += 1;
             context.enqueue_input(server, Input::Drain(true));
         }
+    }
+
+    /// Returns when `server` last took over as a standby.
+    pub(crate) fn last_switchover(&self, server: ServerId) -> Option<Time> {
+        self.standbys.iter().find(|standby| standby.server == server)?.activated_at
     }
 
     /// Returns the server that has the calls and clients of `server`: the standby that has taken

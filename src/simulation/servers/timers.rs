@@ -34,6 +34,8 @@ impl Core<'_, '_> {
             let cause = match fax.attribution {
                 _ if fax.due > self.context.now => Cause::Later,
                 Attribution { saturated: Some(_), failed: None, .. } => Cause::Channel,
+                // The server only checks the send time. Any further wait is for a peer's vote.
+                _ if fax.dials == 0 && span == Span::ZERO => Cause::Peers,
                 _ => Cause::Pause,
             };
             self.set_time_cause_at(server, job, cause);

@@ -157,7 +157,7 @@ impl FaultEvidence {
             || self.last_network_fault.is_some_and(|at| at + RECOVERY_TIME >= since)
     }
 
-    fn arrival(&self, job: JobId) -> Time {
+    pub(super) fn arrival(&self, job: JobId) -> Time {
         self.arrivals.get(&job).copied().unwrap_or(Time::ZERO)
     }
 

@@ -187,7 +187,8 @@ impl LivenessMonitor {
             run.peers_of(holder).into_iter().find(|&peer| could_take(peer))?;
             let exemption = starvation::at_most_once_exemption(run, job.id, owner);
             let exemption = exemption
-                .filter(|&cause| cause == Exemption::HeldInDoubt || run.has_restarted(owner));
+                .filter(|&cause| cause == Exemption::HeldInDoubt || run.has_restarted(owner))
+                .or((!run.has_fast_disk(holder)).then_some(Exemption::SlowDisk));
             excused.extend(exemption.map(|exemption| (job.id, exemption)));
             exemption.is_none().then_some((job.id, false))
         };

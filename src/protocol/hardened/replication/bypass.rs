@@ -102,10 +102,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Keeps the peers that were `absent` from a takeover from committing without this server. Without
-    /// `accept-one-copy`, they need the vote of a server that knows of the takeover anyway.
+    /// Keeps the peers that were `absent` from a takeover from committing without this server.
     pub(super) fn refuse_bypasses(&mut self, absent: &[Member]) {
-        if self.settings.accept_one_copy && self.settings.delivery == Delivery::AtMostOnce {
+        if self.settings.delivery == Delivery::AtMostOnce {
             for member in absent {
                 if let Some(peer) = self.peer(member.id) {
                     peer.bypass.is_refused = true;

@@ -76,6 +76,9 @@ pub(super) struct Replica {
     requested_space: Octets,
     /// This voter has lost its copy, and has had no request from the owner since.
     has_unreported_loss: bool,
+    /// The leader is not a peer, and has not answered this voter's poll.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    awaits_leader: bool,
     /// No peer can have acted on the fax unknown to this server. A restart clears this, and a
     /// message from a server for which it holds sets it again.
     is_verified: bool,
@@ -123,6 +126,7 @@ impl Replica {
             has_document: false,
             requested_space: Octets::ZERO,
             has_unreported_loss: false,
+            awaits_leader: false,
             is_verified: false,
             has_waiting_sender: false,
             role: Role::VOTER,
@@ -324,7 +328,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.server.isolation.add_unshared(id);
         }
         let delay = match &replica.role {
-            Role::Voter { .. } if replica.has_waiting_sender => Some(self.settings.confirm_after),
+            Role::Voter { .. } if replica.has_waiting_sender || replica.awaits_leader => {
+                Some(self.settings.confirm_after)
+            }
             Role::Voter { .. } => Some(self.poll_interval(replica)),
             Role::Claimant(_) | Role::Predecessor(..) => Some(self.settings.confirm_after),
             Role::Owner(ownership) => self.owner_timeout(replica, ownership),
@@ -362,8 +368,9 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn on_voter_timeout(&mut self, id: JobId) {
-        let Some(replica) = self.server.replicas.get(id) else { return };
-        let leader = replica.promise.server;
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
+        let (leader, was_unanswered) =
+            (replica.promise.server, std::mem::take(&mut replica.awaits_leader));
         if replica.has_waiting_sender {
             return self.start_record_claim(id);
         }
@@ -371,8 +378,9 @@ impl<O: Outbox> StepContext<'_, O> {
             && leader != self.server.setup.id
             && !self.server.setup.peers.contains(&leader)
         {
-            // Such a leader releases this copy once it has a mirror. Nothing would report its death.
-            self.start_record_claim(id);
+            // Nothing but an unanswered poll would report the death of such a leader.
+            replica.awaits_leader = !was_unanswered;
+            if was_unanswered { self.start_record_claim(id) } else { self.poll_leader(id) }
         } else if replica.has_unreported_loss {
             // The owner may be counting on the lost copy because the LAN loses the polls.
             self.pstn_fallback_peer = Some(leader);

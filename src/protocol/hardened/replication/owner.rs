@@ -172,6 +172,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.verify(id);
         self.place_copy(id);
         self.answer_sender_of_fax(id);
+        // Only an accepted fax can turn out to be unverifiable.
+        self.verify(id);
         self.assign_work(id);
         self.advance_intent(id);
         self.record_progress(id);

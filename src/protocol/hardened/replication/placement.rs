@@ -172,9 +172,11 @@ impl<O: Outbox> StepContext<'_, O> {
             let has_alternative =
                 || self.next_candidate(replica, ownership).is_some_and(PeerState::is_on_lan);
             let may_abort = search.slow_transfers < MAX_SLOW_TRANSFERS;
+            // One late heartbeat is no reason to start a long transfer again.
+            let is_worth_finishing = search.transfer().is_some() && self.has_lan_to(candidate.id);
             let leaves_lan = !candidate.is_on_lan()
                 && may_abort
-                && (self.settings.accept_one_copy || has_alternative());
+                && (self.settings.accept_one_copy || !is_worth_finishing && has_alternative());
             if candidate.is_dead() || leaves_lan {
                 if let Some(ownership) =
                     self.ownership(id).filter(|it| leaves_lan && it.search.transfer().is_some())

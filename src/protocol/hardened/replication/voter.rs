@@ -35,6 +35,9 @@ impl<O: Outbox> StepContext<'_, O> {
         {
             replica.has_unreported_loss = false;
         }
+        if let Some(replica) = self.replica(id) {
+            replica.awaits_leader &= replica.promise.server != peer;
+        }
         match message {
             RecordMessage::Update { record, errand, is_verified, .. } => {
                 self.on_update(peer, id, record, errand, is_verified);
@@ -107,6 +110,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let is_rival =
             [term.number, replica.promise.number] == [FIRST_TERM; 2] && replica.has_document;
         replica.promise = replica.promise.max(term);
+        replica.awaits_leader &= !is_superseded;
         let own_phase = replica.phase();
         let is_uninformed_term = record.term == replica.promise
             && record.term > replica.record.term
@@ -160,8 +164,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a voter's check that it is still needed. The owner answers only if it is not, or if
-    /// the voter lacks something.
+    /// Handles a voter's check that it is still needed. The owner answers only if it is not, if the
+    /// voter lacks something, or if the voter may not get its heartbeats.
     fn on_poll(&mut self, peer: ServerId, id: JobId, vote: Vote) {
         let Some(replica) = self.replica(id) else {
             let version = vote.record.version;
@@ -180,6 +184,9 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.on_vote(peer, id, vote);
         self.note_poll(peer, id, vote);
+        if self.server.has_partial_peers && !self.server.is_bystander(id) {
+            self.send_vote(peer, id);
+        }
     }
 
     fn on_release(&mut self, peer: ServerId, id: JobId, release: Release) {

@@ -91,7 +91,10 @@ pub(super) fn find_copies_in_one_domain(
             .all(|&it| run.peers_of(it).contains(peer) && run.are_connected(run.now(), it, *peer))
     };
     let peers = (0..run.scenario().servers.len()).map(ServerId::from);
-    let peer = peers.filter(is_apart).filter(could_store).find(|&peer| {
+    // An idle standby stores no copies.
+    let was_in_service =
+        |peer: &ServerId| run.last_switchover(*peer) < Some(observer.evidence.arrival(job.id));
+    let peer = peers.filter(was_in_service).filter(is_apart).filter(could_store).find(|&peer| {
         // A peer with a slow disk or an overloaded link may miss the owner's timeout.
         let is_slow = run.scenario().servers[peer.index()].diagnosis_time >= Span::from_secs(1);
         let was_unavailable = is_slow

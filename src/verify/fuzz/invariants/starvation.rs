@@ -80,7 +80,9 @@ impl<'r, 's> Wait<'r, 's> {
     fn blocks_votes(&self, peer: ServerId) -> bool {
         let Self { run, server, .. } = *self;
         if !run.is_responsive(peer) {
-            return !run.has_working_trunk(server);
+            // Under `at-most-once`, only a call can show that a peer is dead.
+            return !run.has_working_trunk(server)
+                || !run.observer().may_doubt && !run.can_call(server);
         }
         !self.reaches(server, peer)
     }
