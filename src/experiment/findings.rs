@@ -31,18 +31,31 @@ struct Cell {
     autocorrelation: SuccessiveDifferences,
 }
 
-/// The paired differences between any two alternatives, by metric.
-pub(crate) struct PairedRuns(Vec<PairedSample>);
+/// The paired differences between any two alternatives, in each metric and in the fraction of faxes
+/// delivered.
+pub(crate) struct PairedRuns {
+    metrics: Vec<PairedSample>,
+    delivered: PairedSample,
+}
 
 impl PairedRuns {
     pub(crate) fn new(metric_count: usize) -> Self {
-        Self(vec![PairedSample::default(); metric_count])
+        Self {
+            metrics: vec![PairedSample::default(); metric_count],
+            delivered: PairedSample::default(),
+        }
     }
 
-    /// Adds one run of each alternative. A row has the values of all metrics, and then their weights.
+    /// Adds one run of each alternative. A row has the values of all metrics, their weights, and the
+    /// numbers of delivered and offered faxes.
     pub(crate) fn add(&mut self, own: &[Option<f64>], other: &[Option<f64>]) {
-        let metric_count = self.0.len();
-        for (metric, sample) in self.0.iter_mut().enumerate() {
+        let metric_count = self.metrics.len();
+        let [own_share, other_share] = [own, other].map(|row| {
+            let offered = row[2 * metric_count + 1].filter(|offered| *offered > 0.0)?;
+            Some(Observation { value: row[2 * metric_count]? / offered, weight: Some(offered) })
+        });
+        self.delivered.add(own_share, other_share);
+        for (metric, sample) in self.metrics.iter_mut().enumerate() {
             let [own, other] = [own, other].map(|row| {
                 Some(Observation { value: row[metric]?, weight: row[metric_count + metric] })
             });
@@ -51,7 +64,7 @@ impl PairedRuns {
     }
 
     pub(crate) fn differences(&self) -> Vec<Moments> {
-        self.0.iter().map(PairedSample::difference).collect()
+        self.metrics.iter().chain([&self.delivered]).map(PairedSample::difference).collect()
     }
 }
 

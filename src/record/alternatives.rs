@@ -19,12 +19,66 @@ pub(crate) struct Focus {
     pub(crate) x: Option<String>,
     /// The file's policy, if the question is about the variations and not about the policies.
     pub(crate) policy: Option<String>,
+    /// The varied keys besides `load` that nobody chooses, such as the rate of a traffic source.
+    pub(crate) conditions: Vec<String>,
 }
 
 impl Focus {
-    pub(crate) const fn is_default(&self) -> bool {
-        self.x.is_none() && self.policy.is_none()
+    pub(crate) fn is_default(&self) -> bool {
+        *self == Self::default()
     }
+
+    fn is_condition(&self, key: &str) -> bool {
+        key == LOAD_KEY || self.conditions.iter().any(|condition| condition == key)
+    }
+}
+
+/// Divides the name of each variation into the condition under which it is compared, and the rest.
+#[derive(Clone, Debug)]
+pub(crate) struct Grouping {
+    /// Such as `load=2`. All are empty if the variations form one group.
+    pub(crate) settings: Vec<String>,
+    pub(crate) names: Vec<String>,
+    /// Whether the members of a group differ only in their design.
+    pub(crate) is_like_for_like: bool,
+}
+
+impl Grouping {
+    /// Groups by the keys that are conditions. If all are, or none is, groups by the default x axis.
+    pub(crate) fn new(plan: &StudyPlan, focus: &Focus) -> Self {
+        let (mut keys, choices): (Vec<_>, Vec<_>) =
+            plan.varied().into_iter().partition(|key| focus.is_condition(key));
+        let (has_conditions, sweep) = (!keys.is_empty(), Sweep::by_default(plan, focus));
+        if keys.is_empty() || choices.is_empty() {
+            keys = sweep.iter().map(|sweep| sweep.axis.path.as_str()).collect();
+        }
+        let (settings, names) = split_names(plan, &keys);
+        let groups: BTreeSet<_> = settings.iter().collect();
+        if keys.is_empty() || groups.len() == settings.len() {
+            let names = plan.variations.iter().map(|variation| variation.name.clone()).collect();
+            return Self {
+                settings: vec![String::new(); settings.len()],
+                names,
+                is_like_for_like: !has_conditions,
+            };
+        }
+        Self { settings, names, is_like_for_like: !choices.is_empty() }
+    }
+}
+
+/// Returns, for each variation, the part of its name that sets `keys`, and the rest.
+fn split_names(plan: &StudyPlan, keys: &[&str]) -> (Vec<String>, Vec<String>) {
+    let (mut settings, mut remainders) = (Vec::new(), Vec::new());
+    for variation in &plan.variations {
+        let (mut own, mut others) = (Vec::new(), Vec::new());
+        for (key, value) in variation.varied() {
+            let parts = if keys.contains(&key) { &mut own } else { &mut others };
+            parts.push(format!("{key}={value}"));
+        }
+        settings.push(own.join(", "));
+        remainders.push(others.join(", "));
+    }
+    (settings, remainders)
 }
 
 /// One variation under one policy.
@@ -64,8 +118,7 @@ impl Group {
 }
 
 /// Groups the alternatives that differ only in `dimension`.
-pub(crate) fn groups(plan: &StudyPlan, sweep: Option<&Sweep>, dimension: Dimension) -> Vec<Group> {
-    let sweep = sweep.filter(|sweep| sweep.has_other_keys());
+pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension) -> Vec<Group> {
     let (mut groups, mut indices) = (Vec::new(), BTreeMap::new());
     for policy in 0..plan.rules.len() {
         for variation in 0..plan.variations.len() {
@@ -74,9 +127,7 @@ pub(crate) fn groups(plan: &StudyPlan, sweep: Option<&Sweep>, dimension: Dimensi
                 Dimension::Policy => {
                     ((variation, None), Alternative { variation, policy: plan.baseline })
                 }
-                Dimension::Variation => {
-                    ((policy, sweep.map(|sweep| &sweep.settings[variation])), member)
-                }
+                Dimension::Variation => ((policy, Some(&grouping.settings[variation])), member),
             };
             let index = *indices.entry(condition).or_insert(groups.len());
             if index == groups.len() {
@@ -93,27 +144,30 @@ pub(crate) fn groups(plan: &StudyPlan, sweep: Option<&Sweep>, dimension: Dimensi
 pub(crate) struct Sweep {
     /// Its values may repeat, and be in any order.
     pub(crate) axis: SweepAxis,
-    /// The part of the variation's name that sets the key, such as `load=2`.
-    pub(crate) settings: Vec<String>,
-    /// The rest of the name, or nothing if the key alone identifies each variation.
+    /// The rest of the variation's name, or nothing if the key alone identifies each variation.
     pub(crate) remainders: Vec<String>,
 }
 
 impl Sweep {
-    /// Returns the sweep of the `chosen` key. The default is `load`, or else the last numeric key.
-    pub(crate) fn new(plan: &StudyPlan, chosen: Option<&str>) -> Option<Self> {
-        if let Some(key) = chosen {
-            return Self::of_key(plan, key);
-        }
+    pub(crate) fn new(plan: &StudyPlan, focus: &Focus) -> Option<Self> {
+        focus
+            .x
+            .as_ref()
+            .map_or_else(|| Self::by_default(plan, focus), |key| Self::of_key(plan, key))
+    }
+
+    /// Returns the sweep of `load`, of another numeric condition, or else of the last numeric key.
+    fn by_default(plan: &StudyPlan, focus: &Focus) -> Option<Self> {
         let keys = plan.varied();
         if keys.len() < 2 {
             return Self::of_key(plan, plan.variations.first()?.name.split_once('=')?.0);
         }
-        let candidates = [LOAD_KEY].into_iter().chain(keys.into_iter().rev());
+        let conditions = focus.conditions.iter().map(String::as_str);
+        let candidates = [LOAD_KEY].into_iter().chain(conditions).chain(keys.into_iter().rev());
         candidates.filter_map(|key| Self::of_key(plan, key)).find(Self::has_other_keys)
     }
 
-    fn of_key(plan: &StudyPlan, key: &str) -> Option<Self> {
+    pub(crate) fn of_key(plan: &StudyPlan, key: &str) -> Option<Self> {
         let prefix = format!("{key}=");
         if prefix == FILE_PREFIX {
             return None;
@@ -131,7 +185,7 @@ impl Sweep {
         if distinct.len() == settings.len() {
             remainders.fill(String::new());
         }
-        (distinct.len() > 1).then_some(Self { axis, settings, remainders })
+        (distinct.len() > 1).then_some(Self { axis, remainders })
     }
 
     pub(crate) fn has_other_keys(&self) -> bool {

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use super::capacity::TargetResult;
 use super::failover::{FailoverFindings, HarmEstimates, Impact, PolicyFindings};
 use super::file_changes::FileChanges;
 use super::metrics::ValueKind;
@@ -42,7 +43,10 @@ impl Trend {
 /// A respect in which a failure can change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Respect {
+    /// The verdict on all targets.
     Targets,
+    /// The value of the target with this index, which is not met before or after.
+    Target(usize),
     Service,
     /// An index into [`HarmEstimates::NAMES`].
     Count(usize),
@@ -54,8 +58,11 @@ impl Respect {
 
 #[derive(Clone, Debug)]
 pub(crate) struct FailureChange<'a> {
-    /// Failures that are identical in both designs, or none for the runs without a failure.
+    /// Failures that are identical in both designs, or none for the runs without a failure and for
+    /// the worst failures.
     pub(crate) names: Vec<String>,
+    /// Whether the row has the worst failure of each design, which need not be of the same part.
+    pub(crate) is_worst: bool,
     /// The outage, if the failure has a row for each of several.
     pub(crate) time: Option<Window>,
     /// Before and after. `None` if that design has no such failure.
@@ -63,13 +70,14 @@ pub(crate) struct FailureChange<'a> {
     /// The paired difference of each count, if both designs have the failure.
     pub(crate) differences: Vec<Difference>,
     pub(crate) worse_in: Vec<Respect>,
-    better_in: Vec<Respect>,
+    pub(crate) better_in: Vec<Respect>,
 }
 
 impl<'a> FailureChange<'a> {
     fn new(names: Vec<String>, impacts: [Option<&'a Impact>; 2], failure_count: usize) -> Self {
         let mut change = Self {
             names,
+            is_worst: false,
             time: None,
             impacts,
             differences: Vec::new(),
@@ -77,19 +85,8 @@ impl<'a> FailureChange<'a> {
             better_in: Vec::new(),
         };
         let [Some(before), Some(after)] = impacts else { return change };
-        for (respects, from, to) in
-            [(&mut change.worse_in, before, after), (&mut change.better_in, after, before)]
-        {
-            let is_newly_missed = from.verdict() == Some(TargetVerdict::Yes)
-                && to.verdict() == Some(TargetVerdict::No);
-            respects.extend(is_newly_missed.then_some(Respect::Targets));
-            respects.extend(
-                to.stopped
-                    .iter()
-                    .any(|direction| !from.stopped.contains(direction))
-                    .then_some(Respect::Service),
-            );
-        }
+        change.worse_in = regressions(before, after);
+        change.better_in = regressions(after, before);
         for count in 0..HarmEstimates::NAMES.len() {
             let mut moments = Moments::default();
             for (old, new) in before.totals.iter().zip(&after.totals) {
@@ -136,6 +133,39 @@ impl<'a> FailureChange<'a> {
             (_, true, true) => Trend::Unchanged,
         }
     }
+}
+
+/// Returns the respects other than counts in which `to` is clearly worse than `from`.
+fn regressions(from: &Impact, to: &Impact) -> Vec<Respect> {
+    let mut respects = Vec::new();
+    if from.verdict() == Some(TargetVerdict::Yes) && to.verdict() == Some(TargetVerdict::No) {
+        respects.push(Respect::Targets);
+    } else if let Some(index) =
+        from.targets.iter().zip(&to.targets).position(|(from, to)| has_worsened(from, to))
+    {
+        respects.push(Respect::Target(index));
+    }
+    let stop = to.service_stop - from.service_stop;
+    let stops_longer = stop > 0.0
+        && !is_negligible(ValueKind::Time(""), stop, [from.service_stop, to.service_stop]);
+    if stops_longer || to.stopped.iter().any(|direction| !from.stopped.contains(direction)) {
+        respects.push(Respect::Service);
+    }
+    respects
+}
+
+/// Returns whether the same target is not met in `to`, and its interval lies wholly beyond that of `from`.
+fn has_worsened(from: &TargetResult, to: &TargetResult) -> bool {
+    let [Some(before), Some(after)] = [from, to].map(|result| result.mean?.interval) else {
+        return false;
+    };
+    let is_worse =
+        if to.target.is_upper_bound { after.low > before.high } else { after.high < before.low };
+    from.target == to.target
+        && from.applies
+        && to.applies
+        && to.verdict != TargetVerdict::Yes
+        && is_worse
 }
 
 impl Impact {
@@ -193,25 +223,34 @@ impl<'a> FileComparison<'a> {
     ) -> Self {
         let designs = findings.map(|findings| &findings.policies[policy]);
         let mut comparison = Self { files, findings, designs, failures: Vec::new() };
-        let (rows, times) = (pair_failures(designs), &findings[0].outages);
+        let (mut rows, times) = (pair_failures(designs), &findings[0].outages);
+        let named_rows = rows.len();
+        // New and renamed parts have no counterpart.
+        if rows.iter().any(|(_, [before, _])| before.is_none())
+            && let [Some(before), Some(after)] = designs.map(|design| design.failures.first())
+        {
+            rows.push((Vec::new(), [Some(&before.impact), Some(&after.impact)]));
+        }
         let (family_size, ignored) = (rows.len() * times.len(), comparison.redefined_respects());
-        for (names, impacts) in rows {
-            match impacts {
-                [Some(before), Some(after)]
-                    if times.len() > 1 && comparison.has_same_times() && !names.is_empty() =>
-                {
-                    for (before, after) in before.by_time.iter().zip(&after.by_time) {
-                        let change = FailureChange::new(
-                            names.clone(),
-                            [Some(before), Some(after)],
-                            family_size,
-                        );
-                        comparison
-                            .failures
-                            .push(FailureChange { time: Some(after.outage), ..change });
-                    }
-                }
-                _ => comparison.failures.push(FailureChange::new(names, impacts, family_size)),
+        for (index, (names, impacts)) in rows.into_iter().enumerate() {
+            let mut by_time = vec![(None, impacts)];
+            if let [Some(before), Some(after)] = impacts
+                && index > 0
+                && times.len() > 1
+                && comparison.has_same_times()
+            {
+                let pairs = before.by_time.iter().zip(&after.by_time);
+                by_time = pairs
+                    .map(|(before, after)| (Some(after.outage), [Some(before), Some(after)]))
+                    .collect();
+            }
+            for (time, impacts) in by_time {
+                let change = FailureChange::new(names.clone(), impacts, family_size);
+                comparison.failures.push(FailureChange {
+                    is_worst: index == named_rows,
+                    time,
+                    ..change
+                });
             }
         }
         for change in &mut comparison.failures {

@@ -19,23 +19,35 @@ pub(crate) enum Condition {
     Traffic,
     RemoteMachines,
     Faults,
-    LateAfter,
+    /// The limits beyond which a fax counts as late, or a wait as too long.
+    TimeLimits,
+}
+
+impl Condition {
+    /// Returns the condition that a top-level `key` belongs to, or `None` if it describes the design.
+    pub(crate) fn of_key(key: &str) -> Option<Self> {
+        match key {
+            "traffic" | "documents" | "pages" | "load" | "start" | "length" | "warm-up" => {
+                Some(Self::Traffic)
+            }
+            "facsimiles" => Some(Self::RemoteMachines),
+            "faults" | "drains" | "disturbances" => Some(Self::Faults),
+            "late-after" | "acceptable-wait" => Some(Self::TimeLimits),
+            _ => None,
+        }
+    }
+}
+
+impl KeyChange {
+    pub(crate) fn condition(&self) -> Option<Condition> {
+        Condition::of_key(self.path.split('.').next()?)
+    }
 }
 
 impl FileChanges {
     /// Returns the conditions that differ.
     pub(crate) fn conditions(&self) -> BTreeSet<Condition> {
-        let mut conditions =
-            BTreeSet::from_iter((!self.same_traffic).then_some(Condition::Traffic));
-        for change in &self.keys {
-            conditions.extend(match change.path.split('.').next() {
-                Some("facsimiles") => Some(Condition::RemoteMachines),
-                Some("faults" | "drains" | "disturbances") => Some(Condition::Faults),
-                Some("late-after") => Some(Condition::LateAfter),
-                _ => None,
-            });
-        }
-        conditions
+        self.keys.iter().filter_map(KeyChange::condition).collect()
     }
 }
 

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use super::alternatives::{self, Alternative, Dimension, Focus, Group, LOAD_KEY, Sweep};
+use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Sweep};
 use super::conclusion::{Conclusion, FindingsTable};
-use super::metrics::{Better, MetricSpec, ValueKind};
+use super::metrics::{Better, MetricSpec, ValueKind, population_suffix};
 use crate::ordering::StableSort as _;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::moments::Moments;
@@ -19,8 +19,8 @@ const NEGLIGIBLE_FRACTION: f64 = 0.01;
 /// Nobody notices this difference in the time of a fax.
 const NEGLIGIBLE_SECONDS: f64 = 0.1;
 
-/// Returns, for each metric, the moments of the first alternative's runs minus the second's, or `None`
-/// if the runs are not at hand.
+/// Returns the moments of the first alternative's runs minus the second's: for each metric, and last for
+/// the fraction of faxes delivered. Returns `None` if the runs are not at hand.
 pub(crate) type PairRuns<'r> = &'r mut dyn FnMut([Alternative; 2]) -> Option<Vec<Moments>>;
 
 /// Returns whether `difference` between these two `values` is too small to matter.
@@ -58,6 +58,15 @@ impl Gap {
     }
 }
 
+/// A leader in a time that leaves out undelivered faxes, although it delivers clearly fewer than `other`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Shortfall {
+    pub(crate) leader: Alternative,
+    pub(crate) other: Alternative,
+    /// As a fraction of the offered faxes.
+    pub(crate) amount: f64,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Ranking {
     pub(crate) group: Group,
@@ -67,6 +76,7 @@ pub(crate) struct Ranking {
     pub(crate) behind: Vec<Gap>,
     /// The metrics in which the best alternative is clearly behind another.
     pub(crate) trade_offs: Vec<Gap>,
+    pub(crate) shortfall: Option<Shortfall>,
     /// The differences from the group's baseline, by alternative and metric.
     pub(crate) from_baseline: BTreeMap<(Alternative, usize), Gap>,
 }
@@ -91,8 +101,7 @@ impl Ranking {
 pub(crate) struct RankedStudy<'a> {
     pub(crate) table: FindingsTable<'a>,
     pub(crate) conclusion: Conclusion,
-    /// Groups the variations. The choice of an x axis does not change it.
-    pub(crate) sweep: Option<Sweep>,
+    pub(crate) grouping: Grouping,
     pub(crate) x_axis: Option<Sweep>,
     /// The dimension that the user asks about.
     pub(crate) subject: Dimension,
@@ -105,11 +114,11 @@ pub(crate) struct RankedStudy<'a> {
 impl<'a> RankedStudy<'a> {
     pub(crate) fn new(table: FindingsTable<'a>, focus: &Focus, pair_runs: PairRuns<'_>) -> Self {
         let plan = table.plan;
-        let sweep = Sweep::new(plan, None);
+        let grouping = Grouping::new(plan, focus);
         let [of_policies, of_variations] =
             [Dimension::Policy, Dimension::Variation].map(|dimension| {
-                let groups = alternatives::groups(plan, sweep.as_ref(), dimension);
-                let metrics = ranking_metrics(table, sweep.as_ref(), dimension);
+                let groups = alternatives::groups(plan, &grouping, dimension);
+                let metrics = ranking_metrics(table, &grouping, dimension);
                 rank_all(table, groups, &metrics, pair_runs)
             });
         let own_policy = plan.rules.iter().position(|policy| Some(policy) == focus.policy.as_ref());
@@ -118,8 +127,8 @@ impl<'a> RankedStudy<'a> {
         Self {
             table,
             conclusion: Conclusion::new(table),
-            sweep,
-            x_axis: Sweep::new(plan, focus.x.as_deref()),
+            grouping,
+            x_axis: Sweep::new(plan, focus),
             subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
             main_policy: own_policy.unwrap_or(plan.baseline),
             of_policies,
@@ -139,9 +148,9 @@ impl<'a> RankedStudy<'a> {
         }
     }
 
-    /// Returns whether any metric can make one alternative of the subject better than another.
-    pub(crate) fn is_ranked(&self) -> bool {
-        !ranking_metrics(self.table, self.sweep.as_ref(), self.subject).is_empty()
+    /// Returns the metrics that can make one alternative of the subject better than another.
+    pub(crate) fn ranking_metrics(&self) -> Vec<usize> {
+        ranking_metrics(self.table, &self.grouping, self.subject)
     }
 
     /// Returns the dimension whose members are the rows and curves of tables and charts.
@@ -171,16 +180,16 @@ impl<'a> RankedStudy<'a> {
 
 /// Returns the metrics that rank the alternatives of `dimension`, most severe first.
 ///
-/// Loads are not ranked, because nobody chooses them. A site with spare lines is less evenly loaded and
+/// Conditions are not ranked, because nobody chooses them. A site with spare lines is less evenly loaded and
 /// no worse for it, so load balance ranks variations only if the study has nothing else.
 fn ranking_metrics(
     table: FindingsTable<'_>,
-    sweep: Option<&Sweep>,
+    grouping: &Grouping,
     dimension: Dimension,
 ) -> Vec<usize> {
     let mut metrics = table.directed_metrics();
     if dimension == Dimension::Variation {
-        if sweep.is_some_and(|sweep| sweep.axis.path == LOAD_KEY && !sweep.has_other_keys()) {
+        if !grouping.is_like_for_like {
             metrics.clear();
         } else if !metrics.iter().all(|&metric| table.is_load_balance(metric)) {
             metrics.retain(|&metric| !table.is_load_balance(metric));
@@ -258,7 +267,36 @@ impl Ranker<'_> {
                 );
             }
         }
-        Ranking { group: self.group, leaders, behind, trade_offs, from_baseline }
+        let is_partial =
+            |&metric: &usize| !population_suffix(&self.table.plan.metrics[metric].name).is_empty();
+        let deciding = behind.first().map_or(metrics.first(), |gap| Some(&gap.metric));
+        let shortfall =
+            if deciding.is_some_and(is_partial) { self.shortfall(&leaders, &ranked) } else { None };
+        Ranking { group: self.group, leaders, behind, trade_offs, shortfall, from_baseline }
+    }
+
+    /// Finds the first of `leaders` that delivers clearly fewer faxes than the member that delivers most.
+    fn shortfall(&mut self, leaders: &[Alternative], members: &[Alternative]) -> Option<Shortfall> {
+        let (mut other, mut most) = (leaders[0], 0.0);
+        for &member in members {
+            let gain = self
+                .delivered_difference(member, leaders[0])
+                .map_or(0.0, |difference| difference.value);
+            if gain > most {
+                (other, most) = (member, gain);
+            }
+        }
+        leaders.iter().find_map(|&leader| {
+            let difference = self.delivered_difference(other, leader)?;
+            (difference.verdict == PairedVerdict::More && difference.value >= NEGLIGIBLE_FRACTION)
+                .then_some(Shortfall { leader, other, amount: difference.value })
+        })
+    }
+
+    fn delivered_difference(&mut self, own: Alternative, other: Alternative) -> Option<Difference> {
+        let moments =
+            self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other]));
+        significance::difference(moments.as_ref()?.last()?, DEFAULT_CONFIDENCE, self.baseline_pairs)
     }
 
     /// Orders `members` by their means, best first.
@@ -316,7 +354,7 @@ impl Ranker<'_> {
             Some(moments) => significance::difference(
                 &moments[metric],
                 DEFAULT_CONFIDENCE,
-                pairs * moments.len(),
+                pairs * self.table.plan.metrics.len(),
             ),
             None => self.unpaired_difference(own, other, metric),
         }

@@ -10,7 +10,7 @@ use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{FindingIndex, harm_rank};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
-use crate::record::ranking::{Gap, RankedStudy, Ranking};
+use crate::record::ranking::{Gap, RankedStudy, Ranking, Shortfall};
 use crate::record::study::FILE_PREFIX;
 use crate::statistics::significance::PairedVerdict;
 
@@ -32,12 +32,11 @@ impl RankedStudy<'_> {
 
     /// Names what distinguishes `member` from the rest of its `group`.
     pub(super) fn name(&self, group: &Group, member: Alternative) -> String {
-        match (group.dimension, &self.sweep) {
-            (Dimension::Policy, _) => self.policy_name(member),
-            (Dimension::Variation, Some(sweep)) if sweep.has_other_keys() => {
-                without_file_key(&sweep.remainders[member.variation]).to_owned()
+        match group.dimension {
+            Dimension::Policy => self.policy_name(member),
+            Dimension::Variation => {
+                without_file_key(&self.grouping.names[member.variation]).to_owned()
             }
-            (Dimension::Variation, _) => self.variation_name(member.variation).to_owned(),
         }
     }
 
@@ -49,8 +48,8 @@ impl RankedStudy<'_> {
                 ((plan.variations.len() > 1).then(|| self.variation_name(variation)), false)
             }
             Dimension::Variation => {
-                let sweep = self.sweep.as_ref().filter(|sweep| sweep.has_other_keys());
-                (sweep.map(|sweep| sweep.settings[variation].as_str()), plan.rules.len() > 1)
+                let setting = self.grouping.settings[variation].as_str();
+                ((!setting.is_empty()).then_some(setting), plan.rules.len() > 1)
             }
         };
         let policy = has_policy.then(|| format!(" under {}", self.policy_name(group.baseline)));
@@ -98,24 +97,28 @@ impl RankedStudy<'_> {
             return rows;
         }
         for (index, member) in ranking.order(self.table).into_iter().enumerate().take(limit) {
-            let (rank, reason) =
-                match index.checked_sub(leaders.len()).map(|index| behind.get(index)) {
-                    None if index == 0 => ("1".to_owned(), "best".to_owned()),
-                    None => (
-                        "1".to_owned(),
-                        format!("not clearly behind {}", self.name(group, leaders[0])),
+            let (rank, reason) = match index
+                .checked_sub(leaders.len())
+                .map(|index| behind.get(index))
+            {
+                None if ranking.shortfall.is_some_and(|shortfall| shortfall.leader == member) => {
+                    ("1".to_owned(), "only for the faxes that it delivers".to_owned())
+                }
+                None if index == 0 => ("1".to_owned(), "best".to_owned()),
+                None => {
+                    ("1".to_owned(), format!("not clearly behind {}", self.name(group, leaders[0])))
+                }
+                Some(Some(gap)) => (
+                    (index + 1).to_string(),
+                    format!(
+                        "behind {} in {}, by {}",
+                        self.name(group, gap.other),
+                        self.title(gap.metric),
+                        self.amount(gap)
                     ),
-                    Some(Some(gap)) => (
-                        (index + 1).to_string(),
-                        format!(
-                            "behind {} in {}, by {}",
-                            self.name(group, gap.other),
-                            self.title(gap.metric),
-                            self.amount(gap)
-                        ),
-                    ),
-                    Some(None) => ("-".to_owned(), "an idealised reference, not ranked".to_owned()),
-                };
+                ),
+                Some(None) => ("-".to_owned(), "an idealised reference, not ranked".to_owned()),
+            };
             rows.push(vec![rank, self.name(group, member), reason]);
         }
         rows
@@ -141,6 +144,14 @@ impl RankedStudy<'_> {
             }
             None => self.describe_tie(ranking),
         };
+        if let Some(shortfall) = ranking.shortfall
+            && !sentences.is_empty()
+        {
+            sentences[0] = self.describe_shortfall(&ranking.group, shortfall) + ".";
+            sentences.push(
+                "To rank by the faxes that arrive, put `delivered` first in --metric.".to_owned(),
+            );
+        }
         if !sentences.is_empty() {
             sentences.extend(self.describe_other_conditions(ranking));
             let policies = self.main(Dimension::Policy);
@@ -148,7 +159,7 @@ impl RankedStudy<'_> {
                 && let Some(gap) = decisive_gap(policies)
             {
                 let (leaders, title) = (self.describe_leaders(policies), self.title(gap.metric));
-                sentences.push(format!("Among the policies, {leaders}, judged by {title}."));
+                sentences.push(format!("Among the policies, judged by {title}, {leaders}."));
             }
             let plan = self.table.plan;
             if plan.compares_files() && ranking.behind.is_empty() {
@@ -169,9 +180,33 @@ impl RankedStudy<'_> {
     }
 
     /// Returns a clause such as "hardened is best with load=2".
-    pub(super) fn describe_leaders(&self, Ranking { group, leaders, .. }: &Ranking) -> String {
-        let verb = if leaders.len() == 1 { "is" } else { "are jointly" };
-        format!("{} {verb} best{}", self.names(group, leaders), self.condition(group))
+    pub(super) fn describe_leaders(&self, ranking: &Ranking) -> String {
+        let Ranking { group, leaders, .. } = ranking;
+        if let Some(shortfall) = ranking.shortfall {
+            return self.describe_shortfall(group, shortfall);
+        }
+        let (best, condition) = (self.name(group, leaders[0]), self.condition(group));
+        match &leaders[1..] {
+            [] => format!("{best} is best{condition}"),
+            others => format!(
+                "{best} leads{condition}, but cannot be distinguished from {}",
+                self.names(group, others)
+            ),
+        }
+    }
+
+    fn describe_shortfall(
+        &self,
+        group: &Group,
+        Shortfall { leader, other, amount }: Shortfall,
+    ) -> String {
+        format!(
+            "{} delivers fewer faxes than {}{}, by {} of those offered, and its times leave them out",
+            self.name(group, leader),
+            self.name(group, other),
+            self.condition(group),
+            format::short_percentage(amount)
+        )
     }
 
     fn describe_means(&self, group: &Group, metric: usize, members: [Alternative; 2]) -> String {
@@ -199,18 +234,17 @@ impl RankedStudy<'_> {
         let Ranking { group, leaders, trade_offs, .. } = ranking;
         let means =
             format::capitalise(&self.describe_means(group, gap.metric, [gap.other, gap.own]));
-        let reservation = if trade_offs.is_empty() { "" } else { ", but not in every metric" };
+        let reservation = if trade_offs.is_empty() || leaders.len() > 1 {
+            ""
+        } else {
+            ", but not in every metric"
+        };
         let mut sentences = vec![
-            format!("{}{reservation}. {means}.", self.describe_leaders(ranking)),
+            format!("{}{reservation}.", self.describe_leaders(ranking)),
+            means + ".",
             self.describe_difference(gap),
         ];
         let best = self.name(group, leaders[0]);
-        if leaders.len() > 1 {
-            sentences.push(format!(
-                "{} cannot be distinguished from {best}.",
-                self.names(group, &leaders[1..])
-            ));
-        }
         for gap in trade_offs.iter().take(MAX_LISTED) {
             sentences.push(format!(
                 "{best} is behind in {}.",
@@ -269,11 +303,12 @@ impl RankedStudy<'_> {
             String::new()
         };
         let headline = format!("No {noun} is clearly better than another{scope}.");
+        let ranking_metrics = self.ranking_metrics();
         if let Some((group, gap)) = self.most_relevant_gap(&gaps, &main.group) {
             let means =
                 format::capitalise(&self.describe_means(group, gap.metric, [gap.own, gap.other]));
             let means = format!("{means}{}.", self.condition(group));
-            if !self.is_ranked() {
+            if ranking_metrics.is_empty() {
                 return vec![means, self.describe_difference(gap)];
             }
             let reason = if group.is_reference(gap.own, plan) {
@@ -286,10 +321,11 @@ impl RankedStudy<'_> {
             };
             return vec![headline, means + reason];
         }
-        let headline = if self.is_ranked() {
-            headline
-        } else {
+        let headline = if ranking_metrics.is_empty() {
             format!("No {noun} clearly differs from the first.")
+        } else {
+            gaps.retain(|(_, gap)| ranking_metrics.contains(&gap.metric));
+            headline
         };
         gaps.retain(|(_, gap)| !gap.is_negligible && gap.difference.value != 0.0);
         let needed =

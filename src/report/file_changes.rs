@@ -19,7 +19,7 @@ pub(super) fn conditions_prefix(conditions: &BTreeSet<Condition>) -> String {
         Condition::Traffic => "traffic".to_owned(),
         Condition::RemoteMachines => "remote fax machines".to_owned(),
         Condition::Faults => "faults".to_owned(),
-        Condition::LateAfter => "`late-after`".to_owned(),
+        Condition::TimeLimits => "limits for late faxes".to_owned(),
     };
     let names: Vec<_> = conditions.iter().map(name).collect();
     if names.is_empty() {

@@ -4,13 +4,10 @@ use toml::{Table, Value};
 
 use super::syntax::explain;
 use super::{Arrivals, DESCRIPTION, LoadedScenario, display_policy_name};
-use crate::record::file_changes::{FileChanges, KeyChange};
+use crate::record::file_changes::{Condition, FileChanges, KeyChange};
 
 /// The top-level keys that do not affect a comparison.
 const IGNORED_KEYS: [&str; 5] = ["title", "seed", "study", "expect", "full"];
-/// The top-level keys that determine which faxes are offered and counted.
-const TRAFFIC_KEYS: [&str; 7] =
-    ["traffic", "documents", "pages", "load", "start", "length", "warm-up"];
 const TABLE_ARRAYS: [&str; 4] = ["traffic", "faults", "drains", "disturbances"];
 /// The sections whose order affects a run.
 const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "terminals", "facsimiles", "documents"];
@@ -35,6 +32,19 @@ impl LoadedScenario {
             root.insert(key.to_owned(), named.into());
         }
         root
+    }
+
+    /// Returns whether the override of `path` changes a [`Condition`] rather than the design.
+    pub(crate) fn is_condition(&self, path: &str) -> bool {
+        let (root, name) = (self.effective_values(), path.split('.').next().unwrap_or(path));
+        let has_part = |section: &Value| {
+            section.as_table().is_some_and(|parts| {
+                parts.get(name).is_some_and(Value::is_table) || group_member(parts, name).is_some()
+            })
+        };
+        let section =
+            root.iter().find(|(_, section)| !root.contains_key(name) && has_part(section));
+        Condition::of_key(section.map_or(name, |(key, _)| key)).is_some()
     }
 
     /// Returns the overrides that give each traffic source the name of an identical one in `first`. The
@@ -80,11 +90,12 @@ impl LoadedScenario {
         let (before, after) = (first.effective_values(), self.effective_values());
         let mut keys = Vec::new();
         first.collect_changes("", &before, &after, &mut keys);
-        let is_traffic = |change: &KeyChange| {
-            change.path.split('.').next().is_some_and(|key| TRAFFIC_KEYS.contains(&key))
-        };
-        let same_traffic =
-            !keys.iter().any(is_traffic) && self.logged_faxes().eq(first.logged_faxes());
+        if !self.logged_faxes().eq(first.logged_faxes()) {
+            let [before, after] = [first, self]
+                .map(|loaded| Some(format!("{} faxes", loaded.logged_faxes().count())));
+            keys.push(KeyChange { path: "traffic.log (contents)".to_owned(), before, after });
+        }
+        let same_traffic = keys.iter().all(|change| change.condition() != Some(Condition::Traffic));
         for key in ORDERED_SECTIONS {
             let (before, after) = (section(&before, key), section(&after, key));
             let (before, after) = (common_names(&before, &after), common_names(&after, &before));
@@ -117,6 +128,21 @@ impl LoadedScenario {
         after: &Table,
         changes: &mut Vec<KeyChange>,
     ) {
+        if prefix.matches('.').count() == 1
+            && let ([old], [new]) = (&own_parts(before, after)[..], &own_parts(after, before)[..])
+        {
+            // One part has replaced another, and may differ from it in more than its name.
+            let path = format!("{prefix}{old}.name");
+            changes.push(KeyChange {
+                path,
+                before: Some((*old).clone()),
+                after: Some((*new).clone()),
+            });
+            let mut renamed = after.clone();
+            let settings = renamed.remove(*new).unwrap_or_else(|| Table::new().into());
+            renamed.insert((*old).clone(), settings);
+            return self.collect_changes(prefix, before, &renamed, changes);
+        }
         for key in before.keys().chain(after.keys().filter(|key| !before.contains_key(*key))) {
             let path = format!("{prefix}{key}");
             let [old, new] = [before, after]
@@ -164,6 +190,14 @@ fn group_member(section: &Table, name: &str) -> Option<Value> {
         let count = settings.remove("count")?.as_integer()?;
         (1..=count).contains(&number).then_some(settings.into())
     })
+}
+
+/// Returns the parts of a section that the `other` lacks.
+fn own_parts<'t>(own: &'t Table, other: &Table) -> Vec<&'t String> {
+    let is_own = |name: &&String| {
+        own[*name].is_table() && !other.contains_key(*name) && group_member(other, name).is_none()
+    };
+    own.keys().filter(is_own).collect()
 }
 
 /// Lists the names that both sections have, in the order of `own`.

@@ -11,10 +11,13 @@ use crate::record::ranking::RankedStudy;
 use crate::record::study::StudyPlan;
 use crate::scenario::quoted_list;
 
+/// The values that every study reads, whatever its metrics.
+const STANDARD_COLUMNS: [&str; 3] = ["delivered", "offered", UNTRIGGERED_FAULTS];
+
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {
     pub(crate) findings: Findings,
-    /// The journal's names for the values, for their weights, and for [`UNTRIGGERED_FAULTS`].
+    /// The journal's names for the values, for their weights, and for the [`STANDARD_COLUMNS`].
     columns: Vec<Option<String>>,
     runs: usize,
     runs_without_fault: usize,
@@ -31,14 +34,14 @@ impl StoredFindings {
             let weights = [metrics::weight_of(&metric.name), earlier_weight(&metric.name)];
             columns.push(weights.into_iter().flatten().find(is_stored));
         }
-        columns.push(Some(UNTRIGGERED_FAULTS.to_owned()));
+        columns.extend(STANDARD_COLUMNS.map(|name| Some(name.to_owned())));
         Self { findings: Findings::new(plan.clone()), columns, runs: 0, runs_without_fault: 0 }
     }
 
     /// Returns the values that a journal needs besides the metrics of `plan`.
     pub(crate) fn further_metrics(plan: &StudyPlan) -> Vec<String> {
         let weights = plan.metrics.iter().filter_map(|metric| metrics::weight_of(&metric.name));
-        weights.chain([UNTRIGGERED_FAULTS.to_owned()]).collect()
+        weights.chain(STANDARD_COLUMNS.map(str::to_owned)).collect()
     }
 
     pub(crate) fn add(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {

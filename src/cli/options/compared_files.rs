@@ -55,12 +55,13 @@ impl ComparedFile {
         Source { name: &self.path, text: self.loaded.text() }
     }
 
-    /// Returns the differences from `first`, once the traffic sources of both have the same names.
-    pub(in crate::cli) fn changes_from(&self, first: &Self) -> FileChanges {
-        let aligned = self.loaded.with_overrides(&self.loaded.traffic_alignment(&first.loaded));
-        aligned
-            .as_ref()
-            .unwrap_or(&self.loaded)
-            .changes_from(&first.loaded, [&first.name, &self.name])
+    /// Returns the differences from `first` that remain once both have the overrides `set`, and their
+    /// traffic sources have the same names.
+    pub(in crate::cli) fn changes_from(&self, first: &Self, set: &[String]) -> FileChanges {
+        let own_set = [set, &self.loaded.traffic_alignment(&first.loaded)].concat();
+        let (before, after) =
+            (first.loaded.with_overrides(set), self.loaded.with_overrides(&own_set));
+        let before = before.as_ref().unwrap_or(&first.loaded);
+        after.as_ref().unwrap_or(&self.loaded).changes_from(before, [&first.name, &self.name])
     }
 }

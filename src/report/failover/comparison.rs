@@ -18,6 +18,7 @@ impl FailureChange<'_> {
     fn cell(&self, respect: Respect) -> String {
         let value = |impact: &Impact| match respect {
             Respect::Targets => tables::verdict(impact).to_owned(),
+            Respect::Target(index) => impact.targets[index].value_and_limit().unwrap_or_default(),
             Respect::Service => tables::service(impact),
             Respect::Count(count) => tables::number(impact.total(count)),
         };
@@ -28,7 +29,7 @@ impl FailureChange<'_> {
 
 const fn heading(respect: Respect) -> &'static str {
     match respect {
-        Respect::Targets => "targets",
+        Respect::Targets | Respect::Target(_) => "targets",
         Respect::Service => "service",
         Respect::Count(count) => COUNT_HEADINGS[count],
     }
@@ -36,9 +37,15 @@ const fn heading(respect: Respect) -> &'static str {
 
 impl FileComparison<'_> {
     fn label(&self, change: &FailureChange<'_>) -> String {
-        let names = list(change.names.clone(), MAX_LISTED);
+        let names = if change.is_worst {
+            let [before, after] = self.designs.map(|design| design.failures[0].name());
+            format!("the worst failure ({before} → {after})")
+        } else if change.names.is_empty() {
+            "no failure".to_owned()
+        } else {
+            list(change.names.clone(), MAX_LISTED)
+        };
         match change.time {
-            _ if change.names.is_empty() => "no failure".to_owned(),
             Some(time) => format!("{names} {}", super::clock(self.findings[1]).format_window(time)),
             None => names,
         }
@@ -83,29 +90,41 @@ impl FileComparison<'_> {
         sentences
     }
 
-    /// Returns the headline and the supporting sentences.
-    pub(in crate::report) fn summary(&self) -> (String, Vec<String>) {
+    fn headline(&self) -> String {
         let (file, baseline) = (&self.files.file, &self.files.baseline);
+        let is_worse = |is_worst: bool| {
+            let mut unnamed = self.failures.iter().filter(|change| change.names.is_empty());
+            unnamed.any(|change| change.is_worst == is_worst && !change.worse_in.is_empty())
+        };
         let worse = self.names_with(&[Trend::Worse, Trend::Mixed]);
-        let is_worse_normally = self
+        let better = self.names_with(&[Trend::Better]).len() as u64;
+        if is_worse(false) {
+            format!("{file} is worse than {baseline} even without a failure.")
+        } else if !worse.is_empty() {
+            format!(
+                "{file} is worse than {baseline} in the failure of {}.",
+                list(worse, MAX_LISTED)
+            )
+        } else if is_worse(true) {
+            format!("{file} is worse than {baseline} in its worst failure.")
+        } else if better > 0 {
+            let failures = pluralise(better, "failure", "failures");
+            format!("{file} is better than {baseline} in {failures}, and clearly worse in none.")
+        } else if self
             .failures
             .iter()
-            .any(|change| change.names.is_empty() && !change.worse_in.is_empty());
-        let mut headline =
-            match (is_worse_normally, worse.is_empty(), self.names_with(&[Trend::Better]).len()) {
-                (true, ..) => format!("{file} is worse than {baseline} even without a failure."),
-                (_, false, _) => format!(
-                    "{file} is worse than {baseline} in the failure of {}.",
-                    list(worse, MAX_LISTED)
-                ),
-                (_, _, 0) => format!(
-                    "No failure is clearly better or worse with {file} than with {baseline}."
-                ),
-                (_, _, count) => format!(
-                    "{file} is better than {baseline} in {}, and clearly worse in none.",
-                    pluralise(count as u64, "failure", "failures")
-                ),
-            };
+            .any(|change| change.is_worst && change.trend() == Trend::Better)
+        {
+            format!("{file} is better than {baseline} in its worst failure.")
+        } else {
+            format!("No failure is clearly better or worse with {file} than with {baseline}.")
+        }
+    }
+
+    /// Returns the headline and the supporting sentences.
+    pub(in crate::report) fn summary(&self) -> (String, Vec<String>) {
+        let (file, baseline, mut headline) =
+            (&self.files.file, &self.files.baseline, self.headline());
         let (mut sentences, mut new_misses) = (Vec::new(), Vec::new());
         for change in &self.failures {
             let details: Vec<_> = change
@@ -181,7 +200,19 @@ impl FileComparison<'_> {
         respects.extend([Respect::Service, Respect::Targets]);
         let mut rows = Vec::new();
         for change in &self.failures {
-            let cells = respects.iter().map(|&respect| change.cell(respect));
+            let value = change
+                .worse_in
+                .iter()
+                .chain(&change.better_in)
+                .find(|respect| matches!(respect, Respect::Target(_)));
+            let cells = respects.iter().map(|&respect| match (respect, value) {
+                (Respect::Targets, Some(&value)) => format!(
+                    "{}: {}",
+                    change.cell(respect),
+                    change.cell(value).replace(" → ", "\n→ ")
+                ),
+                _ => change.cell(respect),
+            });
             rows.push(
                 [self.label(change), change.trend().name().to_owned()]
                     .into_iter()

@@ -56,7 +56,7 @@ fn extend(object: &mut Json, more: Json) {
 fn comparison_json(comparison: &FileComparison<'_>) -> Json {
     let mut failures = Vec::new();
     for change in &comparison.failures {
-        let mut object = json!({ "parts": change.names, "change": change.trend().name() });
+        let mut object = json!({ "parts": change.names, "worst": change.is_worst, "change": change.trend().name() });
         for (side, impact) in ["before", "after"].into_iter().zip(change.impacts) {
             object[side] = json!(impact.map(impact_json));
             let Some(impact) = impact else { continue };

@@ -67,6 +67,11 @@ fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
     json!({
         "best": ranking.leaders.iter().map(|&member| alternative_json(plan, member)).collect::<Json>(),
         "behind": ranking.behind.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
+        "delivers_fewer": ranking.shortfall.map(|shortfall| json!({
+            "leader": alternative_json(plan, shortfall.leader),
+            "against": alternative_json(plan, shortfall.other),
+            "fraction": round_portably(shortfall.amount),
+        })),
         "trade_offs": ranking.trade_offs.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
     })
 }

@@ -17,7 +17,7 @@ use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
 use crate::report::format;
-use crate::scenario::{Axis, Combine, Constraint, Scenario, Study};
+use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
 use crate::units::Span;
 
 /// `seed` is the internal name of the `patent` policy, not a random seed.
@@ -245,21 +245,32 @@ impl Compare {
     }
 
     /// A user who varies the site and names no policy asks about the variations.
-    pub(super) fn focus(&self, scenario: &Scenario, plan: &StudyPlan) -> Result<Focus, Failure> {
+    pub(super) fn focus(
+        &self,
+        loaded: &LoadedScenario,
+        plan: &StudyPlan,
+    ) -> Result<Focus, Failure> {
         if let Some(key) = &self.x
-            && Sweep::new(plan, Some(key)).is_none()
+            && Sweep::of_key(plan, key).is_none()
         {
             return Err(usage(format_args!(
                 "--x {key}: name a key to which --vary gives several numbers in one unit"
             )));
         }
-        let names_policies =
-            !self.rules.is_empty() || self.baseline.is_some() || scenario.study.rules.is_some();
-        let varies_site =
-            plan.varied().iter().any(|key| *key != LOAD_KEY && !key.starts_with("settings."));
+        let names_policies = !self.rules.is_empty()
+            || self.baseline.is_some()
+            || loaded.scenario.study.rules.is_some();
+        let (conditions, choices): (Vec<_>, Vec<_>) =
+            plan.varied().into_iter().partition(|key| loaded.is_condition(key));
+        let varies_site = choices.iter().any(|key| !key.starts_with("settings."));
         Ok(Focus {
             x: self.x.clone(),
-            policy: (varies_site && !names_policies).then(|| scenario.rules.to_owned()),
+            policy: (varies_site && !names_policies).then(|| loaded.scenario.rules.to_owned()),
+            conditions: conditions
+                .into_iter()
+                .filter(|key| *key != LOAD_KEY)
+                .map(str::to_owned)
+                .collect(),
         })
     }
 }

@@ -81,7 +81,7 @@ pub(in crate::cli) struct Compare {
     /// or answers.rate=10..60:10 /h. If repeated, all combinations are run
     #[arg(long, value_name = "PATH=VALUES")]
     vary: Vec<String>,
-    /// The varied key on the x axis; other keys form the curves [default: load, or else the last numeric one]
+    /// The varied key on the x axis; other keys form the curves [default: the traffic, or else the last numeric key]
     #[arg(long, value_name = "KEY")]
     x: Option<String>,
     /// Pair the values of the --vary options by position instead of running all combinations
@@ -194,7 +194,7 @@ impl Compare {
         let loaded = &files[0].loaded;
         let mut design = self.design(&files, &[])?;
         let mut warnings = print_notes(&design.all_scenarios());
-        let focus = self.focus(&loaded.scenario, &design.plan)?;
+        let focus = self.focus(loaded, &design.plan)?;
         let queue_warning = queue_warning::for_policies(&loaded.scenario, design.plan.policies());
         warnings.extend(queue_warning.iter().map(|warning| format!("{warning}.")));
         if self.warm_up.as_deref() == Some(MSER_5) && !self.list {
@@ -291,8 +291,11 @@ impl Compare {
             &command,
         );
         manifest.warnings = warnings;
+        let varied = plan.variations[0].varied().skip(1);
+        let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
+        set.extend((!self.rules.is_empty()).then(|| format!("rules={}", plan.rules[0])));
         for file in &files[1..] {
-            manifest.add_file(&file.loaded, file.changes_from(first));
+            manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }
         if self.format == OutputFormat::Csv {
             let warnings = manifest.file_changes.iter().filter_map(FileChanges::traffic_warning);

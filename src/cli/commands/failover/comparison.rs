@@ -55,11 +55,13 @@ impl Failover {
                 "the folder has runs of another model revision; simulate again with --force",
             ));
         }
+        let set =
+            Vec::from_iter(self.options.rules.first().map(|policy| format!("rules={policy}")));
         let mut comparisons = Vec::new();
         for (file, own) in files.iter().zip(&findings).skip(1) {
             for policy in 0..own.policies.len() {
                 comparisons.push(FileComparison::new(
-                    file.changes_from(&files[0]),
+                    file.changes_from(&files[0], &set),
                     [&findings[0], own],
                     policy,
                 ));

@@ -98,6 +98,34 @@ fn more_lines_are_worse_at_neither_of_two_peaks() {
 }
 
 #[test]
+fn target_that_is_missed_by_more_is_worse() {
+    let old = site(2)
+        .replace("lines = 12", "lines = 4")
+        .replace("90 %", "99.9 %")
+        .replace("redials = 0", "redials = 20");
+    let dir = two_files(&old, &old.replace("lines = 4", "lines = 3"));
+    let findings = dir.faxsim("failover old.toml new.toml --part s1 --json").json();
+    let change = change_of(&findings, "s1");
+    assert_eq!([&change["before"]["verdict"], &change["after"]["verdict"]], ["missed"; 2]);
+    assert_eq!(change["differences"]["missed"]["mean"], 0.0);
+    assert_eq!(change["change"], "worse");
+}
+
+#[test]
+fn renamed_servers_are_compared_by_their_worst_failure() {
+    let rename = |text: String| {
+        text.replace("servers.s", "servers.t").replace("'s", "'t").replace("'tervice", "'service")
+    };
+    for (servers, expected) in
+        [(1, "new.toml is worse than old.toml in its worst"), (2, "No failure is")]
+    {
+        let dir = two_files(&site(2), &rename(site(servers)));
+        let text = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS}")).stdout;
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
+
+#[test]
 fn another_yardstick_makes_no_design_better() {
     let old = site(1)
         .replace("from = 'remote'", "from = 'pc'")

@@ -120,7 +120,7 @@ fn headline_says_if_more_than_the_design_differs() {
     for (new, condition) in [
         (old.clone() + "[[faults]]\npart = 's1'\nat = '1 h'\n", Some("faults")),
         (format!("facsimiles.far.busy = 0.4\n{old}"), Some("remote fax machines")),
-        (format!("late-after = '1 min'\n{old}"), Some("`late-after`")),
+        (format!("late-after = '1 min'\n{old}"), Some("limits for late faxes")),
         (site("hardened", 3), None),
     ] {
         let headline =
@@ -228,6 +228,51 @@ fn no_load_is_called_best() {
     let headline =
         first_line(&dir, "compare office.toml --policy conventional --vary load=0.5,1,2");
     assert!(headline.starts_with("Rejected faxes: ") && headline.contains("load=2"), "{headline}");
+}
+
+#[test]
+fn designs_are_ranked_within_each_condition() {
+    let dir = TestDir::new(&site("conventional", 2));
+    let study = "compare office.toml --policy conventional --replications 10";
+    for condition in
+        ["traffic2.rate=30/h,90/h", "far.busy=0,0.5", "length=2h,4h", "late-after=1min,1h"]
+    {
+        let alone = dir.faxsim(&format!("{study} --vary {condition} --json")).json();
+        assert_eq!(alone["rankings"][0]["behind"], serde_json::json!([]), "{condition}");
+        for order in [[condition, "s.lines=2,4"], ["s.lines=2,4", condition]] {
+            let headline = first_line(&dir, &format!("{study} --vary {}", order.join(" --vary ")));
+            assert!(headline.starts_with("s.lines=4 is best with "), "{condition}: {headline}");
+        }
+    }
+}
+
+#[test]
+fn short_times_of_fewer_faxes_win_no_headline() {
+    let dir = TestDir::new(&site("conventional", 3));
+    let study = "compare office.toml --policy conventional --metric";
+    let vary = "outgoing.delivery_time.mean --vary s.waiting-room=0,1000";
+    let headline = first_line(&dir, &format!("{study} {vary}"));
+    assert!(headline.starts_with("s.waiting-room=0 delivers fewer faxes than"), "{headline}");
+    let advised = first_line(&dir, &format!("{study} delivered,{vary}"));
+    assert!(advised.starts_with("s.waiting-room=1000 is best"), "{advised}");
+    let faster =
+        first_line(&dir, &format!("{study} outgoing.delivery_time.mean --vary s.lines=3,9"));
+    assert_eq!(faster, "s.lines=9 is best.");
+}
+
+#[test]
+fn only_differences_that_are_simulated_are_listed() {
+    let old = site("conventional", 2);
+    let paths = |new: &str, options: &str| {
+        let command = format!("compare old.toml new.toml --replications 2 --json {options}");
+        let study = two_files(&old, new).faxsim(&command).json();
+        column(&study["file_changes"][0]["keys"], "path").into_iter().cloned().collect::<Vec<_>>()
+    };
+    let new = site("hardened", 3);
+    assert_eq!(paths(&new, "--vary s.lines=2,4"), ["rules"]);
+    assert_eq!(paths(&new, "--policy patent"), ["servers.s.lines"]);
+    let renamed = site("conventional", 3).replace("servers.s", "servers.t").replace("'s'", "'t'");
+    assert!(paths(&renamed, "").contains(&"servers.s.lines".into()));
 }
 
 #[test]

@@ -45,9 +45,9 @@ fn headline_names_better_policy_only_if_significant() {
     for (options, sentence) in [
         (
             format!("--rules conventional,seed --replications 8 {metric}"),
-            "seed is best. Mean outgoing delivery time: 32.4 s for seed, against 36.1 s for conventional.\nThe difference is ",
+            "seed is best.\nMean outgoing delivery time: 32.4 s for seed, against 36.1 s for conventional. The difference is ",
         ),
-        (format!("--rules seed,conventional --replications 8 {metric}"), "seed is best. "),
+        (format!("--rules seed,conventional --replications 8 {metric}"), "seed is best.\n"),
         (
             "--rules conventional,hardened --replications 2 --metric refused".to_owned(),
             "All policies had the same results for these metrics in every run.\n",
@@ -58,21 +58,21 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
-            "seed is best with load=4. ",
+            "seed is best with load=4.\n",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {metric}"),
-            "ideal-pool is best. ",
+            "ideal-pool is best.\n",
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {metric}"),
-            "and hardened are jointly best. ",
+            " leads, but cannot be distinguished from ",
         ),
         (
             format!(
                 "--rules conventional,seed --replications 8 {metric},outgoing.delivery_time.p50"
             ),
-            "seed is best. ",
+            "seed is best.\n",
         ),
         (
             format!("--rules seed --replications 3 --vary load=1,3 {metric}"),

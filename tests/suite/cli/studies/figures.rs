@@ -85,8 +85,7 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
         let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
         let x_ticks = numbers(&svg, r#"<text x="(\d+)"[^>]*"middle"[^>]*>\n([\d.]+)\n"#);
         let y_ticks = numbers(&svg, r#"<text x="\d+" y="(\d+)"[^>]*"end"[^>]*>\n([\d.]+)\n"#);
-        let x_axis =
-            &numbers(&svg, r##"#5C656F" stroke-width="10" points="(\d+),(\d+) (\d+),"##)[0];
+        let x_axis = &numbers(&svg, r#"#5C656F" stroke-width="10" points="(\d+),(\d+) (\d+),"#)[0];
         let summary = csv::Reader::from_path(dir.path("f/summary.csv")).unwrap();
         let rows: Vec<BTreeMap<String, String>> =
             summary.into_deserialize().map(Result::unwrap).collect();
