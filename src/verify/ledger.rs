@@ -298,6 +298,10 @@ impl CallLedger {
         } else if medium == Some(Medium::Lan) && !self.at_most_once {
             self.cuts.remove(&(server, peer));
         }
+        // A claim does not wait for a cut-off voter that is not a peer.
+        if !self.is_full_mesh && medium == Some(Medium::Pstn) {
+            self.faxes_of(peer).for_each(|fax| fax.has_lacked_votes = true);
+        }
         if medium.is_some() {
             self.verdicts.remove(&(server, peer));
             return;
@@ -323,7 +327,8 @@ impl CallLedger {
     pub(super) fn disagreement(&self, job: JobId) -> Option<Exemption> {
         let fax = self.faxes.get(&job)?;
         let has_lacked_majority = self.has_lacked_majority(fax);
-        if has_lacked_majority && fax.has_false_suspicion {
+        let has_skipped_voter = !self.is_full_mesh && fax.has_lacked_votes;
+        if fax.has_false_suspicion && (has_lacked_majority || has_skipped_voter) {
             Some(Exemption::FalseSuspicion)
         } else if self.at_most_once {
             None

@@ -122,6 +122,11 @@ impl<O: Outbox> StepContext<'_, O> {
             || had_own_intent && record.progress.may_be_outdated;
         if record.outranks(&replica.record) && replica.ownership().is_none() {
             replica.record = record;
+            // A later term may have begun without knowing of this server's attempts.
+            if record.term != own.term && own.progress.calls > record.progress.calls {
+                let progress = &mut replica.record.progress;
+                (progress.calls, progress.failures) = (own.progress.calls, own.progress.failures);
+            }
         }
         self.note_final_phase(id, own_phase);
         self.note_final_phase(id, record.progress.phase);

@@ -76,15 +76,29 @@ impl<'r, 's> Wait<'r, 's> {
             || could_accept && run.can_call(peer) && run.does_sender_reach(job.id, peer)
     }
 
-    /// Returns whether a vote of `peer` can neither come over the LAN nor be done without.
-    fn blocks_votes(&self, peer: ServerId) -> bool {
-        let Self { run, server, .. } = *self;
+    /// Returns whether a vote of `peer` can neither reach `server` over the LAN nor be done without.
+    fn blocks_votes(&self, server: ServerId, peer: ServerId) -> bool {
+        let run = self.run;
         if !run.is_responsive(peer) {
             // Under `at-most-once`, only a call can show that a peer is dead.
             return !run.has_working_trunk(server)
                 || !run.observer().may_doubt && !run.can_call(server);
         }
         !self.reaches(server, peer)
+    }
+
+    /// Returns whether the server lacks a vote or, if the fax has no owner, a holder that may claim it.
+    fn lacks_vote(&self) -> bool {
+        let Self { run, job, server, .. } = *self;
+        let is_ownerless = run.owner_of(job.id).is_none();
+        let claimants = job
+            .whole_at
+            .iter()
+            .copied()
+            .filter(|&holder| is_ownerless && run.is_responsive(holder));
+        claimants.chain([server]).any(|claimant| {
+            run.peers_of(claimant).into_iter().any(|peer| self.blocks_votes(claimant, peer))
+        })
     }
 
     pub(in crate::verify::fuzz) fn exemption(&self) -> Option<Exemption> {
@@ -94,9 +108,7 @@ impl<'r, 's> Wait<'r, 's> {
             && (observer.ledger.is_disrupted(job.id) || observer.ledger.may_need_takeover(job.id));
         if !run.has_fast_disk(server) {
             Some(Exemption::SlowDisk)
-        } else if needs_votes
-            && run.peers_of(server).into_iter().any(|peer| self.blocks_votes(peer))
-        {
+        } else if needs_votes && self.lacks_vote() {
             Some(Exemption::AwaitsVote)
         } else if !job.accepted {
             let is_turned_away = !run.scenario().failover
