@@ -53,6 +53,7 @@ pub(crate) enum Respect {
 }
 
 impl Respect {
+    pub(crate) const UNDELIVERED: Self = Self::Count(0);
     const LATE: Self = Self::Count(1);
 }
 
@@ -225,9 +226,9 @@ impl<'a> FileComparison<'a> {
         let mut comparison = Self { files, findings, designs, failures: Vec::new() };
         let (mut rows, times) = (pair_failures(designs), &findings[0].outages);
         let named_rows = rows.len();
-        // New and renamed parts have no counterpart.
-        if rows.iter().any(|(_, [before, _])| before.is_none())
-            && let [Some(before), Some(after)] = designs.map(|design| design.failures.first())
+        // A new or renamed part has no counterpart, which matters if its failure is the worst.
+        if let [Some(before), Some(after)] = designs.map(|design| design.failures.first())
+            && rows.iter().any(|(names, [old, _])| old.is_none() && names.contains(&after.name()))
         {
             rows.push((Vec::new(), [Some(&before.impact), Some(&after.impact)]));
         }

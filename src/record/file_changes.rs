@@ -24,9 +24,10 @@ pub(crate) enum Condition {
 }
 
 impl Condition {
-    /// Returns the condition that a top-level `key` belongs to, or `None` if it describes the design.
-    pub(crate) fn of_key(key: &str) -> Option<Self> {
-        match key {
+    /// Returns the condition that a full `path` belongs to, or `None` if it describes the design.
+    pub(crate) fn of_path(path: &str) -> Option<Self> {
+        match path.split('.').next()? {
+            _ if path.ends_with(".other-traffic") => Some(Self::Traffic),
             "traffic" | "documents" | "pages" | "load" | "start" | "length" | "warm-up" => {
                 Some(Self::Traffic)
             }
@@ -40,7 +41,7 @@ impl Condition {
 
 impl KeyChange {
     pub(crate) fn condition(&self) -> Option<Condition> {
-        Condition::of_key(self.path.split('.').next()?)
+        Condition::of_path(&self.path)
     }
 }
 

@@ -4,6 +4,7 @@
 //! the best remaining one: significantly, and by more than a negligible amount. Those that are left
 //! cannot be distinguished.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Sweep};
@@ -158,17 +159,23 @@ impl<'a> RankedStudy<'a> {
         if self.table.plan.rules.len() > 1 { Dimension::Policy } else { self.subject }
     }
 
-    /// Returns the ranking to lead with: that of the worst condition, unless only others are clear.
+    /// Returns the ranking to lead with: that of the worst condition among those that differ in the most
+    /// severe metric.
     pub(crate) fn main(&self, dimension: Dimension) -> &Ranking {
         let worst =
             Alternative { variation: self.conclusion.worst_variation, policy: self.main_policy };
+        let metrics = self.table.directed_metrics();
         let relevance = |ranking: &&Ranking| {
             let group = &ranking.group;
+            // The last to fall behind in the list was the first to be dropped.
+            let widest = ranking.behind.last();
             (
                 group.baseline.policy == self.main_policy,
-                !ranking.behind.is_empty(),
+                widest.map(|gap| Reverse(metrics.iter().position(|&metric| metric == gap.metric))),
                 group.members.len() > 1,
                 group.members.contains(&worst),
+                // The bits of numbers that are not negative have the same order as the numbers.
+                widest.map(|gap| gap.difference.value.abs().to_bits()),
             )
         };
         self.rankings(dimension)

@@ -154,12 +154,13 @@ impl RankedStudy<'_> {
         }
         if !sentences.is_empty() {
             sentences.extend(self.describe_other_conditions(ranking));
-            let policies = self.main(Dimension::Policy);
-            if self.subject == Dimension::Variation
-                && let Some(gap) = decisive_gap(policies)
-            {
-                let (leaders, title) = (self.describe_leaders(policies), self.title(gap.metric));
-                sentences.push(format!("Among the policies, judged by {title}, {leaders}."));
+            let (noun, others) = match self.subject {
+                Dimension::Policy => ("variations", self.main(Dimension::Variation)),
+                Dimension::Variation => ("policies", self.main(Dimension::Policy)),
+            };
+            if let Some(gap) = decisive_gap(others) {
+                let (leaders, title) = (self.describe_leaders(others), self.title(gap.metric));
+                sentences.push(format!("Among the {noun}, judged by {title}, {leaders}."));
             }
             let plan = self.table.plan;
             if plan.compares_files() && ranking.behind.is_empty() {
@@ -421,9 +422,10 @@ impl RankedStudy<'_> {
     }
 }
 
-/// Returns the gap to quote: that of the baseline, or else of the runner-up.
+/// Returns the gap from the best to quote: that of the baseline, or else of the runner-up.
 pub(super) fn decisive_gap(ranking: &Ranking) -> Option<&Gap> {
-    ranking.behind.iter().find(|gap| gap.own == ranking.group.baseline).or(ranking.behind.first())
+    let pair = [ranking.group.baseline, ranking.leaders[0]];
+    ranking.behind.iter().find(|gap| [gap.own, gap.other] == pair).or(ranking.behind.first())
 }
 
 pub(super) fn without_file_key(name: &str) -> &str {

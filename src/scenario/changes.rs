@@ -44,7 +44,8 @@ impl LoadedScenario {
         };
         let section =
             root.iter().find(|(_, section)| !root.contains_key(name) && has_part(section));
-        Condition::of_key(section.map_or(name, |(key, _)| key)).is_some()
+        let prefix = section.map(|(key, _)| format!("{key}."));
+        Condition::of_path(&(prefix.unwrap_or_default() + path)).is_some()
     }
 
     /// Returns the overrides that give each traffic source the name of an identical one in `first`. The
@@ -90,6 +91,9 @@ impl LoadedScenario {
         let (before, after) = (first.effective_values(), self.effective_values());
         let mut keys = Vec::new();
         first.collect_changes("", &before, &after, &mut keys);
+        keys.retain(|change| {
+            !(first.is_implied(&change.path, &before) && self.is_implied(&change.path, &after))
+        });
         if !self.logged_faxes().eq(first.logged_faxes()) {
             let [before, after] = [first, self]
                 .map(|loaded| Some(format!("{} faxes", loaded.logged_faxes().count())));
@@ -109,6 +113,24 @@ impl LoadedScenario {
         }
         let [baseline, file] = names.map(str::to_owned);
         FileChanges { baseline, file, same_traffic, keys }
+    }
+
+    /// Returns whether `path` follows from the servers, as the clients of a file that names none do.
+    /// `values` are the file's [`Self::effective_values`].
+    fn is_implied(&self, path: &str, values: &Table) -> bool {
+        match path.split('.').collect::<Vec<_>>()[..] {
+            ["terminals", ..] => !self.declares_clients(),
+            ["traffic", source, key @ ("from" | "to")] => {
+                let clients = section(values, "terminals");
+                let end = section(&section(values, "traffic"), source).remove(key);
+                let names = match end {
+                    Some(Value::Array(names)) => names,
+                    name => Vec::from_iter(name),
+                };
+                !self.declares_clients() && names.iter().map(plain_text).eq(clients.keys().cloned())
+            }
+            _ => false,
+        }
     }
 
     /// Two folders can hold different logs of the same name.

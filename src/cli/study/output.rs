@@ -35,9 +35,8 @@ pub(in crate::cli) fn write_tables(
     Ok(())
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG.
-/// `runs` holds the journal of finished
-/// runs and the number of replications of each variation.
+/// Writes the report, and each figure in the requested format next to its SVG. `runs` holds the journal
+/// of finished runs and the number of replications of each variation.
 pub(in crate::cli) fn write_report(
     folder: &Path,
     study: &RankedStudy<'_>,

@@ -92,29 +92,30 @@ impl FileComparison<'_> {
 
     fn headline(&self) -> String {
         let (file, baseline) = (&self.files.file, &self.files.baseline);
-        let is_worse = |is_worst: bool| {
-            let mut unnamed = self.failures.iter().filter(|change| change.names.is_empty());
-            unnamed.any(|change| change.is_worst == is_worst && !change.worse_in.is_empty())
-        };
+        let (worst_rows, normal): (Vec<_>, Vec<_>) = self
+            .failures
+            .iter()
+            .filter(|change| change.names.is_empty())
+            .partition(|change| change.is_worst);
+        // Failures of different kinds of part do different kinds of harm, and are ranked by undelivered faxes.
+        let has_worse_worst = worst_rows.iter().any(|change| {
+            change.trend() == Trend::Worse || change.worse_in.contains(&Respect::UNDELIVERED)
+        });
         let worse = self.names_with(&[Trend::Worse, Trend::Mixed]);
         let better = self.names_with(&[Trend::Better]).len() as u64;
-        if is_worse(false) {
+        if normal.iter().any(|change| !change.worse_in.is_empty()) {
             format!("{file} is worse than {baseline} even without a failure.")
         } else if !worse.is_empty() {
             format!(
                 "{file} is worse than {baseline} in the failure of {}.",
                 list(worse, MAX_LISTED)
             )
-        } else if is_worse(true) {
+        } else if has_worse_worst {
             format!("{file} is worse than {baseline} in its worst failure.")
         } else if better > 0 {
             let failures = pluralise(better, "failure", "failures");
             format!("{file} is better than {baseline} in {failures}, and clearly worse in none.")
-        } else if self
-            .failures
-            .iter()
-            .any(|change| change.is_worst && change.trend() == Trend::Better)
-        {
+        } else if worst_rows.iter().any(|change| change.trend() == Trend::Better) {
             format!("{file} is better than {baseline} in its worst failure.")
         } else {
             format!("No failure is clearly better or worse with {file} than with {baseline}.")
@@ -147,9 +148,9 @@ impl FileComparison<'_> {
                 new_misses.extend_from_slice(&change.names);
             }
         }
-        if !new_misses.is_empty() {
+        if !new_misses.is_empty() && self.designs[1].baseline.verdict() != Some(TargetVerdict::No) {
             headline = format!(
-                "{headline} A target is missed in the new failure of {}.",
+                "{headline} A target is missed in the failure of {}, which {baseline} does not have.",
                 list(new_misses, MAX_LISTED)
             );
         }

@@ -15,7 +15,6 @@ mod delivery_times;
 pub(crate) mod designs;
 pub(crate) mod failover;
 pub(crate) mod load_balance;
-
 pub mod mutants;
 pub mod run;
 #[cfg(feature = "figures")]

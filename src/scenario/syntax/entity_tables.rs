@@ -36,6 +36,12 @@ impl LoadedScenario {
         clients.map(|(name, _)| name).collect()
     }
 
+    /// Returns whether the user has described any client.
+    pub(in crate::scenario) fn declares_clients(&self) -> bool {
+        named_tables(self.root(), EntityKind::Terminal)
+            .any(|(_, client)| client.location != SourceLocation::Default)
+    }
+
     /// Returns the keys of the entity `name` under the top-level key `section`, each with its value
     /// as TOML. Defaults are left out.
     pub(crate) fn entity_keys(&self, section: &str, name: &str) -> Vec<(String, String)> {

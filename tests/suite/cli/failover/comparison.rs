@@ -126,6 +126,22 @@ fn renamed_servers_are_compared_by_their_worst_failure() {
 }
 
 #[test]
+fn backup_trunk_is_better_although_another_failure_is_now_the_worst() {
+    let old = format!("trunks.sip.channels = 12\n{}", site(2));
+    let dir = two_files(
+        &old,
+        &format!("trunks.sip.channels = 12\ntrunks.backup.channels = 12\n{}", site(2)),
+    );
+    let text = dir.faxsim("failover old.toml new.toml").stdout;
+    assert!(
+        text.starts_with(
+            "new.toml is better than old.toml in 1 failure, and clearly worse in none.\n"
+        ),
+        "{text}"
+    );
+}
+
+#[test]
 fn another_yardstick_makes_no_design_better() {
     let old = site(1)
         .replace("from = 'remote'", "from = 'pc'")

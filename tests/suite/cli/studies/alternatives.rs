@@ -276,6 +276,27 @@ fn only_differences_that_are_simulated_are_listed() {
 }
 
 #[test]
+fn new_standby_changes_no_traffic() {
+    let old =
+        format!("rules = 'conventional'\nservers.s.count = 2\n{RECEIVED}").replace("far", "remote");
+    let dir = two_files(
+        &old,
+        &format!("servers.spare = {{ standby-for = 's1', switchover-time = '5 min' }}\n{old}"),
+    );
+    let study = dir.faxsim("compare old.toml new.toml --replications 2 --json").json();
+    assert_eq!(column(&study["file_changes"][0]["keys"], "path"), ["servers.spare"]);
+}
+
+#[test]
+fn headline_is_about_the_most_severe_difference() {
+    let dir = TestDir::new(&site("conventional", 2));
+    let study = "compare office.toml --policy conventional,hardened --vary s1.lines=30,3 --vary s2.lines=6,30";
+    let text = dir.faxsim(study).expect_success();
+    assert!(text.lines().next().unwrap().contains(" with s1.lines=3, "), "{text}");
+    assert!(text.lines().nth(1).unwrap().starts_with("Rejected faxes: "), "{text}");
+}
+
+#[test]
 fn choice_of_x_axis_changes_only_the_charts() {
     let dir = TestDir::new(&site("conventional", 2));
     let study = "compare office.toml --policy conventional --metric calls.busy --replications 3 \
