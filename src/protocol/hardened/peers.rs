@@ -69,8 +69,8 @@ pub(super) struct PeerState {
 pub(super) enum Reachability {
     /// The peer's heartbeats arrive.
     Lan,
-    /// Heartbeats have stopped, and the peer is being probed. The number counts probes that could
-    /// not be dialled.
+    /// Heartbeats have stopped, and the peer is being probed. The number counts probes that were
+    /// not dialled.
     Silent(u32),
     /// The peer answers calls, but its heartbeats do not arrive.
     Pstn,
@@ -253,18 +253,25 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_silence_timeout(&mut self, id: ServerId) {
         let silence_timeout = self.settings.silence_timeout();
         let check_after = self.settings.check_after;
+        let works_alone =
+            self.is_replicating() && self.settings.accept_one_copy && !self.has_peer_on_lan();
         let Some(peer) = self.peer(id) else { return };
         let was_on_lan = peer.is_on_lan();
+        // The peer's own probe has had time to get through, so this server saves its call.
+        let skips_probe = works_alone && peer.reachability == Reachability::Silent(0);
         let span = match peer.reachability {
             Reachability::Lan => {
                 peer.reachability = Reachability::Silent(0);
                 silence_timeout
             }
-            Reachability::Silent(_) => silence_timeout,
+            Reachability::Silent(probes) => {
+                peer.reachability = Reachability::Silent(probes + u32::from(skips_probe));
+                silence_timeout
+            }
             Reachability::Pstn | Reachability::Dead => check_after,
         };
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
-        if was_on_lan && self.is_replicating() {
+        if was_on_lan && self.is_replicating() || skips_probe {
             let hears_no_peer = !self.has_peer_on_lan();
             self.server.isolation.set_hears_no_peer(hears_no_peer);
             // Find other witnesses, or release the lines that the probe needs.

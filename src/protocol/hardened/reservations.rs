@@ -85,6 +85,13 @@ impl<O: Outbox> StepContext<'_, O> {
         Some(HandoverLink { peer: reservation.requester, round: reservation.round })
     }
 
+    /// Stops waiting for a second copy. The transfer of a fax that is over can end without notice.
+    pub(super) fn forget_arriving_copy(&mut self, id: JobId) {
+        while let Some(link) = self.reservation_in_state(id, ReservationState::CopyArriving) {
+            self.release_reservation(link.peer, id);
+        }
+    }
+
     /// Returns the reservation under which the document of job `id` has arrived.
     pub(super) fn used_reservation(&self, id: JobId) -> Option<HandoverLink> {
         self.reservation_in_state(id, ReservationState::Received)
@@ -376,7 +383,9 @@ impl<O: Outbox> StepContext<'_, O> {
         {
             reservation.state = ReservationState::Arriving;
             self.out.put(Output::Disarm(Timer::Lease { asker: requester, job }));
-        } else if self.find_reservation(requester, job).is_none() && self.peer(requester).is_some()
+        } else if self.find_reservation(requester, job).is_none()
+            && self.peer(requester).is_some()
+            && (!self.is_replicating() || self.server.replicas.get(job).is_some())
         {
             self.server.reservations.push(Reservation {
                 requester,

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::super::Settings;
+use super::super::peers::Reachability;
 use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
@@ -181,9 +182,15 @@ impl Ownership {
             _ => {
                 self.members.iter().any(counts)
                     || peers.iter().all(PeerState::is_dead)
-                    || settings.accept_one_copy && !peers.iter().any(PeerState::is_on_lan)
+                    || settings.accept_one_copy && self.is_cut_off(peers)
             }
         }
+    }
+
+    /// Returns whether no peer is on the LAN, and those with a copy have had time to find that out.
+    fn is_cut_off(&self, peers: &[PeerState]) -> bool {
+        let has_just_gone = |id| peers::reachability(peers, id) == Some(Reachability::Silent(0));
+        !peers.iter().any(PeerState::is_on_lan) && !self.outdated_holders().any(has_just_gone)
     }
 
     /// Returns whether a drained member has left with a copy, and has not heard that the fax is

@@ -301,6 +301,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn remove_replica(&mut self, id: JobId) {
         self.delete_copy(id);
+        self.forget_arriving_copy(id);
         self.cancel_send_time_check(id);
         self.clear_copy_deadline(id);
         self.server.isolation.remove_unshared(id);

@@ -1,7 +1,7 @@
 //! Handles the messages about a fax's record, and the second copies that peers send.
 
 use super::Role;
-use super::record::{Custody, Errand, Phase, Record, RecordMessage, Release, Vote};
+use super::record::{Custody, Errand, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::takeover::FIRST_TERM;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{HandoverLink, Job, ReceptionState};
@@ -122,12 +122,9 @@ impl<O: Outbox> StepContext<'_, O> {
             || had_own_intent && record.progress.may_be_outdated;
         if record.outranks(&replica.record) && replica.ownership().is_none() {
             replica.record = record;
-            // A later term may have begun without knowing of this server's attempts.
-            if record.term != own.term && own.progress.calls > record.progress.calls {
-                let progress = &mut replica.record.progress;
-                (progress.calls, progress.failures) = (own.progress.calls, own.progress.failures);
-            }
         }
+        self.keep_attempts(id, own.progress);
+        self.keep_attempts(id, record.progress);
         self.note_final_phase(id, own_phase);
         self.note_final_phase(id, record.progress.phase);
         if in_doubt {
@@ -145,6 +142,23 @@ impl<O: Outbox> StepContext<'_, O> {
             // The verdict may be older than the term, so only a new probe may start a takeover.
             let span = self.settings.silence_timeout();
             self.out.put(Output::Arm { timer: Timer::Silence(term.server), span });
+        }
+    }
+
+    /// Raises the count of attempts to that of `other`. Two terms may have dialled unknown to each other.
+    fn keep_attempts(&mut self, id: JobId, other: Progress) {
+        let Some(replica) = self.replica(id).filter(|replica| !replica.phase().is_over()) else {
+            return;
+        };
+        if replica.record.progress.calls >= other.calls {
+            return;
+        }
+        let progress =
+            Progress { calls: other.calls, failures: other.failures, ..replica.record.progress };
+        replica.write(progress);
+        replica.record.progress = progress;
+        if let Some(outbound) = self.outbound(id) {
+            (outbound.calls, outbound.failures) = (other.calls, other.failures);
         }
     }
 
@@ -189,7 +203,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         self.on_vote(peer, id, vote);
         self.note_poll(peer, id, vote);
-        if self.server.has_partial_peers && !self.server.is_bystander(id) {
+        // A leader that cannot go on stays silent, so that the voter takes over.
+        let can_lead = !self.server.is_bystander(id)
+            && self.server.replicas.get(id).is_some_and(super::Replica::can_continue);
+        if self.server.has_partial_peers && can_lead {
             self.send_vote(peer, id);
         }
     }
