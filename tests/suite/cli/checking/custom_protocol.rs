@@ -28,7 +28,7 @@ fn custom_policy_works_alongside_built_in_ones() {
             "compare office.toml --rules hardened,ring --replications 2 --metric takeovers",
         )
         .expect_success();
-    assert!(stdout.contains("\nring "), "{stdout}");
+    assert!(stdout.contains(" ring "), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
     let run_output = dir.run_example("run office.toml --set rules=ring").expect_success();
