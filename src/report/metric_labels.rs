@@ -55,8 +55,8 @@ pub(crate) struct DisplayUnit {
 impl DisplayUnit {
     /// Chooses a unit that suits the magnitude of the means in the metric's `findings`.
     pub(crate) fn for_metric(metric: &StudyMetric, findings: &[&Finding]) -> Self {
-        let means = findings.iter().filter_map(|it| it.mean).map(|mean| mean.value.abs());
-        let max = means.filter(|it| !is_unrecovered(*it)).fold(0.0, f64::max);
+        let means = findings.iter().filter_map(|finding| finding.mean).map(|mean| mean.value.abs());
+        let max = means.filter(|mean| !is_unrecovered(*mean)).fold(0.0, f64::max);
         let (name, size) = match metric.unit {
             "s" => time_unit_for(max),
             "1" if metrics::is_fraction(&metric.name) => ("%", 0.01),

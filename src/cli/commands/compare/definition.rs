@@ -86,7 +86,7 @@ impl Compare {
                 .collect::<Result<_, _>>()?
         };
         if let Some(duplicate_index) =
-            (1..policies.len()).find(|&it| policies[..it].contains(&policies[it]))
+            (1..policies.len()).find(|&index| policies[..index].contains(&policies[index]))
         {
             return Err(usage(format!(
                 "the policy `{}` is listed twice",
@@ -97,12 +97,13 @@ impl Compare {
             Some(name) => resolve_policy("--baseline", name)?,
             None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(policies[0]),
         };
-        let baseline_index = policies.iter().position(|it| *it == baseline).ok_or_else(|| {
-            let baseline = format::policy_name(baseline);
-            usage(format!(
-                "the baseline `{baseline}` is not among the policies; add it to --policy"
-            ))
-        })?;
+        let baseline_index =
+            policies.iter().position(|policy| *policy == baseline).ok_or_else(|| {
+                let baseline = format::policy_name(baseline);
+                usage(format!(
+                    "the baseline `{baseline}` is not among the policies; add it to --policy"
+                ))
+            })?;
         let requested = for_each_server(&self.metrics, &loaded.scenario);
         let metrics: Vec<&str> = if !requested.is_empty() {
             requested.iter().map(String::as_str).collect()
@@ -112,7 +113,7 @@ impl Compare {
             DEFAULT_METRICS.to_vec()
         };
         if let Some(duplicate_index) =
-            (1..metrics.len()).find(|&it| metrics[..it].contains(&metrics[it]))
+            (1..metrics.len()).find(|&index| metrics[..index].contains(&metrics[index]))
         {
             return Err(usage(format!(
                 "the metric `{}` is listed twice",
@@ -206,12 +207,14 @@ impl Compare {
         let metric_index = plan
             .metrics
             .iter()
-            .position(|it| it.name == canonical_name(metric.trim()))
+            .position(|known| known.name == canonical_name(metric.trim()))
             .ok_or_else(|| {
                 invalid(format!("`{metric}` is not among the metrics; add it with --metric"))
             })?;
-        let percent =
-            percent_text.trim().strip_suffix('%').and_then(|it| it.trim().parse::<f64>().ok());
+        let percent = percent_text
+            .trim()
+            .strip_suffix('%')
+            .and_then(|number| number.trim().parse::<f64>().ok());
         let fraction = percent.map(|percent| percent / 100.0).filter(|fraction| *fraction > 0.0);
         let fraction = fraction
             .ok_or_else(|| invalid("the precision must be a percentage, such as 5%".to_owned()))?;
@@ -281,7 +284,9 @@ fn for_each_server(metrics: &[String], scenario: &Scenario) -> Vec<String> {
     for metric in metrics {
         match metric.strip_prefix("SERVER.") {
             Some(rest) => {
-                expanded.extend(scenario.servers.iter().map(|it| format!("{}.{rest}", it.name)));
+                expanded.extend(
+                    scenario.servers.iter().map(|server| format!("{}.{rest}", server.name)),
+                );
             }
             None => expanded.push(metric.clone()),
         }
@@ -296,9 +301,9 @@ fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
     const MAX_VARIATIONS: usize = 200;
     let mut seen_overrides = BTreeSet::new();
     // Uses `count` rather than `any`, so that all overrides of a variation are marked as seen.
-    let sample = variations
-        .iter()
-        .filter(|it| it.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0);
+    let sample = variations.iter().filter(|variation| {
+        variation.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0
+    });
     let mut sample: Vec<_> = sample.take(MAX_VARIATIONS).cloned().collect();
     sample.extend(variations.last().filter(|last| sample.last() != Some(last)).cloned());
     sample
