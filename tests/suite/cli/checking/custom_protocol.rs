@@ -25,10 +25,10 @@ fn custom_policy_works_alongside_built_in_ones() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir
         .run_example(
-            "compare office.toml --rules hardened,ring --replications 2 --metric takeovers",
+            "compare office.toml --rules hardened,ring --replications 2 --metric takeovers --format csv",
         )
         .expect_success();
-    assert!(stdout.contains(" ring "), "{stdout}");
+    assert!(stdout.contains(",ring,takeovers,1,2,1,"), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
     let run_output = dir.run_example("run office.toml --set rules=ring").expect_success();
