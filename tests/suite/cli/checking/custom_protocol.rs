@@ -188,7 +188,8 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
         CommandOutput::from(cargo.output().unwrap())
     };
     fs::copy(repository().join("Cargo.lock"), dir.path("mine/Cargo.lock")).unwrap();
-    let compared = cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2");
+    let compared =
+        cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2 --format csv");
     assert!(compared.stdout.contains("my-ring"), "{compared:?}");
     assert_eq!(cargo_run("check --rules my-ring").code, 1);
     let main_path = dir.path("mine/src/main.rs");
