@@ -178,6 +178,20 @@ impl CountProgress {
         Self { started: Instant::now(), bar, reveal: Once::new() }
     }
 
+    /// Creates a hidden counter for the runs of a `task` that cannot tell how many it needs.
+    pub(super) fn open_ended(task: &str) -> Self {
+        let progress = Self::new(0, "");
+        let style = format!("{{spinner}} {task}: {{msg}} ({{pos}} runs, {{elapsed}})");
+        progress
+            .bar
+            .set_style(ProgressStyle::with_template(&style).expect("the template is valid"));
+        progress
+    }
+
+    pub(super) fn set_stage(&self, stage: &str) {
+        self.bar.set_message(stage.to_owned());
+    }
+
     /// Makes the bar visible once [`PROGRESS_DELAY`] has passed.
     pub(super) fn show_if_due(&self) {
         if self.started.elapsed() >= PROGRESS_DELAY {

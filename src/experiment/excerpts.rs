@@ -66,6 +66,25 @@ impl ExcerptPlan {
         }
         (!windows.is_empty()).then(|| Self { windows, criteria: criteria.with_checks(checks) })
     }
+
+    /// Covers every check that an excerpt can measure. Returns `None` if that leaves a target without
+    /// any. The scenario must have no random faults.
+    pub(super) fn for_all_targets(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
+        if scenario.has_random_surges() || !scenario.allows_excerpts() {
+            return None;
+        }
+        let (mut windows, mut checks) = (Vec::new(), Vec::new());
+        for (index, check) in criteria.checks.iter().enumerate() {
+            if let Some(own_windows) = windows_for(scenario, criteria, index) {
+                windows.extend(own_windows);
+                checks.push(check.clone());
+            }
+        }
+        let covered = criteria.with_checks(checks);
+        let is_complete =
+            criteria.checks.iter().all(|check| covered.checks_of(check.target).next().is_some());
+        is_complete.then(|| Self { windows: merge(windows), criteria: covered })
+    }
 }
 
 /// Returns the windows that an excerpt needs for the check at index `check`, or `None` if the check

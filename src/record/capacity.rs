@@ -304,9 +304,14 @@ pub(crate) struct Remedy {
     pub(crate) next_bottleneck: Option<Bottleneck>,
     /// If lines and channels are both short, the numbers that are enough together.
     pub(crate) together: Option<JointCapacity>,
+    /// The same if a slow takeover is the next bottleneck, and its delays are cut to
+    /// [`Self::SHORT_DELAY`].
+    pub(crate) with_short_delays: Option<JointCapacity>,
 }
 
 impl Remedy {
+    pub(crate) const SHORT_DELAY: Span = Span::from_secs(5);
+
     /// Returns whether the remedy has numbers that are known to meet the targets.
     pub(crate) fn is_sized(&self) -> bool {
         let required = self.current_and_required.as_ref();

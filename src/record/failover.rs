@@ -78,10 +78,25 @@ impl PolicyFindings {
         worst_verdict(&mut in_failures.into_iter().chain(normal))
     }
 
-    /// Returns the impact without a failure, and then each failure's name and impact.
-    pub(crate) fn impacts(&self) -> Vec<(Option<String>, &Impact)> {
-        let failures = self.failures.iter().map(|it| (Some(it.name()), &it.impact));
-        std::iter::once((None, &self.baseline)).chain(failures).collect()
+    /// Returns the worst result of the target at `index`, with the single failure that gives it.
+    pub(crate) fn worst_result(&self, index: usize) -> (Option<String>, &TargetResult) {
+        let mut worst = (None, &self.baseline.targets[index]);
+        for failure in self.failures.iter().filter(|failure| !failure.is_pair()) {
+            if failure.impact.targets[index].rank() < worst.1.rank() {
+                worst = (Some(failure.name()), &failure.impact.targets[index]);
+            }
+        }
+        worst
+    }
+
+    /// Returns the impact of the failure `name`, or of the identical one that stands for it.
+    pub(crate) fn impact_of(&self, name: &str) -> Option<&Impact> {
+        for failure in &self.failures {
+            if failure.all_names().any(|known| known == name) {
+                return Some(&failure.impact);
+            }
+        }
+        None
     }
 
     /// Returns the names of the failures with this `verdict`, including identical ones.

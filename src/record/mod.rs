@@ -19,6 +19,7 @@ pub(crate) mod file_changes;
 pub(crate) mod findings;
 pub(crate) mod load_balance;
 pub mod metrics;
+pub(crate) mod proposal;
 pub(crate) mod ranking;
 mod results;
 pub mod revision;

@@ -7,7 +7,7 @@ use super::{Arrivals, DESCRIPTION, LoadedScenario, display_policy_name};
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
 
 /// The top-level keys that do not affect a comparison.
-const IGNORED_KEYS: [&str; 5] = ["title", "seed", "study", "expect", "full"];
+const IGNORED_KEYS: [&str; 6] = ["title", "seed", "study", "design", "expect", "full"];
 const TABLE_ARRAYS: [&str; 4] = ["traffic", "faults", "drains", "disturbances"];
 /// The sections whose order affects a run.
 const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "terminals", "facsimiles", "documents"];
@@ -32,6 +32,17 @@ impl LoadedScenario {
             root.insert(key.to_owned(), named.into());
         }
         root
+    }
+
+    /// Returns the value at each of `paths`, which start at the root. Defaults count as written.
+    pub(crate) fn values_at(&self, paths: &[&str]) -> Vec<Option<Value>> {
+        let (root, mut values) = (Value::from(self.effective_values()), Vec::new());
+        for path in paths {
+            values.push(path.split('.').try_fold(root.clone(), |value, key| {
+                value.get(key).cloned().or(group_member(value.as_table()?, key))
+            }));
+        }
+        values
     }
 
     /// Returns whether the override of `path` changes a [`Condition`] rather than the design.

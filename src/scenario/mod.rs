@@ -39,6 +39,7 @@ pub(crate) use logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
 pub(crate) use logs::logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub(crate) use peers::PeerTopology;
 pub(crate) use sections::day_variation::day_factor;
+pub(crate) use sections::design::{DesignOptions, MAX_PRICE};
 pub use sections::disturbances::{Disturbance, MessageFault};
 pub use sections::documents::{DocumentSpec, PageSpec};
 pub use sections::drains::Drain;
@@ -93,7 +94,7 @@ use syntax::parsers::ValueParser;
 use syntax::reader::ScenarioReader;
 use syntax::section::{Section, SectionDescription};
 use syntax::tree::Table;
-use syntax::{explain, file, groups, names, overrides, parsers, source_edits, tree};
+use syntax::{explain, file, groups, names, overrides, parsers, tree};
 
 #[doc(hidden)]
 #[deprecated]
@@ -114,6 +115,7 @@ pub struct LoadedScenario {
     page_notes: Vec<String>,
     /// Notes for the user from reading the replayed logs, such as the places of bad rows.
     pub(crate) log_notes: Vec<String>,
+    pub(crate) design: DesignOptions,
 }
 
 impl LoadedScenario {
@@ -165,19 +167,6 @@ impl LoadedScenario {
         });
         let images = images.collect::<Result<_, _>>();
         images.map_err(|message| ScenarioError::new(self.source.name.clone(), message))
-    }
-
-    /// Returns the text of the file with the overrides applied. Comments are preserved if the text
-    /// can be edited in place, and dropped otherwise.
-    pub(crate) fn text_with_overrides(&self) -> String {
-        let is_same_scenario = |text: &String| {
-            let reparsed = parse(&self.source.name, text, &Overrides::default());
-            reparsed.is_ok_and(|reparsed| reparsed.scenario == self.scenario)
-        };
-        let source = ScenarioSource { text: self.text().to_owned(), ..self.source.clone() };
-        source_edits::apply_overrides(&source, self.root())
-            .filter(is_same_scenario)
-            .unwrap_or_else(|| self.root().to_toml_file())
     }
 
     /// Parses a claim: an assertion about the scenario's metrics, such as `lost == 0`. Returns an
@@ -260,8 +249,18 @@ pub fn parse(
         .map(|size_tables| size_tables.embed(&source, &root));
     limits::check_groups(&root, &source)?;
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
-    let scenario = RootTable::read(&expanded, &build_reader(&source, &expanded, groups, &logs)?)?;
-    Ok(LoadedScenario { scenario, source, root, inlined, page_notes, log_notes: logs.notes() })
+    let reader = build_reader(&source, &expanded, groups, &logs)?;
+    let scenario = RootTable::read(&expanded, &reader)?;
+    let design = DesignOptions::from_root(&root, &reader)?;
+    Ok(LoadedScenario {
+        scenario,
+        source,
+        root,
+        inlined,
+        page_notes,
+        log_notes: logs.notes(),
+        design,
+    })
 }
 
 /// Builds the context for reading values from the tree `root`.

@@ -39,12 +39,23 @@ pub(crate) struct NetworkGraph {
     edges: Vec<(usize, u64, usize)>,
     /// The number that stands for each label's text.
     label_numbers: BTreeMap<String, u64>,
+    /// Whether the order of the servers counts only in hunt groups that prefer the first.
+    is_approximate: bool,
 }
 
 impl NetworkGraph {
     pub(crate) fn new(loaded: &LoadedScenario) -> Self {
+        Self::build(loaded, false)
+    }
+
+    /// Creates a graph in which failures are equal if they are much alike.
+    pub(crate) fn approximate(loaded: &LoadedScenario) -> Self {
+        Self::build(loaded, true)
+    }
+
+    fn build(loaded: &LoadedScenario, is_approximate: bool) -> Self {
         let (scenario, (root, _)) = (&loaded.scenario, groups::expand(loaded.root()));
-        let mut graph = Self::default();
+        let mut graph = Self { is_approximate, ..Self::default() };
         let mut entities = Vec::new();
         for kind in KINDS {
             for (name, table) in named_tables(&root, kind) {
@@ -56,7 +67,8 @@ impl NetworkGraph {
         let traffic = traffic.filter(|(_, source)| source.active);
         entities.extend(traffic.map(|(table, _)| (EntityKind::Traffic, "", table)));
         for (node, (kind, name, table)) in entities.into_iter().enumerate() {
-            let name = if is_distinct(kind, scenario) { name } else { "" };
+            let is_alike = is_approximate && kind == EntityKind::Server;
+            let name = if !is_alike && is_distinct(kind, scenario) { name } else { "" };
             let mut label = format!("{} {name} ", kind.key());
             graph.read_table(node, kind, table, &mut label);
             let label = graph.number(&label);
@@ -97,6 +109,9 @@ impl NetworkGraph {
                 (EntityKind::Traffic, "name") | (EntityKind::Trunk, "servers") => continue,
                 (EntityKind::Bridge, "joins") | (EntityKind::Traffic, "from") => false,
                 (EntityKind::Traffic, "to") => is_circulation,
+                (EntityKind::HuntGroup, "servers") => {
+                    !(self.is_approximate && spreads_calls_evenly(table))
+                }
                 _ => true,
             };
             let items: &[Node] = match &entry.node.value {
@@ -184,6 +199,12 @@ impl NetworkGraph {
             (colours, colour_count) = (next, distinct.len());
         }
     }
+}
+
+fn spreads_calls_evenly(hunt_group: &Table) -> bool {
+    let routing = hunt_group.get("routing").map(|node| &node.value);
+    matches!(routing, Some(Value::Text(name)) if name != "ordered")
+        && hunt_group.get("weights").is_none()
 }
 
 /// Returns whether the entities of `kind` differ in ways that their tables do not show.

@@ -46,7 +46,7 @@ pub(crate) struct StudyManifest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
     /// The scenario file's name.
-    scenario: String,
+    pub(super) scenario: String,
     /// The scenario's title.
     title: String,
     /// The BLAKE3 hash of the scenario file and of the rows of its call logs.

@@ -15,6 +15,7 @@ mod load_balance;
 pub(crate) mod manifest;
 pub(crate) mod ownership;
 pub(crate) mod pooling;
+pub(crate) mod proposed_file;
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod run_log;

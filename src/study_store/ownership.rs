@@ -10,10 +10,10 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::Path;
 
-use super::StoreError;
 use super::journal::{is_journal_start, journal_paths};
 use super::manifest::StudyManifest;
 use super::results::SUMMARY_JSON_FILE;
+use super::{StoreError, proposed_file, run_log};
 use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
 use crate::report::figure::study::{
     DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_names,
@@ -122,7 +122,17 @@ fn result_names(manifest: &StudyManifest, page: &str) -> BTreeSet<String> {
             // Only the page tells how many failures have a chart. Further numbers are the user's.
             let mut charts = page::failover::chart_names(manifest.variation_count());
             charts.retain(|chart| page.contains(&format!("{chart}.svg")));
-            (vec![FAILURES_FILE, BACKLOG_FILE, json::failover::FILE], charts)
+            let proposal = proposed_file::name_in_report(&manifest.scenario);
+            (
+                vec![
+                    FAILURES_FILE,
+                    BACKLOG_FILE,
+                    json::failover::FILE,
+                    run_log::DESIGN_FILE,
+                    proposal,
+                ],
+                charts,
+            )
         }
         None => (
             vec![RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, LOAD_FILE, DIFFERENCES_FILE],
@@ -153,6 +163,8 @@ fn is_result(path: &Path) -> bool {
         (FAILURES_FILE, _) => head.starts_with("rules,part,single_point,"),
         (BACKLOG_FILE, _) => head.starts_with("part,from_s,backlog"),
         (json::failover::FILE, _) => matches("{", "\"outage_s\": "),
+        (run_log::DESIGN_FILE, _) => run_log::is_log_start(&head),
+        (_, Some("toml")) => proposed_file::is_unedited(path),
         (page::FILE, _) => matches("<!DOCTYPE html>", r#"name="generator" content="faxsim""#),
         (_, Some("svg")) => {
             matches("<svg xmlns=", "<style>.figure text{")

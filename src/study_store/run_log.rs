@@ -5,13 +5,19 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Write as _};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::value::{RawValue, to_raw_value};
 
 use super::StoreError;
-use crate::experiment::capacity::{RunObservation, RunSpec, StoredObservation};
+use crate::experiment::capacity::RunSpec;
 use crate::record::revision::REVISION;
 
 pub(crate) const FILE: &str = "plan-runs.jsonl";
+/// The runs behind the proposal of a failure analysis.
+pub(crate) const DESIGN_FILE: &str = "design-runs.jsonl";
 /// The header of model revision 5, which names no revision.
 const REVISION_5_HEADER: &str = r#"{"program":"faxsim","format":"plan runs 1"}"#;
 
@@ -20,15 +26,22 @@ fn header() -> String {
     format!(r#"{},"revision":{REVISION}}}"#, REVISION_5_HEADER.trim_end_matches('}'))
 }
 
+/// Returns whether `text` is the start of a log.
+pub(super) fn is_log_start(text: &str) -> bool {
+    text.is_empty() || text.starts_with(REVISION_5_HEADER.trim_end_matches('}'))
+}
+
 /// Identifies a run of a model `revision`.
 pub(crate) fn key_of(revision: u32, run: &RunSpec<'_>) -> String {
     let definition = format!("{revision} {}", run.definition());
     blake3::hash(definition.as_bytes()).to_hex().to_string()
 }
 
+#[derive(Default)]
 pub(crate) struct RunLog {
-    path: PathBuf,
-    runs: BTreeMap<String, StoredObservation>,
+    /// Without a path, new runs are kept only in memory.
+    pub(crate) path: Option<PathBuf>,
+    runs: BTreeMap<String, Box<RawValue>>,
     /// Whether the file had only runs of that model when it was read.
     pub(crate) is_revision_5: bool,
     /// The text that must precede the next run: the header, or the end of an incomplete line.
@@ -38,15 +51,14 @@ pub(crate) struct RunLog {
 }
 
 impl RunLog {
-    /// Reads the runs in `folder`. A line that was cut short is skipped, and its run repeated.
-    pub(crate) fn read(folder: &Path) -> Result<Self, StoreError> {
-        let path = folder.join(FILE);
+    /// Reads the runs at `path`. A line that was cut short is skipped, and its run repeated.
+    pub(crate) fn read(path: PathBuf) -> Result<Self, StoreError> {
         let text = match fs::read(&path) {
             Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
             Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
             Err(error) => return Err(StoreError::reading(&path, error)),
         };
-        if !text.is_empty() && !text.starts_with(REVISION_5_HEADER.trim_end_matches('}')) {
+        if !is_log_start(&text) {
             let path = path.display();
             return Err(StoreError::unusable(format_args!(
                 "{path} was not written by this faxsim; choose another folder"
@@ -63,30 +75,30 @@ impl RunLog {
         let is_revision_5 = !has_current_runs && text.starts_with(REVISION_5_HEADER);
         let mut runs = BTreeMap::new();
         runs.extend(text.lines().filter_map(|line| serde_json::from_str::<(String, _)>(line).ok()));
-        Ok(Self { path, runs, is_revision_5, prefix, file: None })
+        Ok(Self { path: Some(path), runs, is_revision_5, prefix, file: None })
     }
 
     pub(crate) fn count(&self) -> usize {
         self.runs.len()
     }
 
-    pub(crate) fn get(&self, key: &str) -> Option<RunObservation> {
-        self.runs.get(key).map(RunObservation::from)
+    pub(crate) fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+        serde_json::from_str(self.runs.get(key)?.get()).ok()
     }
 
-    pub(crate) fn append(&mut self, key: String, run: &RunObservation) -> Result<(), StoreError> {
-        let run = StoredObservation::from(run);
-        let line = serde_json::to_string(&(&key, &run)).expect("a run is serializable");
-        let text = format!("{}{line}\n", std::mem::take(&mut self.prefix));
-        let failure = |error| StoreError::writing(&self.path, error);
-        let mut file = match self.file.take() {
-            Some(file) => file,
-            None => {
-                OpenOptions::new().create(true).append(true).open(&self.path).map_err(failure)?
-            }
-        };
-        file.write_all(text.as_bytes()).map_err(failure)?;
-        self.file = Some(file);
+    /// `key` must need no escaping in JSON.
+    pub(crate) fn append(&mut self, key: String, run: &impl Serialize) -> Result<(), StoreError> {
+        let run = to_raw_value(run).expect("a run is serializable");
+        if let Some(path) = &self.path {
+            let text = format!("{}[\"{key}\",{run}]\n", std::mem::take(&mut self.prefix));
+            let failure = |error| StoreError::writing(path, error);
+            let mut file = match self.file.take() {
+                Some(file) => file,
+                None => OpenOptions::new().create(true).append(true).open(path).map_err(failure)?,
+            };
+            file.write_all(text.as_bytes()).map_err(failure)?;
+            self.file = Some(file);
+        }
         self.runs.insert(key, run);
         Ok(())
     }

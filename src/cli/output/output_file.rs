@@ -41,7 +41,7 @@ impl OutputFile {
         if !is_replaceable {
             let path = path.display();
             return Err(usage(format_args!(
-                "{path} exists and is not {kind} from faxsim; choose another name"
+                "{path} exists and is not {kind} from faxsim; move it, or choose another name"
             )));
         }
         let staged = temporary_file_for(path)?;

@@ -101,7 +101,7 @@ impl StudyArguments {
             Some(reason) => {
                 Err(Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display())))
             }
-            None => Ok(Some(RunLog::read(folder)?)),
+            None => Ok(Some(RunLog::read(folder.join(run_log::FILE))?)),
         }
     }
 }

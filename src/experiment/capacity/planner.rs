@@ -327,6 +327,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             current_and_required: None,
             next_bottleneck: None,
             together: None,
+            with_short_delays: None,
         };
         let needs_failover = remedy.bottleneck == Bottleneck::NoFailover;
         let situation = &situation.with_change(&|scenario| scenario.failover |= needs_failover);
@@ -376,6 +377,18 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let Some(of_other) = result.needed.min_sufficient else {
             let next = result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
             remedy.next_bottleneck = next.or_else(|| remedy.next_bottleneck.take());
+            if let Some(Bottleneck::SlowTakeover(_, keys)) = &remedy.next_bottleneck
+                && situation.criteria.rules == CaseRules::Current
+                && !keys.contains(&"switchover-time")
+            {
+                let faster = situation
+                    .with_change(&|scenario| scenario.limit_delays(keys, Remedy::SHORT_DELAY));
+                if faster.scenario() != situation.scenario() {
+                    let mut further = remedy.clone();
+                    self.size_together(&faster, (resource, ample), other, &mut further)?;
+                    remedy.with_short_delays = further.together;
+                }
+            }
             return Ok(());
         };
         let with_other = situation.with_change(&|scenario| other.set_capacity(scenario, of_other));

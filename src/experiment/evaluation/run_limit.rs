@@ -15,6 +15,10 @@ const RUN_OVERHEAD: f64 = 20.0;
 /// A rough answer gets the budget divided by this.
 const ROUGH_DIVISOR: u32 = 10;
 
+/// The faxes in the outages of one case, with which a search decides a blocking probability of half
+/// a limit of 1 %.
+const SCREENING_BUDGET: f64 = 25_000.0;
+
 /// The limits on the runs of one case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct RunLimit {
@@ -50,6 +54,17 @@ impl RunLimit {
             (true, false) => 25,
             (true, true) => 60,
         }
+    }
+
+    /// Returns the runs that a search may spend on one case of a candidate. If the user has `chosen`
+    /// the runs that confirm its result, it spends no more than a few times as many.
+    pub(crate) fn screening_runs(chosen: Option<u32>, scenario: &Scenario, outage: Window) -> u32 {
+        // Targets also cover the first hour of a long outage.
+        let hours = (outage.length().as_secs_f64() / 3_600.0).max(1.0);
+        let affordable =
+            SCREENING_BUDGET / (scenario.expected_faxes_in(outage) / hours + RUN_OVERHEAD);
+        let least = if has_uneven_runs(scenario) { 60 } else { 20 };
+        (affordable as u32).min(chosen.map_or(u32::MAX, |runs| 4 * runs)).max(least)
     }
 
     /// Returns the limit for a rough answer, which usually gets at most `runs`.

@@ -191,7 +191,10 @@ impl<'a> FailoverDesign<'a> {
             let [baseline, failed] =
                 [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
             // Stored studies list the options of each case, so only the printed ones get the domains.
-            let remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
+            let mut remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
+            if rules == CaseRules::Current && failure.names.len() == 1 {
+                remedy = remedy.in_a_domain(&baselines[0], failure);
+            }
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {
@@ -394,7 +397,7 @@ fn fault_options(scenario: &Scenario, window: Window, names: &[String]) -> Vec<S
     Outage { names: names.to_vec(), ..Outage::of_nothing(window) }.replacing_options(scenario)
 }
 
-fn parse(source: Source<'_>, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {
+pub(super) fn parse(source: Source<'_>, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {
     scenario::parse(source.name, source.text, &Overrides { seed: None, set })
 }
 

@@ -6,16 +6,15 @@
 //! - `design` numbers the resulting scenarios, called cases.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
-//! - `joint` combines remedies until the targets hold in every failure.
+//! - `proposal` searches for the cheapest changes with which the targets hold in every failure.
 
 mod baselines;
 mod design;
 mod failures;
 mod harm;
-mod joint;
 mod measurement;
+pub(crate) mod proposal;
 mod remedies;
-mod sizes;
 mod splicing;
 
 use std::collections::BTreeMap;
@@ -23,7 +22,6 @@ use std::ops::Range;
 
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::design::{FailoverDesign, FailoverRequest};
-pub(crate) use self::joint::find_changes;
 pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};

@@ -3,12 +3,14 @@
 
 use super::failures::Failure;
 use crate::experiment::cases::CaseRules;
+use crate::experiment::design::path_of;
 use crate::ids::ServerId;
-use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
+use crate::record::failover::TWO_COPIES;
 use crate::scenario::{LoadedScenario, Part, Scenario};
 use crate::units::Span;
 
-const FAILOVER: &str = "failover=true";
+pub(super) const FAILOVER: &str = "failover=true";
+pub(super) const SERVICE_CHECK: &str = "health-check=service";
 const HARDENED: &str = "rules=hardened";
 const SECOND_COPY: &str = "a second copy";
 const ONE_MORE_SERVER: &str = "one more server";
@@ -37,28 +39,6 @@ impl Remedy {
         Self::new("the policy hardened", vec![HARDENED.to_owned()])
     }
 
-    /// Splits off failover, the policy and a trunk that comes with a server, because other failures
-    /// may need them, too.
-    pub(super) fn into_steps(mut self) -> Vec<Self> {
-        let mut steps = Vec::new();
-        for (step, suffix) in [(Self::failover(), WITH_FAILOVER), (Self::hardened(), WITH_HARDENED)]
-        {
-            if self.set.len() > 1 && self.set.contains(&step.set[0]) {
-                self.set.retain(|option| *option != step.set[0]);
-                self.description.truncate(self.description.trim_end_matches(suffix).len());
-                steps.push(step);
-            }
-        }
-        let trunk = self.set.iter().position(|option| option.starts_with("trunks."));
-        if let Some(trunk) = trunk.filter(|_| self.description.starts_with(ONE_MORE_SERVER)) {
-            let description = "a trunk for all servers, outside every failure domain";
-            steps.push(Self::new(description, vec![self.set.remove(trunk)]));
-            ONE_MORE_SERVER.clone_into(&mut self.description);
-        }
-        steps.push(self);
-        steps
-    }
-
     /// If the remedy puts a new server on another LAN, adds that server to the LAN's failure domains.
     /// This matters only for other failures than the one that the remedy is for.
     pub(super) fn in_domains_of_its_lan(mut self, scenario: &Scenario) -> Self {
@@ -82,15 +62,27 @@ impl Remedy {
         self
     }
 
-    /// If the remedy is a second copy, returns a variant that still accepts faxes without a peer.
-    pub(super) fn accepting_one_copy(&self) -> Option<Self> {
-        self.set.iter().any(|it| it == TWO_COPIES).then(|| {
-            let mut variant = self.clone();
-            variant.description =
-                self.description.replace(SECOND_COPY, "a second copy if a peer can store it");
-            variant.set.push(ACCEPT_ONE_COPY.to_owned());
-            variant
-        })
+    /// Puts each new part that is in no failure domain into one that `failure` leaves working.
+    pub(super) fn in_a_domain(mut self, loaded: &LoadedScenario, failure: &Failure) -> Self {
+        let domains = loaded.scenario.failure_domains().iter();
+        let working = domains
+            .filter(|domain| !failure.names.contains(&domain.name) && loaded.permits(&domain.name));
+        let Some(domain) = working.min_by_key(|domain| !domain.parts.contains(&failure.parts[0]))
+        else {
+            return self;
+        };
+        let path = format!("failure-domains.{}.parts", domain.name);
+        for option in self.set.clone().iter().filter(|option| option.ends_with('}')) {
+            let name = path_of(option).rsplit('.').next().unwrap_or_default();
+            let Ok(changed) = loaded.with_overrides(&self.set) else { break };
+            let mut placed =
+                changed.scenario.failure_domains().iter().flat_map(|domain| &domain.parts);
+            if placed.all(|part| part.owner(&changed.scenario) != name) {
+                self.set.retain(|option| path_of(option) != path);
+                self.set.push(changed.append_option(&path, name));
+            }
+        }
+        self
     }
 
     /// Adds failover if it is off, because the change is of little use without it.
@@ -103,7 +95,7 @@ impl Remedy {
     }
 }
 
-/// Returns the remedies that can affect `failure`.
+/// Returns the remedies that can affect `failure`, and that `[design]` permits.
 pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRules) -> Vec<Remedy> {
     let (scenario, parts) = (&loaded.scenario, &failure.parts);
     let is_failed = |index: &usize| parts.iter().any(|it| it.server() == Some((*index).into()));
@@ -134,8 +126,14 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         }
     } else if let (Some(&server), false) = (servers.first(), has_survivors) {
         let mut remedy = one_more_server(loaded, server, avoided);
-        remedy.description += WITH_HARDENED;
-        remedy.set.push(HARDENED.to_owned());
+        if rules != CaseRules::Current || loaded.permits(HARDENED) {
+            remedy.description += WITH_HARDENED;
+            remedy.set.push(HARDENED.to_owned());
+        } else if !is_hardened(scenario) {
+            remedy.description += " and a health check of the service";
+            remedy.set.push(SERVICE_CHECK.to_owned());
+            remedy = remedy.with_failover(scenario);
+        }
         remedies.push(remedy);
     }
     if let Some(&trunk) = trunks.first() {
@@ -160,6 +158,10 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
     }
     if rules == CaseRules::Current {
         remedies.splice(0..0, client_settings(scenario, parts, has_survivors));
+        if servers.iter().any(|&server| !loaded.permits_copy_of(&scenario.servers[server].name)) {
+            remedies.retain(|remedy| !remedy.description.starts_with(ONE_MORE_SERVER));
+        }
+        remedies.retain(|remedy| remedy.set.iter().all(|option| loaded.permits(option)));
     }
     remedies
 }
@@ -181,7 +183,7 @@ fn client_settings(scenario: &Scenario, parts: &[Part], has_survivors: bool) -> 
         && !scenario.has_service_check()
         && !scenario.is_ideal_pool()
     {
-        let set = vec!["health-check=service".to_owned()];
+        let set = vec![SERVICE_CHECK.to_owned()];
         remedies.push(Remedy::new("a health check of the service", set).with_failover(scenario));
     }
     if has_survivors && scenario.failover_time() > SHORT_DELAY {
@@ -194,18 +196,6 @@ fn client_settings(scenario: &Scenario, parts: &[Part], has_survivors: bool) -> 
     remedies
 }
 
-/// Returns the settings to try besides the remedies of [`propose`], which are numbered cases of stored
-/// studies. `failure` is `None` for the site without a failure.
-pub(super) fn further_settings(scenario: &Scenario, failure: Option<&Failure>) -> Option<Remedy> {
-    let Some(failure) = failure else { return t38_redundancy(scenario, &[]) };
-    let description = "accepting faxes with one copy while no peer can store a second";
-    let mut remedy = Remedy::new(description, vec![ACCEPT_ONE_COPY.to_owned()]);
-    if can_fail_over(scenario, failure) {
-        remedy = remedy.with_failover(scenario);
-    }
-    requires_second_copy(scenario).then_some(remedy)
-}
-
 /// Returns whether `failure` leaves one server with a disk, which accepts no fax without a second copy.
 pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool {
     let has_disk = |&index: &usize| {
@@ -216,7 +206,7 @@ pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool 
     requires_second_copy(scenario) && (0..scenario.servers.len()).filter(has_disk).count() == 1
 }
 
-fn requires_second_copy(scenario: &Scenario) -> bool {
+pub(super) fn requires_second_copy(scenario: &Scenario) -> bool {
     let assumptions = scenario.rules_of(scenario.rules).map(|it| it.assumptions());
     is_hardened(scenario) && assumptions.is_some_and(|it| it.copies > 1 && !it.accepts_one_copy)
 }
@@ -229,47 +219,8 @@ fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
     })
 }
 
-fn is_hardened(scenario: &Scenario) -> bool {
+pub(super) fn is_hardened(scenario: &Scenario) -> bool {
     scenario.rules.split('/').next() == Some("hardened")
-}
-
-/// Returns ever larger additions to the lines of all servers and the channels of all trunks, for
-/// targets that are missed for lack of capacity. The parts of `failure` stay as they are, unless they
-/// stand for identical ones or grow with their group.
-pub(super) fn growth(loaded: &LoadedScenario, failure: Option<&Failure>) -> Vec<Remedy> {
-    let (scenario, mut remedies) = (&loaded.scenario, Vec::new());
-    let failed = failure.filter(|it| it.identical.is_empty()).map_or(&[][..], |it| &it.parts);
-    let is_down = |server: usize| {
-        [Part::Server, Part::Unit].iter().any(|part| failed.contains(&part(server.into())))
-    };
-    for percent in [25, 50, 75, 100] {
-        let grown = |count: u32| count + (count * percent).div_ceil(100);
-        let (mut lines, mut channels) = (Vec::new(), Vec::new());
-        for (_, server) in scenario.servers.iter().enumerate().filter(|it| !is_down(it.0)) {
-            let group =
-                loaded.server_group(&server.name).filter(|(it, _)| !loaded.has_member_tables(it));
-            lines.push(format!(
-                "{}.lines={}",
-                group.map_or(&*server.name, |it| it.0),
-                grown(server.lines)
-            ));
-        }
-        lines.dedup();
-        for (index, trunk) in scenario.trunks.iter().enumerate() {
-            if !failed.contains(&Part::Trunk(index.into())) {
-                channels.push(format!("{}.channels={}", trunk.name, grown(trunk.channels)));
-            }
-        }
-        if lines.is_empty() {
-            break;
-        }
-        remedies.push(Remedy::new("more lines", lines.clone()));
-        if !channels.is_empty() {
-            remedies.push(Remedy::new("more channels", channels.clone()));
-            remedies.push(Remedy::new("more lines and channels", [lines, channels].concat()));
-        }
-    }
-    remedies
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.
@@ -471,10 +422,5 @@ fn copy_option(
     name: &str,
     omitted: &[&str],
 ) -> String {
-    let keys = loaded.entity_keys(section, original).into_iter();
-    let keys = keys.filter(|(key, _)| !omitted.contains(&key.as_str()));
-    // Single quotes survive inside the double quotes that every shell accepts.
-    let keys: Vec<_> =
-        keys.map(|(key, value)| format!("{key}={}", value.replace('"', "'"))).collect();
-    format!("{section}.{}={{{}}}", loaded.unused_name(name), keys.join(","))
+    loaded.copy_option(section, original, &loaded.unused_name(name), omitted)
 }

@@ -329,12 +329,27 @@ Bottleneck::QueueCutOff(part) => format!(
 /// is unknown, names the next bottleneck instead, if there is one.
 fn describe_remedy(
     plan: &CapacityPlan,
-    Remedy { bottleneck, current_and_required: capacities, next_bottleneck: next, together }: &Remedy,
+    Remedy {
+        bottleneck,
+        current_and_required: capacities,
+        next_bottleneck: next,
+        together,
+        with_short_delays,
+    }: &Remedy,
 ) -> String {
-    let description = describe_bottleneck(bottleneck);
-    if let Some(JointCapacity { lines, channels }) = together {
+    let mut description = describe_bottleneck(bottleneck);
+    if let Some(JointCapacity { lines, channels }) = together.or(*with_short_delays) {
+        let mut then = "";
+        if let Some(next) = next.as_ref().filter(|_| together.is_none()) {
+            description = format!(
+                "{description}, and {} to {}",
+                describe_bottleneck(next).replace("` or `", "` and `"),
+                Remedy::SHORT_DELAY
+            );
+            then = "then ";
+        }
         return format!(
-            "{description}; the targets are met with {lines} lines on each working server and \
+            "{description}; the targets are {then}met with {lines} lines on each working server and \
              {channels} channels on each working trunk, although some may need fewer"
         );
     }
@@ -404,6 +419,11 @@ fn describe_unknown_need(situation: &SituationResult) -> String {
     let RequiredCapacity { max_tried, .. } = situation.needed;
     match situation.at_current_capacity.verdict {
         _ if situation.at_current_capacity.is_vacuous() => "no traffic".to_owned(),
+        _ if let Some(JointCapacity { lines, channels }) =
+            situation.remedy.as_ref().and_then(|remedy| remedy.with_short_delays) =>
+        {
+            format!("{channels} channels, {lines} lines and a shorter delay")
+        }
         _ if situation.remedy.is_some() => "needs another change first".to_owned(),
         _ if situation.needed.is_out_of_reach() => {
             format!("{max_tried} {} not enough", is_or_are(max_tried))

@@ -1,16 +1,13 @@
-//! Phrases what a reader needs for a decision: the capacity, the changes that make the targets hold,
-//! and the assumptions behind both.
+//! Phrases the capacity of the site, and the assumptions behind the findings.
 
-use super::{MAX_LISTED, clock, list, policy_clause};
+use super::{MAX_LISTED, clock, list};
 use crate::record::capacity::{CapacityPlan, TargetResult};
-use crate::record::decision::{Change, Decision, JointChanges};
-use crate::record::failover::{ACCEPT_ONE_COPY, FailoverFindings, FailureFinding};
+use crate::record::decision::Decision;
+use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::{TargetLabels, format_approx, verdict};
 use crate::report::format::{self, join_with_and};
-use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
-use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
 /// Says whether the site has enough lines or channels while nothing fails.
@@ -72,197 +69,6 @@ fn describe_plan(plan: &CapacityPlan) -> String {
     format!("Without a failure, {}{rest}{need}.", first.to_lowercase())
 }
 
-/// Returns a heading for the `joint` changes, and sentences on what they leave open.
-pub(in crate::report) fn describe_changes(
-    findings: &FailoverFindings,
-    joint: &JointChanges,
-) -> (String, Vec<String>) {
-    let outcome = &joint.outcome;
-    let [missed, undecided] =
-        [TargetVerdict::No, TargetVerdict::Undecided].map(|it| outcome.names_with(it));
-    let baseline = outcome.baseline.verdict();
-    let is_complete =
-        missed.is_empty() && undecided.is_empty() && outcome.verdict() == Some(TargetVerdict::Yes);
-    let (total, changes) =
-        (outcome.failure_count(), pluralise(joint.changes.len() as u64, "change", "changes"));
-    let has_pairs = findings.main().failures.iter().any(FailureFinding::is_pair);
-    let scope = match (findings.has_chosen_parts, has_pairs) {
-        (true, false) => "in the failures tried",
-        (true, true) => "in the single failures tried",
-        (false, _) => "whenever one part fails",
-    };
-    let heading = match joint.changes.len() {
-        0 if is_complete => {
-            let under = policy_clause(findings, findings.main());
-            format!("No change is needed{under}: the targets hold {scope}")
-        }
-        0 if missed.is_empty() && baseline != Some(TargetVerdict::No) => {
-            "The runs do not show whether a change is needed".to_owned()
-        }
-        0 => "None of the changes tried makes the targets hold".to_owned(),
-        _ if is_complete => format!("With {changes}, the targets hold {scope}"),
-        _ if missed.is_empty() && baseline == Some(TargetVerdict::No) => {
-            format!("With {changes}, a target is still missed")
-        }
-        _ if missed.is_empty() && undecided.is_empty() => {
-            format!("With {changes}, the result is inconclusive")
-        }
-        _ if missed.is_empty() => format!(
-            "With {changes}, the result is inconclusive in {} of {total} failures",
-            undecided.len()
-        ),
-        _ => {
-            let open = if undecided.is_empty() {
-                String::new()
-            } else {
-                format!(", and inconclusive in {}", undecided.len())
-            };
-            format!(
-                "With {changes}, the targets are missed in {} of {total} failures{open}",
-                missed.len()
-            )
-        }
-    };
-    let harmed = harmed_by_changes(findings, joint);
-    let heading = match harmed.len() {
-        0 => heading,
-        1 => format!("{heading}, but one failure does more harm"),
-        _ => format!("{heading}, but some failures do more harm"),
-    };
-    let mut sentences = Vec::new();
-    if !harmed.is_empty() {
-        sentences.push(format!(
-            "The changes leave significantly more faxes undelivered in the failure of {}.",
-            list(harmed, MAX_LISTED)
-        ));
-    }
-    if findings.has_chosen_parts {
-        let names = list(outcome.failures.iter().map(FailureFinding::name).collect(), MAX_LISTED);
-        sentences.push(format!(
-            "These runs try only {names}. Other failures may need further changes, or do more harm with these."
-        ));
-    }
-    let singles = findings.main().failures.iter().filter(|it| !it.is_pair());
-    let before = singles.flat_map(FailureFinding::all_names).count();
-    if has_pairs {
-        sentences.push("No changes were sought for pairs.".to_owned());
-    }
-    if before != total {
-        sentences.push(format!(
-            "The changed site has {total} parts that can fail, instead of {before}."
-        ));
-    }
-    match baseline {
-        Some(TargetVerdict::No) => {
-            sentences.push("A target is missed even when nothing fails.".to_owned());
-        }
-        Some(TargetVerdict::Undecided) => {
-            sentences.push("A target is inconclusive when nothing fails.".to_owned());
-        }
-        Some(TargetVerdict::Yes) | None => {}
-    }
-    if joint.changes.iter().flat_map(|it| &it.set).any(|option| option == ACCEPT_ONE_COPY) {
-        let risk = "A fax that is accepted with one copy is lost if the disk that holds it fails.";
-        sentences.push(risk.to_owned());
-    }
-    sentences.extend(describe_open_failures(findings, joint));
-    (heading, sentences)
-}
-
-/// Returns the failures in which the changes significantly raise the undelivered faxes.
-fn harmed_by_changes(findings: &FailoverFindings, joint: &JointChanges) -> Vec<String> {
-    let mut names = Vec::new();
-    for after in &joint.outcome.failures {
-        names.extend(after.all_names().filter(|name| {
-            let mut failures = findings.main().failures.iter();
-            let before = failures.find(|it| it.all_names().any(|known| known == *name));
-            before.is_some_and(|it| has_risen(it.impact.faxes.missed, after.impact.faxes.missed))
-        }));
-    }
-    names
-}
-
-/// Returns whether a mean has risen by more than the sampling errors of both estimates together.
-fn has_risen(before: MeanEstimate, after: MeanEstimate) -> bool {
-    let (Some(first), Some(second)) = (before.interval, after.interval) else { return false };
-    let margin = libm::hypot(first.high - before.value, second.high - after.value);
-    after.value - before.value.max(0.0) > margin
-}
-
-/// Returns sentences on the failures for which the `joint` changes are not known to be enough.
-fn describe_open_failures(findings: &FailoverFindings, joint: &JointChanges) -> Vec<String> {
-    let (outcome, mut sentences) = (&joint.outcome, Vec::new());
-    let [missed, undecided] =
-        [TargetVerdict::No, TargetVerdict::Undecided].map(|it| outcome.names_with(it));
-    let is_network =
-        |it: &&FailureFinding| ["LAN", "bridge"].contains(&it.kind) && it.impact.cut_off > 0.0;
-    let network: Vec<_> =
-        outcome.failures.iter().filter(is_network).flat_map(FailureFinding::all_names).collect();
-    let (cut_off, others): (Vec<_>, Vec<_>) =
-        missed.into_iter().partition(|name| network.contains(name));
-    if !cut_off.is_empty() {
-        let (subject, other_change) = if joint.has_second_copies {
-            ("Clients or second copies", " or to `copies`")
-        } else {
-            ("Clients", "")
-        };
-        sentences.push(format!(
-            "{subject} are cut off in the failure of {}. That needs a change to the network{other_change}. List a part with redundancy of its own, such as stacked switches, in `assume-redundant`.",
-            list(cut_off, MAX_LISTED)
-        ));
-    }
-    if !others.is_empty() && !joint.changes.is_empty() {
-        let names = list(others, MAX_LISTED);
-        sentences.push(format!("No change that was tried is enough for the failure of {names}."));
-    }
-    let known: Vec<_> =
-        findings.main().single_points().flat_map(FailureFinding::all_names).collect();
-    let mut single_points: Vec<_> =
-        outcome.single_points().flat_map(FailureFinding::all_names).collect();
-    single_points.retain(|name| !known.contains(name));
-    if !single_points.is_empty() {
-        let names = list(single_points, MAX_LISTED);
-        sentences.push(format!("With these changes, service stops in the failure of {names}."));
-    }
-    if !undecided.is_empty() {
-        let names = list(undecided, MAX_LISTED);
-        sentences.push(format!("The result is inconclusive for the failure of {names}."));
-    }
-    sentences
-}
-
-/// Describes a change. Lines and channels are given as the numbers that its options set, because
-/// the number that it adds depends on the other changes.
-pub(in crate::report) fn describe_change(change: &Change) -> String {
-    let mut sizes = Vec::<(String, Vec<String>)>::new();
-    for option in &change.set {
-        let size =
-            option.split_once('=').and_then(|(path, count)| Some((path.split_once('.')?, count)));
-        let Some(((owner, unit @ ("lines" | "channels")), count)) = size else { continue };
-        // Lines may be those of a group.
-        let size = format!("{count} {unit}{}", if unit == "lines" { " per server" } else { "" });
-        match sizes.iter_mut().find(|(known, _)| *known == size) {
-            Some((_, owners)) => owners.push(owner.to_owned()),
-            None => sizes.push((size, vec![owner.to_owned()])),
-        }
-    }
-    let new_lan = change.set.iter().find_map(|option| option.split_once(".lan="));
-    let description = if !sizes.is_empty() {
-        let sizes = sizes.into_iter().map(|(size, owners)| {
-            let each = if owners.len() > 1 && size.ends_with("channels") { " each" } else { "" };
-            format!("{size}{each} for {}", list(owners, MAX_LISTED))
-        });
-        sizes.collect::<Vec<_>>().join("; ")
-    } else if change.set == ["rules=hardened"] {
-        format!("load sharing between the servers ({})", change.description)
-    } else if let Some((_, lan)) = new_lan {
-        format!("{} on {lan}", change.description)
-    } else {
-        change.description.clone()
-    };
-    format::capitalise(&description)
-}
-
 /// Returns the assumptions, each as a subject and its sentences. `scenario` is the site without a
 /// failure.
 pub(in crate::report) fn assumptions(
@@ -287,7 +93,7 @@ pub(in crate::report) fn assumptions(
             ),
         ),
         ("Traffic", format!("About {volume} faxes are offered {}.", clock.format_window(outage))),
-        ("Failover", describe_failover(scenario)),
+        ("Failover now", describe_failover(scenario)),
         ("Servers", describe_turnaround(scenario)),
         (
             "Evidence",

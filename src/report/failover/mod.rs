@@ -1,12 +1,15 @@
 //! Phrases the findings of `faxsim failover`, for both the console and the HTML page.
 //!
 //! - `tables` has the cells of the tables, and `terminal` lays them out as text.
+//! - `proposal` describes the proposed design, and `changes` each change.
 //! - `decision` has the sentences that only the page shows.
 //! - `csv` writes the data behind the page.
 
+pub(super) mod changes;
 mod comparison;
 pub(crate) mod csv;
 pub(super) mod decision;
+pub(super) mod proposal;
 pub(super) mod tables;
 mod terminal;
 

@@ -2,6 +2,7 @@
 
 use super::{clock, label};
 use crate::record::capacity::TargetResult;
+use crate::record::decision::Decision;
 use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     is_above_zero,
@@ -165,18 +166,31 @@ pub(in crate::report) fn ranking(findings: &FailoverFindings) -> TextTable {
     TextTable { headings: impact_headings("failure", findings), rows }
 }
 
-/// Returns what each of `remedies` leaves of the harm, after a row for the unchanged design.
+/// Explains the rows of [`remedies`].
+pub(in crate::report) const REMEDY_CAPTION: &str = "Each remedy shows the effect of one change on one failure. It is not sized, and is no recommendation.";
+
+/// Returns what each of `remedies` leaves of the harm, after a row for the unchanged design. The last
+/// row is that of the proposed design, if there is one that was tried in this failure.
 pub(in crate::report) fn remedies(
     findings: &FailoverFindings,
     failure: &FailureFinding,
     remedies: &[RemedyFinding],
+    decision: Option<&Decision>,
 ) -> TextTable {
     let counts = shown_counts(findings);
     let baseline_missed = findings.main().baseline.faxes.missed;
     let unchanged = ("none", &failure.impact, baseline_missed);
     let changed =
         remedies.iter().map(|it| (&*it.description, &it.impact, it.missed_without_failure));
-    let designs: Vec<_> = std::iter::once(unchanged).chain(changed).collect();
+    let proposed = decision.and_then(|decision| {
+        let outcome = decision.proposal.changed_outcome()?;
+        Some((
+            "the proposed design",
+            outcome.impact_of(&failure.name())?,
+            outcome.baseline.faxes.missed,
+        ))
+    });
+    let designs: Vec<_> = std::iter::once(unchanged).chain(changed).chain(proposed).collect();
     let shows_baseline = designs.iter().any(|(.., missed)| missed.value > 0.0);
     let mut headings = impact_headings("remedy", findings);
     headings.extend(shows_baseline.then(|| "undelivered\nwith no failure".to_owned()));

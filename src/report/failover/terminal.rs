@@ -5,8 +5,11 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::tables::{self, TextTable};
-use super::{method, notes, replay_command, second_copy_note, set_options, summary};
-use crate::record::failover::{FailoverFindings, FailureFinding, RemedyFinding};
+use super::{
+    changes, method, notes, proposal, replay_command, second_copy_note, set_options, summary,
+};
+use crate::record::decision::Decision;
+use crate::record::failover::FailoverFindings;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::verdict::warning;
 use crate::report::format;
@@ -44,9 +47,8 @@ pub(crate) fn render_method(findings: &FailoverFindings, caveats: &[String]) -> 
     )
 }
 
-/// Renders what fits on a screen: the conclusions, the worst failures, and the best remedy for each
-/// kind of failure.
-pub(crate) fn render_brief(findings: &FailoverFindings) -> String {
+/// Renders what fits on a screen: the conclusions, the worst failures, and any proposal.
+pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
     const COLUMNS: [&str; 6] =
         ["failure", "undelivered", "late", "service", "targets", tables::WORST_TARGET];
     let mut text = render_conclusions(findings);
@@ -60,18 +62,6 @@ pub(crate) fn render_brief(findings: &FailoverFindings) -> String {
     table.rows.drain(failures.min(BRIEF_ROWS)..failures);
     text += &render(table);
     text.push('\n');
-    let with_remedies =
-        findings.main().failures.iter().filter_map(|it| Some((it, it.remedies.as_ref()?.first()?)));
-    let helps = |(failure, remedy): &(&FailureFinding, &RemedyFinding)| {
-        let [before, after] = [&failure.impact, &remedy.impact];
-        after.harmed_faxes() < before.harmed_faxes() / 2.0
-            || after.verdict().map(TargetVerdict::rank) > before.verdict().map(TargetVerdict::rank)
-    };
-    for (failure, remedy) in with_remedies.filter(helps).take(3) {
-        let (name, verdict) = (failure.name(), tables::verdict(&remedy.impact));
-        let _ =
-            writeln!(text, "Best remedy for {name}: {} (targets: {verdict}).", remedy.description);
-    }
     if let Some(year) = &findings.year {
         let _ = writeln!(
             text,
@@ -85,12 +75,17 @@ pub(crate) fn render_brief(findings: &FailoverFindings) -> String {
         1 => "1 more row, ".to_owned(),
         count => format!("{count} more rows, "),
     };
-    text + &format!("`--all` shows {omitted}more columns and the options of each remedy.\n")
+    text + &format!("`--all` shows {omitted}more columns and the effect of single remedies.\n")
+        + &render_proposal(findings, decision)
 }
 
 /// Renders the conclusions, the failures by policy, the ranking and the remedies. `file` is the
 /// path of the scenario, for commands.
-pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
+pub(crate) fn render_text(
+    findings: &FailoverFindings,
+    decision: Option<&Decision>,
+    file: &str,
+) -> String {
     let (mut text, main) = (render_conclusions(findings), findings.main());
     if let Some(matrix) = tables::matrix(findings) {
         let (caption, policy) = (tables::MATRIX_CAPTION, format::policy_name(main.policy));
@@ -101,12 +96,15 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
     for note in notes(findings) {
         let _ = writeln!(text, "{note}");
     }
+    if main.failures.iter().any(|failure| failure.remedies.iter().flatten().next().is_some()) {
+        let _ = writeln!(text, "{}", tables::REMEDY_CAPTION);
+    }
     for failure in &main.failures {
         let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
             continue;
         };
         let _ = writeln!(text, "\n{BOLD}Remedies for {}{BOLD:#}", failure.name());
-        text += &render(tables::remedies(findings, failure, remedies));
+        text += &render(tables::remedies(findings, failure, remedies, decision));
         for remedy in remedies {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));
         }
@@ -122,7 +120,42 @@ pub(crate) fn render_text(findings: &FailoverFindings, file: &str) -> String {
         let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());
         let _ = writeln!(text, "  {command}");
     }
-    text
+    text + &render_proposal(findings, decision)
+}
+
+/// Renders the proposal, or says how to get one. It comes last, so that it stays on the screen.
+fn render_proposal(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
+    let Some(decision @ Decision { proposal, file, .. }) = decision else {
+        let is_missed = findings.main().verdict() == Some(TargetVerdict::No);
+        return if is_missed {
+            "`--propose FILE` searches for the cheapest changes that meet the targets.\n"
+        } else {
+            ""
+        }
+        .to_owned();
+    };
+    let mut text = format!("\n{BOLD}{}.{BOLD:#}\n", proposal::heading(findings, proposal));
+    for (number, change) in (1..).zip(&proposal.changes) {
+        let item = format!(
+            "{number:2}. {}\n    {}",
+            changes::describe(change),
+            changes::describe_reason(change)
+        );
+        let _ = writeln!(text, "{}", item.trim_end());
+    }
+    let _ = writeln!(text, "\n{}", render(proposal::target_table(findings, proposal)));
+    let notes = [proposal::describe_cost(proposal), proposal::policy_note(proposal)];
+    for sentence in
+        proposal::remarks(findings, proposal).into_iter().chain(notes.into_iter().flatten())
+    {
+        let _ = writeln!(text, "{sentence}");
+    }
+    if proposal.changes.is_empty() {
+        return text + &format!("{file} has the site as it is.\n");
+    }
+    let check =
+        proposal::check_command(decision).map(|command| format!(" To check it:\n  {command}"));
+    text + &format!("The design is in {file}.{}\n", check.unwrap_or_default())
 }
 
 pub(super) fn render(TextTable { headings, mut rows }: TextTable) -> String {

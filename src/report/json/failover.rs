@@ -4,13 +4,15 @@ use serde_json::{Value as Json, json};
 
 use super::plan::{target_json, verdict_name, window_json};
 use super::{interval_json, pretty_print, round_portably, with_warnings};
+use crate::record::decision::Decision;
 use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     failure_name,
 };
 use crate::record::failure_changes::FileComparison;
 use crate::record::metrics::Better;
-use crate::report::failover::replay_command;
+use crate::record::proposal::{Change, Item};
+use crate::report::failover::{changes, proposal, replay_command};
 
 /// The name of the file that holds the JSON in a study's folder.
 pub(crate) const FILE: &str = "failover.json";
@@ -19,6 +21,7 @@ pub(crate) const FILE: &str = "failover.json";
 /// scenario, for commands.
 pub(crate) fn render(
     findings: &FailoverFindings,
+    decision: Option<&Decision>,
     comparisons: &[FileComparison<'_>],
     file: &str,
 ) -> String {
@@ -40,6 +43,9 @@ pub(crate) fn render(
     if let Some(year) = &findings.year {
         document["year"] = super::year::to_json(year);
     }
+    if let Some(decision) = decision {
+        document["proposal"] = proposal_json(findings, decision);
+    }
     if !comparisons.is_empty() {
         document["comparisons"] = comparisons.iter().map(comparison_json).collect();
     }
@@ -51,6 +57,44 @@ fn extend(object: &mut Json, more: Json) {
     if let (Json::Object(object), Json::Object(more)) = (object, more) {
         object.extend(more);
     }
+}
+
+fn proposal_json(findings: &FailoverFindings, decision: &Decision) -> Json {
+    let Decision { proposal, file, .. } = decision;
+    let prices = Item::WEIGHTS.map(|(item, _)| (item.noun(), proposal.prices.of(item)));
+    let mut object = json!({
+        "file": file,
+        "confirmed": proposal.outcome.is_some(),
+        "verdict": proposal.outcome.as_ref().and_then(PolicyFindings::verdict).map(verdict_name),
+        "summary": proposal::heading(findings, proposal),
+        "changes": proposal.changes.iter().map(change_json).collect::<Json>(),
+        "set": proposal.set,
+        "assumed_redundant": proposal.assumed_redundant(),
+        "cost": round_portably(proposal.cost()),
+        "prices": Json::from_iter(prices),
+        "given_prices": proposal.prices.given.iter().map(|item| item.noun()).collect::<Json>(),
+        "remarks": proposal::remarks(findings, proposal),
+        "policy_note": proposal::policy_note(proposal),
+        "command": proposal::check_command(decision),
+    });
+    if let Some(outcome) = &proposal.outcome {
+        object["rules"] = json!(outcome.policy);
+        object["baseline"] = impact_json(&outcome.baseline);
+        object["failures"] = outcome.failures.iter().map(finding_json).collect();
+    }
+    object
+}
+
+fn change_json(change: &Change) -> Json {
+    json!({
+        "kind": change.kind.category().1,
+        "description": changes::describe(change),
+        "keys": change.keys,
+        "cost": round_portably(change.cost),
+        "reason": changes::describe_reason(change),
+        "needed_for": change.reason.as_ref().map(|miss| &miss.failure),
+        "without": change.reason.as_ref().map(|miss| target_json(&miss.result)),
+    })
 }
 
 fn comparison_json(comparison: &FileComparison<'_>) -> Json {
@@ -87,7 +131,7 @@ fn policy_json(policy: &PolicyFindings, file: &str) -> Json {
     })
 }
 
-fn failure_json(failure: &FailureFinding, file: &str) -> Json {
+fn finding_json(failure: &FailureFinding) -> Json {
     let mut object = json!({
         "part": failure.name(),
         "parts": failure.parts,
@@ -95,6 +139,11 @@ fn failure_json(failure: &FailureFinding, file: &str) -> Json {
         "identical": failure.identical.iter().map(|parts| failure_name(parts)).collect::<Json>(),
     });
     extend(&mut object, impact_json(&failure.impact));
+    object
+}
+
+fn failure_json(failure: &FailureFinding, file: &str) -> Json {
+    let mut object = finding_json(failure);
     object["replay"] = json!(replay_command(file, failure));
     object["set"] = json!(failure.replay);
     object["remedies"] = failure.remedies.iter().flatten().map(remedy_json).collect();

@@ -43,9 +43,13 @@ pub(crate) fn plan_json(revision: u32, plan: &CapacityPlan) -> Json {
             object["remedy"]["needed"] = required_capacity_json(required);
             object["remedy"]["next"] = next_bottleneck.as_ref().map_or(Json::Null, bottleneck_json);
         }
-        if let Some(Remedy { together: Some(together), .. }) = &situation.remedy {
-            object["remedy"]["together"] =
-                json!({ "lines": together.lines, "channels": together.channels });
+        if let Some(Remedy { together, with_short_delays, .. }) = &situation.remedy {
+            for (name, sizes) in [("together", together), ("with_short_delays", with_short_delays)]
+            {
+                let Some(sizes) = sizes else { continue };
+                object["remedy"][name] =
+                    json!({ "lines": sizes.lines, "channels": sizes.channels });
+            }
         }
         object
     };

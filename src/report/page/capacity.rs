@@ -388,7 +388,7 @@ fn chart_of_target(plan: &CapacityPlan, first: &SituationResult) -> Markup {
                 }
             }
             path.you d=(format!("M{:.1} 30V156", x(plan.current))) {}
-            text.m.s x=(format!("{:.1}", x(plan.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (plan.current) @if plan.servers > 1 || plan.trunks.len() > 1 { " each" } }
+            text.m.s x=(format!("{:.1}", x(plan.current).clamp(LEFT + 30.0, RIGHT - 30.0))) y="24" { "you have " (plan.current) @if (plan.servers > 1 || plan.trunks.len() > 1) && plan.trunks.iter().all(|trunk| trunk.floor == 0) { " each" } }
         }
     }
 }

@@ -89,7 +89,7 @@ impl LoadBalancer {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::scenario) struct LoadBalancers {
     /// Each with the name of its hunt group.
-    all: Vec<(String, LoadBalancer)>,
+    pub(super) all: Vec<(String, LoadBalancer)>,
     /// The index in `all` for a client's name and 0, or for a traffic source's name and the
     /// one-based position in its `other-numbers`.
     by_number: BTreeMap<(String, usize), usize>,

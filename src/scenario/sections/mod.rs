@@ -10,6 +10,7 @@ mod batch_spacing;
 pub(super) mod custom_strategies;
 pub(super) mod day_variation;
 pub(super) mod defaults;
+pub(super) mod design;
 pub(super) mod disturbances;
 pub(super) mod documents;
 pub(super) mod drains;

@@ -85,6 +85,22 @@ impl Scenario {
         scenario
     }
 
+    /// Cuts the delays of clients, routes and load balancers that `keys` name to at most `limit`.
+    pub(crate) fn limit_delays(&mut self, keys: &[&str], limit: Span) {
+        let extensions = &mut self.settings.extensions;
+        let FailoverKeys { failover_time, reroute_time, .. } = &mut extensions.failover;
+        let balancers = extensions.load_balancers.all.iter_mut();
+        let checks =
+            balancers.map(|(_, balancer)| ("health-check-delay", &mut balancer.health_check_delay));
+        for (key, delay) in
+            checks.chain([("failover-time", failover_time), ("reroute-time", reroute_time)])
+        {
+            if keys.contains(&key) {
+                *delay = limit.min(*delay);
+            }
+        }
+    }
+
     pub(crate) fn is_ideal_pool(&self) -> bool {
         self.rules_of(self.rules).is_some_and(|rules| rules.are_ideal())
     }

@@ -3,6 +3,7 @@
 use super::batch_spacing::BatchSpacing;
 use super::custom_strategies::PolicyKeys;
 use super::day_variation::DayVariation;
+use super::design::{DESIGN_KEY, DesignKey};
 use super::disturbances::Disturbance;
 use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
 use super::drains::Drain;
@@ -38,10 +39,11 @@ use crate::scenario::syntax::section::section;
 use crate::units::{Date, Span, Time};
 
 /// Unlike the other top-level keys, these are also valid names for parts, as in earlier releases.
-pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 5] =
-    ["targets", "failover-time", "health-check", "reroute-time", ASSUME_REDUNDANT_KEY];
+pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 6] =
+    ["targets", "failover-time", "health-check", "reroute-time", ASSUME_REDUNDANT_KEY, DESIGN_KEY];
 
-type RedundancyTable = Extended<Extended<FailoverKeys, AssumedParts>, FailureDomains>;
+type RedundancyTable =
+    Extended<Extended<Extended<FailoverKeys, AssumedParts>, FailureDomains>, DesignKey>;
 pub(in crate::scenario) type RootTable =
     Extended<Extended<Extended<Scenario, FitWarnings>, TargetKeys>, RedundancyTable>;
 type ServerTable =

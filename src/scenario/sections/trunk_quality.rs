@@ -220,9 +220,9 @@ impl Scenario {
             if let Some(options) = self.redundancy_options(trunk) {
                 caveats.push(format!(
                     "Packet loss on trunk {} drops and lengthens calls. T.38 with redundancy avoids \
-                     most of that: try `--set {}`.",
+                     most of that: try `{}`.",
                     spec.name,
-                    options.join(" --set ")
+                    options.join("` and `")
                 ));
             }
             let limits = self.call_limits(trunk);

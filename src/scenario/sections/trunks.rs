@@ -184,7 +184,7 @@ fn check_trunk(
 }
 
 impl TrunkSpec {
-    fn is_used_by(&self, server: ServerId) -> bool {
+    pub(crate) fn is_used_by(&self, server: ServerId) -> bool {
         self.servers.as_ref().is_none_or(|servers| servers.iter().any(|it| it.id() == server))
     }
 

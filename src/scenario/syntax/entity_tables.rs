@@ -4,7 +4,7 @@ use super::error::SourceLocation;
 use super::groups;
 use super::kind::EntityKind;
 use super::names::declared_names;
-use super::tree::Value;
+use super::tree::{Node, Table, Value};
 use crate::scenario::LoadedScenario;
 use crate::scenario::sections::extensions::named_tables;
 
@@ -49,6 +49,64 @@ impl LoadedScenario {
         let table = root.table(section).and_then(|entities| entities.table(name));
         let entries = table.into_iter().flat_map(|table| &table.entries);
         entries.map(|entry| (entry.key.clone(), entry.node.to_toml())).collect()
+    }
+
+    /// Returns the option that adds `name` to `section` as a copy of `model`, without the keys
+    /// `omitted`.
+    pub(crate) fn copy_option(
+        &self,
+        section: &str,
+        model: &str,
+        name: &str,
+        omitted: &[&str],
+    ) -> String {
+        let keys = self.entity_keys(section, model).into_iter();
+        let keys = keys.filter(|(key, _)| !omitted.contains(&key.as_str()));
+        // Single quotes survive inside the double quotes that every shell accepts.
+        let keys: Vec<_> =
+            keys.map(|(key, value)| format!("{key}={}", value.replace('"', "'"))).collect();
+        format!("{section}.{name}={{{}}}", keys.join(","))
+    }
+
+    /// Returns the option that adds `name` to the list at `path`, which starts at the root. The
+    /// names of groups stay in the list.
+    pub(crate) fn append_option(&self, path: &str, name: &str) -> String {
+        let mut keys = path.split('.');
+        let list_key = keys.next_back().unwrap_or_default();
+        let list = keys.try_fold(self.root(), Table::table).and_then(|table| table.get(list_key));
+        let mut items = Vec::new();
+        if let Some(Value::List(nodes)) = list.map(|node| &node.value) {
+            items.extend(
+                nodes
+                    .iter()
+                    .filter(|node| node.location != SourceLocation::Default)
+                    .map(Node::to_toml),
+            );
+        } else {
+            items.extend(list.map(Node::to_toml));
+        }
+        items.push(format!("'{name}'"));
+        format!("{path}=[{}]", items.join(",").replace('"', "'"))
+    }
+
+    /// Returns the fewest tables of `section` in which a key must be set for the entities `names`.
+    pub(crate) fn tables_for(&self, section: &str, names: &[String]) -> Vec<String> {
+        let entities = self.root().table(section).map_or(&[][..], |entities| &entities.entries);
+        let mut tables = Vec::new();
+        for name in names {
+            let mut table = name;
+            if let Some(group) = groups::group_of(entities, name)
+                && entities.iter().all(|entity| entity.key != *name)
+                && (1..=groups::group_size(&group.node).unwrap_or(0))
+                    .all(|number| names.contains(&groups::member_name(&group.key, number)))
+            {
+                table = &group.key;
+            }
+            if !tables.contains(table) {
+                tables.push(table.clone());
+            }
+        }
+        tables
     }
 
     /// Returns `name`, with a number appended if an entity already has that name.

@@ -74,6 +74,17 @@ pub(super) fn section_of_member(root: &Table, name: &str) -> Option<&'static str
     GROUPABLE_KINDS.into_iter().find(has_member).map(EntityKind::key)
 }
 
+/// Returns the entities of `kind` that `name` stands for: the members of a group, or itself.
+pub(in crate::scenario) fn members(root: &Table, kind: EntityKind, name: &str) -> Vec<String> {
+    let entities = entries(root, kind);
+    let own = entities.iter().find(|entity| entity.key == name);
+    match own.and_then(|entity| group_size(&entity.node)) {
+        Some(count) => (1..=count).map(|number| member_name(name, number)).collect(),
+        None if own.is_some() || is_member(entities, name) => vec![name.to_owned()],
+        None => Vec::new(),
+    }
+}
+
 /// Returns whether `name` is a member of one of the groups in `entities`.
 pub(in crate::scenario) fn is_member(entities: &[Entry], name: &str) -> bool {
     group_of(entities, name).is_some()
@@ -285,7 +296,7 @@ fn expand_fault_or_drain(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
 }
 
 /// Returns the `count` of a table, if it is present and valid.
-fn group_size(node: &Node) -> Option<usize> {
+pub(super) fn group_size(node: &Node) -> Option<usize> {
     let Value::Table(table) = &node.value else { return None };
     match table.get(COUNT_KEY)?.value {
         Value::Integer(count @ 1..=MAX_MEMBERS) => Some(count as usize),

@@ -1,123 +1,204 @@
 //! Applies command-line overrides to the text of a scenario file in place, preserving its comments
 //! and layout.
 
-use std::ops::Range;
+use std::path::Path;
 
-use super::error::{ScenarioSource, SourceLocation};
-use super::tree::{self, Entry, Node, Table, Value};
-use crate::ordering::StableSort as _;
+use toml_edit::{DocumentMut, Item, TableLike};
 
-/// Returns the text of `source` with the command-line overrides written into it. `changed` is the
-/// TOML tree to which they have already been applied. Returns `None` if replacing or adding single
-/// values is not enough.
-pub(in crate::scenario) fn apply_overrides(
-    source: &ScenarioSource,
-    changed: &Table,
-) -> Option<String> {
-    let original = tree::parse(source).ok()?;
-    let mut edits = Vec::new();
-    collect_edits(&source.text, Some(&original), changed, &mut edits)?;
-    edits.stable_sort_by_key(|(range, _)| range.start);
-    let mut text = source.text.clone();
-    // Edit from the end of the text, so that the earlier byte ranges stay valid.
-    for (range, replacement) in edits.into_iter().rev() {
-        text.replace_range(range, &replacement);
+use super::error::{ScenarioError, SourceLocation};
+use super::kind::EntityKind;
+use super::tree::{Entry, Node, Table, Value};
+use crate::scenario::sections::policy_names::PATENT;
+use crate::scenario::{LoadedScenario, Overrides, parse};
+
+impl LoadedScenario {
+    /// Returns [`Self::text`] with the overrides written into it.
+    pub(crate) fn text_with_overrides(&self) -> String {
+        with_line_endings_of(self.text(), &self.edit(self.text(), self.root()))
     }
-    Some(text)
-}
 
-/// A byte range and the text that replaces it.
-type Edit = (Range<usize>, String);
-
-/// Appends an edit for each override in `changed` and its nested tables. `original` is the same
-/// table as parsed from `text`, if it exists there. Returns `None` if an override cannot be applied
-/// in place.
-fn collect_edits(
-    text: &str,
-    original: Option<&Table>,
-    changed: &Table,
-    edits: &mut Vec<Edit>,
-) -> Option<()> {
-    for Entry { key, node, .. } in &changed.entries {
-        let existing = original.and_then(|original| original.entry(key));
-        if matches!(node.location, SourceLocation::SetOption(_) | SourceLocation::SeedOption) {
-            edits.push(match existing {
-                Some(existing) => (value_range(existing)?, node.to_toml()),
-                None => insert_key(text, original?, &format!("{key} = {}", node.to_toml()))?,
-            });
-            continue;
-        }
-        match (&node.value, existing.map(|existing| &existing.node.value)) {
-            (Value::Table(changed), Some(Value::Table(existing))) => {
-                collect_edits(text, Some(existing), changed, edits)?;
-            }
-            (Value::Table(changed), None) => collect_edits(text, None, changed, edits)?,
-            (Value::List(changed), Some(Value::List(existing))) => {
-                for (changed, existing) in changed.iter().zip(existing) {
-                    if let (Value::Table(changed), Value::Table(existing)) =
-                        (&changed.value, &existing.value)
-                    {
-                        collect_edits(text, Some(existing), changed, edits)?;
+    /// Returns the user's file with its overrides and the options `set` written into it, for another
+    /// folder. `way_back` leads from there to the folder of the original, and goes before each
+    /// relative path of a log or image.
+    pub(crate) fn changed_file(
+        &self,
+        set: &[String],
+        way_back: &Path,
+    ) -> Result<String, ScenarioError> {
+        let set = [&self.source.set_options, set].concat();
+        let changed = parse(&self.source.name, &self.source.text, &Overrides { seed: None, set })?;
+        let mut document = changed.edit(&self.source.text, &changed.root);
+        for (section, keys) in [("traffic", &["log", "xferfaxlog"][..]), ("pages", &["file"])] {
+            for table in
+                document.as_table_mut().get_mut(section).map(nested_tables).unwrap_or_default()
+            {
+                for (_, item) in table.iter_mut().filter(|(key, _)| keys.contains(&key.get())) {
+                    if let Some(paths) = item.as_value_mut() {
+                        prefix_paths(paths, way_back);
                     }
                 }
             }
-            _ => {}
         }
+        Ok(with_line_endings_of(&self.source.text, &document))
     }
-    Some(())
+
+    /// Writes the overrides in `root` into `text`. If that does not give this scenario, the file is
+    /// generated from `root`, without comments.
+    fn edit(&self, text: &str, root: &Table) -> DocumentMut {
+        // A new server would get default clients, and with them a part of the traffic.
+        for lists_clients in [false, true] {
+            let Ok(mut document) = text.parse::<DocumentMut>() else { break };
+            write_overrides(document.as_item_mut(), &with_needed_defaults(root, lists_clients));
+            let reloaded = parse(&self.source.name, &document.to_string(), &Overrides::default());
+            if reloaded.is_ok_and(|reloaded| reloaded.scenario == self.scenario) {
+                return document;
+            }
+        }
+        root.to_toml_file().parse().expect("a generated file is valid TOML")
+    }
 }
 
-/// Returns the byte range of an entry's value, or `None` if the value is not one contiguous piece
-/// of the file.
-fn value_range(Entry { location: key_location, node, .. }: &Entry) -> Option<Range<usize>> {
-    match (&node.location, key_location) {
-        // A table with a `[header]` has the same location as its key, and is excluded.
-        (SourceLocation::File(value), SourceLocation::File(key)) if value != key => {
-            Some(value.clone())
-        }
-        _ => None,
-    }
+fn with_line_endings_of(original: &str, document: &DocumentMut) -> String {
+    let text = document.to_string().replace("\r\n", "\n");
+    if original.contains("\r\n") { text.replace('\n', "\r\n") } else { text }
 }
 
-/// Returns the edit that adds `line`, a `key = value` pair, to a table: after the opening brace of
-/// an inline table, below the header of a regular table, or after the last top-level value for the
-/// root table.
-fn insert_key(text: &str, table: &Table, line: &str) -> Option<Edit> {
-    let SourceLocation::File(range) = &table.location else { return None };
-    if text[range.clone()].starts_with('{') {
-        let comma = if table.entries.is_empty() { "" } else { "," };
-        return Some((range.start + 1..range.start + 1, format!(" {line}{comma}")));
-    }
-    // The root table is the only one whose byte range is empty.
-    if range.is_empty() {
-        let value_ends = table.entries.iter().filter_map(value_range).map(|value| value.end);
-        let top_level_ends: Vec<_> =
-            value_ends.filter(|end| is_before_headers(table, *end)).collect();
-        let Some(last_value_end) = top_level_ends.into_iter().max() else {
-            return Some((0..0, format!("{line}\n")));
+/// Marks as overrides the default entities that the file must list. Defaults exist only while it
+/// has no entity of their kind.
+fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
+    let mut root = root.clone();
+    for kind in EntityKind::ALL {
+        let is_needed = root.get(kind.key()).is_some_and(has_override)
+            || lists_clients && kind == EntityKind::Terminal;
+        let Some(section) = root.existing_table_mut(kind.key()).filter(|_| is_needed) else {
+            continue;
         };
-        let line_end =
-            text[last_value_end..].find('\n').map_or(text.len(), |offset| last_value_end + offset);
-        return Some((line_end..line_end, format!("\n{line}")));
+        for entity in &mut section.entries {
+            if entity.node.location == SourceLocation::Default {
+                entity.node.location = SourceLocation::SetOption(0);
+            }
+        }
     }
-    let line_end = text[range.end..].find('\n').map_or(text.len(), |offset| range.end + offset);
-    Some((line_end..line_end, format!("\n{line}")))
+    // Unless a log names its clients, it gets default ones.
+    for traffic in root.tables_mut(EntityKind::Traffic.key()).filter(|_| lists_clients) {
+        let key = EntityKind::Terminal.key();
+        let clients = traffic.get(key).filter(|node| node.location == SourceLocation::Default);
+        if let Some(listed) =
+            clients.and_then(|node| Node::parse(&node.to_toml(), &SourceLocation::SetOption(0)))
+        {
+            traffic.set(key, listed);
+        }
+    }
+    root
 }
 
-/// Returns whether the byte `offset` precedes all table headers.
-fn is_before_headers(root: &Table, offset: usize) -> bool {
-    let entries_with_headers = root
-        .entries
-        .iter()
-        .filter(|entry| value_range(entry).is_none() || is_list_of_tables(&entry.node));
-    entries_with_headers
-        .into_iter()
-        .all(|entry| !matches!(&entry.location, SourceLocation::File(key) if key.start < offset))
+fn is_override(node: &Node) -> bool {
+    matches!(node.location, SourceLocation::SetOption(_) | SourceLocation::SeedOption)
 }
 
-/// Returns whether `node` is an array of tables.
-fn is_list_of_tables(node: &Node) -> bool {
-    matches!(&node.value, Value::List(nodes) if nodes.iter().any(|node| matches!(node.value, Value::Table(_))))
+fn has_override(node: &Node) -> bool {
+    is_override(node)
+        || match &node.value {
+            Value::Table(table) => table.entries.iter().any(|entry| has_override(&entry.node)),
+            Value::List(nodes) => nodes.iter().any(has_override),
+            _ => false,
+        }
+}
+
+/// Writes the overrides in `changed` into `parent`, which is the same table in the file.
+fn write_overrides(parent: &mut Item, changed: &Table) {
+    let has_header = parent.as_table().is_some_and(|table| !table.is_dotted());
+    let Some(table) = parent.as_table_like_mut() else { return };
+    let mut has_new_key = false;
+    for Entry { key, node, .. } in changed.entries.iter().filter(|entry| has_override(&entry.node))
+    {
+        let key = if key == "seed" && table.contains_key(PATENT) { PATENT } else { key };
+        match (table.get_mut(key), &node.value) {
+            (Some(item), Value::Table(inner)) if !is_override(node) => write_overrides(item, inner),
+            (Some(item), Value::List(nodes)) if !is_override(node) => {
+                for (index, node) in nodes.iter().enumerate() {
+                    if let (Some(item), Value::Table(inner)) = (item.get_mut(index), &node.value) {
+                        write_overrides(item, inner);
+                    }
+                }
+            }
+            (Some(Item::Value(value)), _) => replace(value, to_value(node)),
+            _ => {
+                table.insert(key, if has_header { to_item(node) } else { to_value(node).into() });
+                has_new_key = true;
+            }
+        }
+    }
+    if let Some(inline) = parent.as_inline_table_mut().filter(|_| has_new_key) {
+        // The space before the closing brace belongs to the value that was the last.
+        for (_, value) in inline.iter_mut() {
+            if value.decor().suffix().and_then(|suffix| suffix.as_str()) == Some(" ") {
+                value.decor_mut().clear();
+            }
+        }
+    }
+}
+
+/// Keeps the comments beside the old value, and those within a list that only grows.
+fn replace(value: &mut toml_edit::Value, mut new: toml_edit::Value) {
+    if let (Some(list), Some(longer)) = (value.as_array_mut(), new.as_array())
+        && list.len() < longer.len()
+        && list.iter().zip(longer).all(|(old, new)| old.is_str() && old.as_str() == new.as_str())
+    {
+        return list.extend(longer.iter().skip(list.len()).cloned());
+    }
+    *new.decor_mut() = value.decor().clone();
+    *value = new;
+}
+
+/// Leaves out the items that the loader has added to an overridden list.
+fn to_value(node: &Node) -> toml_edit::Value {
+    let mut node = node.clone();
+    if is_override(&node)
+        && let Value::List(items) = &mut node.value
+    {
+        items.retain(is_override);
+    }
+    node.to_toml().parse().expect("a node is formatted as valid TOML")
+}
+
+/// Gives each table a header. The keys that a member has inherited from its group are left out.
+fn to_item(node: &Node) -> Item {
+    let Value::Table(source) = &node.value else { return to_value(node).into() };
+    let mut table = toml_edit::Table::new();
+    table.set_implicit(!source.entries.is_empty());
+    for entry in &source.entries {
+        if !matches!(entry.location, SourceLocation::File(_)) {
+            table.insert(&entry.key, to_item(&entry.node));
+        }
+    }
+    table.into()
+}
+
+/// Returns the tables in a table or list.
+fn nested_tables(item: &mut Item) -> Vec<&mut dyn TableLike> {
+    match item {
+        Item::ArrayOfTables(tables) => tables.iter_mut().map(|table| table as _).collect(),
+        Item::Value(toml_edit::Value::Array(values)) => {
+            values.iter_mut().filter_map(|value| Some(value.as_inline_table_mut()? as _)).collect()
+        }
+        _ => {
+            let entries = item.as_table_like_mut().into_iter().flat_map(TableLike::iter_mut);
+            entries.filter_map(|(_, item)| item.as_table_like_mut()).collect()
+        }
+    }
+}
+
+/// Text with line breaks is no path, but the contents of a file.
+fn prefix_paths(value: &mut toml_edit::Value, folder: &Path) {
+    if let Some(list) = value.as_array_mut() {
+        list.iter_mut().for_each(|path| prefix_paths(path, folder));
+    } else if let Some(path) = value.as_str().filter(|path| !path.contains('\n')) {
+        let moved = folder.join(path).display().to_string().replace(std::path::MAIN_SEPARATOR, "/");
+        if moved != path {
+            replace(value, moved.into());
+        }
+    }
 }
 
 #[cfg(test)]
@@ -154,15 +235,32 @@ mod tests {
         );
         for line in [
             "\"1 h\" # short\nload = 1.5\n",
-            "[servers.fax] # one\nstorage = \"4 MiB\"\nlines = 4\n",
-            "other = { storage = \"8 MiB\", lines = 2 }",
-            "[[traffic]]\nredials = 1\nname",
+            "[servers.fax] # one\nlines = 4\nstorage = \"4 MiB\"\n",
+            "other = { lines = 2, storage = \"8 MiB\" }",
+            "\"20 /h\"\nredials = 1\n",
         ] {
             assert!(text.contains(line), "{line}\n\n{text}");
         }
-        // `remote` is a fax machine that exists by default and has no table in the text, so the
-        // whole file is regenerated.
-        let text = apply(OFFICE, &["remote.busy=0.2"]);
-        assert!(text.contains("busy = 0.2"), "{text}");
+    }
+
+    #[test]
+    fn any_overrides_keep_the_scenario_and_its_comments() {
+        const OPTIONS: [&str; 8] = [
+            "remote.busy=0.2",
+            "servers.spare={lines=3}",
+            "trunks.sip={channels=4}",
+            "fax-clients.number=other",
+            "fax.count=2",
+            "settings.hardened.ask-in-turn=true",
+            "assume-redundant=['other.storage']",
+            "faults=[{part='other',at='1 s'}]",
+        ];
+        for chosen in 0..1_u32 << OPTIONS.len() {
+            let indices = (0..OPTIONS.len()).filter(|index| chosen >> index & 1 == 1);
+            let set: Vec<_> = indices.map(|index| OPTIONS[index]).collect();
+            let text = apply(&OFFICE.replace('\n', "\r\n"), &set);
+            assert_eq!(text.matches('#').count(), 3, "{set:?}: {text}");
+            assert_eq!(text.matches('\n').count(), text.matches("\r\n").count());
+        }
     }
 }

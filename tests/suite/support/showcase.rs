@@ -20,7 +20,7 @@ pub(crate) fn publish(generated: &Path, committed: &str) {
         fs::create_dir_all(committed).expect("the folder can be created");
         for entry in fs::read_dir(generated).expect("the report folder is readable") {
             let name = entry.expect("the directory entry is readable").file_name();
-            if !name.to_string_lossy().starts_with("journal-") {
+            if !name.to_string_lossy().starts_with("journal-") && name != "design-runs.jsonl" {
                 fs::copy(generated.join(&name), committed.join(&name))
                     .expect("the file can be copied");
             }

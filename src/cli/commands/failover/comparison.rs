@@ -67,10 +67,14 @@ impl Failover {
                 ));
             }
         }
-        let is_written =
-            output::write_data(&dirs[last], &findings[last], &comparisons, &files[last].name)?;
+        let is_written = output::write_data(
+            &dirs[last],
+            (&findings[last], None),
+            &comparisons,
+            &files[last].name,
+        )?;
         screen::print(&output::render(
-            &findings[last],
+            (&findings[last], None),
             &comparisons,
             files[last].source().name,
             format,

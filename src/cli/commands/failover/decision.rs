@@ -1,45 +1,96 @@
-//! Runs the further analyses of the report: the capacity check and the search for joint changes.
+//! Runs the analyses that follow the ranking: the search for a design, and the capacity check.
 
+use super::proposed_files::ProposedFile;
+use super::search_runs::SearchRunner;
 use super::{AnalysisOptions, Failover};
-use crate::cli::exit::Failure;
-use crate::cli::options::compared_files::ComparedFile;
-use crate::cli::{interrupts, runner};
+use crate::cli::exit::{Failure, usage};
+use crate::cli::interrupts;
+use crate::cli::study::StudyDir;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, RunSpec, missing_targets, plan_capacity};
-use crate::experiment::cases::Outage;
+use crate::experiment::capacity::{CapacityRequest, missing_targets, plan_capacity};
+use crate::experiment::cases::{CaseRules, Outage};
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::failover::{FailoverDesign, FailoverRequest, find_changes};
+use crate::experiment::failover::proposal::propose;
+use crate::experiment::failover::{FailoverDesign, FailoverRequest};
 use crate::record::capacity::SituationKind;
 use crate::record::decision::{CapacityCheck, Decision};
 use crate::record::failover::FailoverFindings;
+use crate::record::proposal::Proposal;
 use crate::scenario::{LoadedScenario, display_policy_name};
+use crate::study_store::fingerprint::fingerprint;
+use crate::study_store::manifest::is_read_only;
+use crate::study_store::proposed_file::name_in_report;
+use crate::study_store::run_log::{self, RunLog};
 
 impl Failover {
+    /// Returns the files that get the proposal. `name` is that of the scenario.
+    pub(super) fn proposed_files(
+        &self,
+        name: &str,
+        rules: CaseRules,
+    ) -> Result<Vec<ProposedFile>, Failure> {
+        // New runs cannot be combined with those of an earlier model.
+        if rules != CaseRules::Current && self.propose.is_some() {
+            return Err(usage(
+                "the folder has runs of another model revision; for a proposal, simulate again with --force",
+            ));
+        }
+        let report = self
+            .report
+            .as_ref()
+            .filter(|folder| rules == CaseRules::Current && !is_read_only(folder));
+        let paths = self
+            .propose
+            .clone()
+            .into_iter()
+            .chain(report.map(|folder| folder.join(name_in_report(name))));
+        paths.map(|path| ProposedFile::new(path, &self.files[0])).collect()
+    }
+
+    /// Searches for a design, and writes it to `files`. After Ctrl-C, it is the best so far.
     pub(super) fn decide(
         &self,
-        request: &FailoverRequest<'_>,
-        file: &ComparedFile,
-        findings: &FailoverFindings,
+        (request, design): (&FailoverRequest<'_>, &FailoverDesign<'_>),
+        (site, findings): (&LoadedScenario, &FailoverFindings),
+        dir: &StudyDir,
+        files: &[ProposedFile],
     ) -> Result<Decision, Failure> {
-        let capacity = self.check_capacity(request, &file.loaded, findings)?;
-        let mut simulate = |design: &FailoverDesign<'_>, runs: &[(usize, u32)]| {
-            runner::run_parallel(
-                runs,
-                self.study.jobs,
-                "runs (changes)",
-                |&run, should_continue| {
-                    interrupts::finished(design.run(run, &mut || should_continue(())))
-                },
-            )
+        let mut log = RunLog::read(dir.path().join(run_log::DESIGN_FILE))?;
+        if matches!(dir, StudyDir::Temporary(_)) || is_read_only(dir.path()) {
+            log.path = None;
+        }
+        let mut runner = SearchRunner::new(log, &fingerprint(site, ""), self.study.jobs);
+        interrupts::allow_finishing();
+        let proposal = propose((request, design), self.replications, findings.main(), &mut runner)
+            .map_err(usage)?;
+        // The page gives one number of lines for each set of targets.
+        let is_sized = proposal.has_sizes()
+            && missing_targets(&site.scenario, &request.targets.claims).is_empty();
+        let capacity = if self.report.is_some() && !is_sized {
+            self.check_capacity(request, site, findings, &mut runner)?
+        } else {
+            None
         };
-        let joint = find_changes(request, self.replications, findings.main(), &mut simulate)?;
-        let (set, rules) = (joint.set.clone(), Vec::new());
-        let options = AnalysisOptions { set, rules, pairs: false, ..self.options.clone() };
-        Ok(Decision {
-            capacity,
-            joint,
-            command: self.command_line(&options, std::slice::from_ref(file)).line(),
-        })
+        runner.finish()?;
+        for file in files {
+            file.write(site, &proposal)?;
+        }
+        let (file, options) =
+            (files[0].path.display().to_string(), self.confirming_options(&proposal));
+        Ok(Decision { capacity, proposal, file, options })
+    }
+
+    /// Returns the options of this command that the proposed file does not hold.
+    fn confirming_options(&self, proposal: &Proposal) -> Option<Vec<String>> {
+        let mut options = AnalysisOptions {
+            set: Vec::new(),
+            rules: Vec::new(),
+            pairs: false,
+            ..self.options.clone()
+        };
+        options.parts.retain(|part| !proposal.assumed_redundant().contains(part));
+        (options.parts.is_empty() == self.options.parts.is_empty())
+            .then(|| self.option_words(&options).collect())
     }
 
     /// Answers as `faxsim plan` does for the first policy, without the scenario's own incidents.
@@ -50,6 +101,7 @@ impl Failover {
         analysis: &FailoverRequest<'_>,
         loaded: &LoadedScenario,
         findings: &FailoverFindings,
+        runner: &mut SearchRunner,
     ) -> Result<Option<CapacityCheck>, Failure> {
         let mut set = Outage::of_nothing(findings.measured).replacing_options(&loaded.scenario);
         set.push(format!("rules={}", display_policy_name(findings.main().policy)));
@@ -70,17 +122,7 @@ impl Failover {
         );
         let Ok(request) = request else { return Ok(None) };
         let request = CapacityRequest { wants_curves: false, wants_headroom: false, ..request };
-        let mut simulate = |_: &str, runs: &[RunSpec<'_>]| {
-            runner::run_parallel(
-                runs,
-                self.study.jobs,
-                "runs (capacity)",
-                |run, should_continue| {
-                    interrupts::finished(run.simulate(&mut || should_continue(())))
-                },
-            )
-        };
-        let plan = plan_capacity(&request, &mut simulate)?;
+        let Ok(plan) = plan_capacity(&request, runner) else { return Ok(None) };
         let assessment = &plan.situations[0].at_current_capacity;
         // Near a limit, other runs may decide otherwise. The verdict of the analysis stands.
         let own = assessment

@@ -1,9 +1,11 @@
-//! `faxsim failover`: fails each part in turn, ranks the failures, and simulates remedies.
+//! `faxsim failover`: fails each part in turn, ranks the failures, and proposes changes.
 
 mod comparison;
 mod decision;
 mod output;
+mod proposed_files;
 mod runs;
+mod search_runs;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -37,17 +39,19 @@ use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
+use crate::study_store::proposed_file::name_in_report;
 use crate::study_store::shard::Shard;
 use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
+  faxsim failover office.toml --propose better.toml
   faxsim failover old.toml new.toml
   faxsim failover office.toml --at 14:00 --for \"4 h\" --target \"recovery_time < 1 h\"
   faxsim failover office.toml --part server1 --part sip --pairs
   faxsim failover office.toml --policy conventional,patent,hardened
   faxsim failover office.toml --pairs --out study --shard 0/4   # then faxsim merge study";
 
-/// Fail each part in turn: find single points of failure, rank the harm, and try remedies
+/// Fail each part in turn: find single points of failure, rank the harm, and propose changes
 ///
 /// Fails each server, disk, modem, trunk, LAN, bridge, shared queue and failure domain (N-1 analysis), and compares the
 /// runs with the same traffic without the failure. Identical parts are tried once. The scenario's own faults, drains and
@@ -65,8 +69,12 @@ pub(in crate::cli) struct Failover {
     replications: Option<u32>,
     #[command(flatten)]
     study: StudyArguments,
-    /// Like --out, and also write index.html: one page with the capacity, the changes that make the targets hold, and
-    /// the assumptions
+    /// Search for the cheapest changes with which the targets hold, and write your scenario with them to this file. Its
+    /// table `[design]` says what may change, and at which prices
+    #[arg(long, value_name = "FILE", conflicts_with = "shard")]
+    propose: Option<PathBuf>,
+    /// Like --out and --propose DIR/proposed.toml, and also write index.html: one page with the changes, their reasons
+    /// and the assumptions
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     /// Open the report in your browser
@@ -152,6 +160,7 @@ impl Failover {
             replications: entry.replications,
             study: StudyArguments { jobs: None, out: Some(folder.to_owned()), force: false },
             report: has_report.then(|| folder.to_owned()),
+            propose: None,
             open: false,
             shard: None,
             json: false,
@@ -163,6 +172,9 @@ impl Failover {
     /// If `is_merge` is set, the runs that shards make must exist already.
     fn execute(&self, format: OutputFormat, is_merge: bool) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
+        if self.propose.is_some() && self.files.len() > 1 {
+            return Err(usage("--propose changes one scenario; name only that file"));
+        }
         let files = ComparedFile::load_all(&self.files, &self.options.set)?;
         let policies: Vec<_> =
             self.options.rules.iter().map(|name| vec![format!("rules={name}")]).collect();
@@ -207,31 +219,49 @@ impl Failover {
         if let Some(shard) = self.shard {
             return self.run_shard(shard, &[(&design, &dir)]).map(|()| None);
         }
+        let proposed_files = self.proposed_files(name, request.targets.rules)?;
         let mut findings = self.findings(&design, &dir, is_merge)?;
         findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
-        let is_written = output::write_data(&dir, &findings, &[], name)?;
-        screen::print(&output::render(
-            &findings,
+        let mut decision = None;
+        if !proposed_files.is_empty() && findings.revision == REVISION {
+            decision = Some(self.decide(
+                (&request, &design),
+                (loaded, &findings),
+                &dir,
+                &proposed_files,
+            )?);
+        }
+        let text = output::render(
+            (&findings, decision.as_ref()),
             &[],
             source.name,
             format,
             screen::is_brief(self.all),
-        ))?;
+        );
+        if let Some(decision) = decision.as_mut().filter(|_| self.report.is_some()) {
+            name_in_report(name).clone_into(&mut decision.file);
+        }
+        let is_written = output::write_data(&dir, (&findings, decision.as_ref()), &[], name)?;
+        screen::print(&text)?;
         if let Some(folder) = self.report.as_ref().filter(|_| is_written) {
-            // New runs cannot be combined with those of an earlier model.
-            let decision = (findings.revision == REVISION)
-                .then(|| self.decide(&request, file, &findings))
-                .transpose()?;
+            let changed = loaded
+                .with_overrides(decision.as_ref().map_or(&[], |decision| &decision.proposal.set))?;
+            let sites = [&design.baseline(), &changed.scenario];
             output::write_page(
                 folder,
-                page::failover::files(
-                    &findings,
-                    decision.as_ref(),
-                    &design.baseline(),
-                    name,
-                    &command,
-                ),
+                page::failover::files(&findings, decision.as_ref(), sites, name, &command),
             )?;
+        }
+        if runner::is_interrupted() {
+            return Err(Failure::interrupted_with(match &dir {
+                StudyDir::Persistent(folder, ..) => format!(
+                    "the runs are saved in {}; run the same command to resume",
+                    folder.display()
+                ),
+                StudyDir::Temporary(_) => {
+                    "no runs were saved; use --out to make a search resumable".to_owned()
+                }
+            }));
         }
         Ok(Some(findings))
     }
@@ -320,19 +350,24 @@ impl Failover {
 
     /// Returns the command line with only the options that define the results.
     fn command_line(&self, options: &AnalysisOptions, files: &[ComparedFile]) -> Command {
-        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = options;
         let words = std::iter::once("failover".to_owned())
             .chain(files.iter().map(|file| file.name.clone()));
-        let words = words
-            .chain(option_args("--at", at))
+        Command::new(
+            words.chain(self.option_words(options)),
+            files.last().map(|file| fingerprint(&file.loaded, "")),
+        )
+    }
+
+    fn option_words(&self, options: &AnalysisOptions) -> impl Iterator<Item = String> {
+        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = options;
+        option_args("--at", at)
             .chain(option_args("--for", duration))
             .chain(option_args("--part", parts))
             .chain(pairs.then(|| "--pairs".to_owned()))
             .chain(option_args("--rules", (!rules.is_empty()).then(|| rules.join(","))))
             .chain(option_args("--target", targets))
             .chain(option_args("--set", set))
-            .chain(option_args("--replications", self.replications));
-        Command::new(words, files.last().map(|file| fingerprint(&file.loaded, "")))
+            .chain(option_args("--replications", self.replications))
     }
 }
 

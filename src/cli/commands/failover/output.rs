@@ -8,6 +8,7 @@ use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
 use crate::cli::study::StudyDir;
+use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
 use crate::record::failure_changes::FileComparison;
 use crate::report::failover::render_method;
@@ -18,14 +19,14 @@ use crate::study_store::ownership::check_replaceable;
 
 /// Formats the findings for standard output. `file` is the path of the scenario.
 pub(super) fn render(
-    findings: &FailoverFindings,
+    (findings, decision): (&FailoverFindings, Option<&Decision>),
     comparisons: &[FileComparison<'_>],
     file: &str,
     format: OutputFormat,
     is_brief: bool,
 ) -> String {
     match format {
-        OutputFormat::Json => json::failover::render(findings, comparisons, file),
+        OutputFormat::Json => json::failover::render(findings, decision, comparisons, file),
         OutputFormat::Csv => {
             let mut bytes = Vec::new();
             csv::failures(findings, &mut bytes).expect("writing to memory succeeds");
@@ -40,7 +41,11 @@ pub(super) fn render(
         OutputFormat::Table => {
             let mut findings = findings.clone();
             scenario_notes::remove_printed(&mut findings.caveats);
-            if is_brief { render_brief(&findings) } else { render_text(&findings, file) }
+            if is_brief {
+                render_brief(&findings, decision)
+            } else {
+                render_text(&findings, decision, file)
+            }
         }
     }
 }
@@ -49,7 +54,7 @@ pub(super) fn render(
 /// folder's copy of the scenario.
 pub(super) fn write_data(
     dir: &StudyDir,
-    findings: &FailoverFindings,
+    (findings, decision): (&FailoverFindings, Option<&Decision>),
     comparisons: &[FileComparison<'_>],
     file: &str,
 ) -> Result<bool, Failure> {
@@ -64,7 +69,7 @@ pub(super) fn write_data(
     check_replaceable(folder, [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE])?;
     write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
     write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
-    let json = json::failover::render(findings, comparisons, file);
+    let json = json::failover::render(findings, decision, comparisons, file);
     write_atomically(&folder.join(json::failover::FILE), |out| out.write_all(json.as_bytes()))?;
     Ok(true)
 }

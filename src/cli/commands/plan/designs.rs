@@ -28,7 +28,7 @@ impl Plan {
         loaded: &LoadedScenario,
         mut axes: Vec<Axis>,
     ) -> Result<(), Failure> {
-        let prices = self.prices.parse_equipment_prices()?;
+        let prices = self.prices.parse_equipment_prices(&loaded.design)?;
         axes.iter_mut().for_each(sort_numbers);
         check_axes(&axes)?;
         let command = self.report_command(loaded);

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::study::{StudyArguments, note_earlier_revision};
 use crate::cli::{interrupts, runner};
-use crate::experiment::capacity::{PlanRuns, RunObservation, RunSpec};
+use crate::experiment::capacity::{PlanRuns, RunObservation, RunSpec, StoredObservation};
 use crate::experiment::cases::CaseRules;
 use crate::experiment::evaluation::RunSource;
 use crate::record::revision::REVISION;
@@ -36,12 +36,17 @@ impl Executor {
         let mut simulate = || interrupts::finished(run.simulate(should_continue));
         let Some((_, log)) = &self.log else { return simulate().map(Ok) };
         let key = run_log::key_of(REVISION, run);
-        if let Some(stored) = log.lock().ok()?.get(&key) {
-            return Some(Ok(stored));
+        if let Some(stored) = log.lock().ok()?.get::<StoredObservation>(&key) {
+            return Some(Ok((&stored).into()));
         }
         let observation = simulate()?;
         let _deferral = interrupts::defer_exit();
-        Some(log.lock().ok()?.append(key, &observation).map(|()| observation))
+        Some(
+            log.lock()
+                .ok()?
+                .append(key, &StoredObservation::from(&observation))
+                .map(|()| observation),
+        )
     }
 
     fn resume_hint(&self) -> String {
@@ -105,7 +110,8 @@ impl SavedRuns<'_> {
     const REVISION: u32 = 5;
 
     fn get(&self, run: &RunSpec<'_>) -> Option<RunObservation> {
-        self.0.get(&run_log::key_of(Self::REVISION, run))
+        let stored: StoredObservation = self.0.get(&run_log::key_of(Self::REVISION, run))?;
+        Some((&stored).into())
     }
 }
 

@@ -6,15 +6,12 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
 use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
-use crate::scenario::Axis;
+use crate::scenario::{Axis, DesignOptions, MAX_PRICE};
 use crate::units::Span;
 
 /// Explains the syntax of `--line-cost`.
 const PRICE_HINT: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \
                        \"25 per 22 h\" if the scenario covers the busy hour, or \"25 per 22 d\" if it covers whole days";
-
-/// The highest price of an item, which keeps all sums finite.
-const MAX_PRICE: f64 = 1e15;
 
 #[derive(Debug, Args)]
 #[expect(clippy::struct_field_names, reason = "the fields name the options")]
@@ -55,8 +52,11 @@ impl PriceOptions {
             .chain(option_args("--lost-fax-cost", self.lost_fax_cost))
     }
 
-    /// Parses the prices for a search among designs, if any were given.
-    pub(super) fn parse_equipment_prices(&self) -> Result<Option<EquipmentPrices>, Failure> {
+    /// Parses the prices for a search among designs, if any were given. Each replaces that in `file`.
+    pub(super) fn parse_equipment_prices(
+        &self,
+        file: &DesignOptions,
+    ) -> Result<Option<EquipmentPrices>, Failure> {
         if self.lost_fax_cost.is_some() {
             return Err(usage(
                 "--lost-fax-cost works with at most one --choose; to find the cheapest design that meets \
@@ -76,11 +76,26 @@ impl PriceOptions {
             })
         };
         let prices = EquipmentPrices {
-            server: self.server_cost.as_ref().map(|text| parse("server", text)).transpose()?,
-            line: self.line_cost.as_ref().map(|text| parse("line", text)).transpose()?,
-            channel: self.channel_cost.as_ref().map(|text| parse("channel", text)).transpose()?,
+            server: self
+                .server_cost
+                .as_ref()
+                .map(|text| parse("server", text))
+                .transpose()?
+                .or(file.server_cost),
+            line: self
+                .line_cost
+                .as_ref()
+                .map(|text| parse("line", text))
+                .transpose()?
+                .or(file.line_cost),
+            channel: self
+                .channel_cost
+                .as_ref()
+                .map(|text| parse("channel", text))
+                .transpose()?
+                .or(file.channel_cost),
         };
-        Ok(self.are_given().then_some(prices))
+        Ok(prices.server.or(prices.line).or(prices.channel).and(Some(prices)))
     }
 
     /// Parses and validates the prices, if any were given. `axis` is the range of `--choose`. If

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::anchor;
-use crate::record::failover::{FailoverFindings, FailureFinding, is_above_zero};
+use crate::record::failover::{FailureFinding, PolicyFindings, is_above_zero};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
 use crate::report::failover::{describe_harm, tables};
@@ -15,11 +15,24 @@ const TITLE: &str = "Additional faxes undelivered / late if a part fails";
 struct HarmByPart<'a> {
     findings: BTreeMap<String, (usize, &'a FailureFinding)>,
     most_harmed: f64,
+    /// Whether the page has a chart for each failure.
+    has_charts: bool,
 }
 
-pub(super) fn draw(findings: &FailoverFindings, scenario: &Scenario) -> Diagram {
-    let mut harm = HarmByPart { findings: BTreeMap::new(), most_harmed: 1.0 };
-    let singles = findings.main().failures.iter().enumerate().filter(|(_, it)| !it.is_pair());
+/// The map of a changed site has the scale of the `original` one.
+pub(super) fn draw(
+    findings: &PolicyFindings,
+    original: Option<&PolicyFindings>,
+    scenario: &Scenario,
+) -> Diagram {
+    let earlier = original
+        .iter()
+        .flat_map(|original| &original.failures)
+        .filter(|failure| !failure.is_pair());
+    let most_harmed = earlier.map(|failure| failure.impact.harmed_faxes()).fold(1.0, f64::max);
+    let mut harm =
+        HarmByPart { findings: BTreeMap::new(), most_harmed, has_charts: original.is_none() };
+    let singles = findings.failures.iter().enumerate().filter(|(_, it)| !it.is_pair());
     for (rank, failure) in singles {
         harm.most_harmed = harm.most_harmed.max(failure.impact.harmed_faxes());
         harm.findings.extend(failure.all_names().map(|name| (name, (rank, failure))));
@@ -28,7 +41,7 @@ pub(super) fn draw(findings: &FailoverFindings, scenario: &Scenario) -> Diagram 
         LegendEntry::swatch("bad", "undelivered faxes"),
         LegendEntry::swatch("help", "late faxes or other harm"),
     ];
-    if findings.main().single_points().next().is_some() {
+    if findings.single_points().next().is_some() {
         legend.push(LegendEntry::cross("single point of failure"));
     }
     Diagram::new(
@@ -69,7 +82,7 @@ impl HarmByPart<'_> {
             shade: impact.is_harmful().then_some((colour, opacity)),
             is_outlined: impact.stops_service(),
             tooltip: Some(format!("{name}: {}", describe_harm(impact))),
-            anchor: Some(anchor(rank)),
+            anchor: self.has_charts.then(|| anchor(rank)),
         })
     }
 }

@@ -1,5 +1,5 @@
 //! The page of `faxsim failover`. Its first part is for a decision, and prints on two sheets: the
-//! changes to make, the site coloured by harm, the worst failures and the assumptions. The rest has
+//! changes to make, the site before and after, the worst failures and the assumptions. The rest has
 //! all failures, the remedies for single ones, and each failure's backlog over time.
 
 mod backlog;
@@ -8,13 +8,10 @@ mod summary;
 
 use maud::{Markup, PreEscaped, html};
 
-use super::{
-    collapsible, page_header, provenance, render_page_with_head, render_warning, status_icon,
-};
+use super::{collapsible, page_header, provenance, render_page_with_head, render_warning};
 use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::failure_changes::FileComparison;
-use crate::record::sizing::TargetVerdict;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::diagram::Diagram;
 use crate::report::failover::tables::{self, TextTable};
@@ -30,13 +27,17 @@ const STYLE: &str = include_str!("style.css");
 
 /// The name of the map's file. A study's charts start with a number.
 const MAP_NAME: &str = "00-network";
+const PROPOSED_MAP_NAME: &str = "00-proposed";
 
 /// The backlog of further failures is in a collapsed section.
 const MAX_OPEN_CHARTS: usize = 12;
 
 /// Returns the names of the charts of an analysis of `failures` failures, without the extension.
 pub(crate) fn chart_names(failures: usize) -> Vec<String> {
-    (0..failures).map(backlog::chart_name).chain([MAP_NAME.to_owned()]).collect()
+    (0..failures)
+        .map(backlog::chart_name)
+        .chain([MAP_NAME, PROPOSED_MAP_NAME].map(str::to_owned))
+        .collect()
 }
 
 /// Returns the name and contents of each file: the charts, and then the page. `file` is the name of
@@ -44,11 +45,13 @@ pub(crate) fn chart_names(failures: usize) -> Vec<String> {
 pub(crate) fn files(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
-    scenario: &Scenario,
+    [scenario, proposed]: [&Scenario; 2],
     file: &str,
     command: &Command,
 ) -> Vec<(String, String)> {
-    let (map, charts) = (map::draw(findings, scenario), backlog::charts(findings));
+    let (map, charts) = (map::draw(findings.main(), None, scenario), backlog::charts(findings));
+    let outcome = decision.and_then(|decision| decision.proposal.changed_outcome());
+    let proposed_map = outcome.map(|outcome| map::draw(outcome, Some(findings.main()), proposed));
     let title = if scenario.title.is_empty() { file } else { &scenario.title };
     let main = findings.main();
     let context = html! {
@@ -71,7 +74,7 @@ pub(crate) fn files(
         @if let Some(matrix) = tables::matrix(findings) {
             section { h2 { (tables::MATRIX_CAPTION) } (table(&matrix, &|_, name| html! { (name) })) }
         }
-        @for failure in &main.failures { (remedies(findings, failure)) }
+        @for failure in &main.failures { (remedies(findings, failure, decision)) }
         @if let Some(year) = &findings.year { (super::year::section(year)) }
         section {
             h2 { "Backlog over time" }
@@ -90,14 +93,16 @@ pub(crate) fn files(
         (page_header(&context, &headline, &sentences.join(" "), &[]))
         @if decision.is_none() { (render_warning(OTHER_MODEL)) }
         @for caveat in &findings.caveats { (render_warning(caveat)) }
-        div.overview {
-            div { (summary::changes(findings, decision)) }
-            div { section { figure {
-                h2 { "Where a failure hurts" }
-                p { "Each part shows the additional undelivered faxes, and then the late ones, if it fails. A stronger colour means more. A group shows its worst member." }
-                (map.to_html())
-                (svg::download_links(MAP_NAME, csv::FAILURES_FILE))
-            } } }
+        (summary::changes(findings, decision))
+        section.maps {
+            h2 { "Where a failure hurts" }
+            p { "Each part shows the additional undelivered faxes, and then the late ones, if it fails. A stronger colour means more. A group shows its worst member." }
+            div.grid.sites {
+                figure { h3 { "The site now" } (map.to_html()) (svg::download_links(MAP_NAME, csv::FAILURES_FILE)) }
+                @if let Some(map) = &proposed_map {
+                    figure { h3 { "With the changes" } (map.to_html()) (svg::download_links(PROPOSED_MAP_NAME, json::failover::FILE)) }
+                }
+            }
         }
         (summary::worst_failures(findings, decision))
         (summary::assumptions(findings, scenario))
@@ -107,6 +112,8 @@ pub(crate) fn files(
     let head = html! { style { (PreEscaped(STYLE)) } };
     let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
     let charts = charts.iter().map(|chart| (format!("{}.svg", chart.name), chart.to_svg()));
+    let charts =
+        charts.chain(proposed_map.map(|map| (format!("{PROPOSED_MAP_NAME}.svg"), map.svg)));
     charts.chain([(format!("{MAP_NAME}.svg"), map.svg), (super::FILE.to_owned(), page)]).collect()
 }
 
@@ -175,26 +182,28 @@ fn ranking(findings: &FailoverFindings) -> Markup {
     })
 }
 
-fn remedies(findings: &FailoverFindings, failure: &FailureFinding) -> Markup {
+fn remedies(
+    findings: &FailoverFindings,
+    failure: &FailureFinding,
+    decision: Option<&Decision>,
+) -> Markup {
     let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
         return html! {};
     };
-    let misses_targets = failure.impact.verdict() != Some(TargetVerdict::Yes);
     // The first row is the unchanged design.
     let first_cell = |row: usize, name: &str| {
-        let remedy = row.checked_sub(1).map(|index| &remedies[index]);
+        let remedy = row.checked_sub(1).and_then(|index| remedies.get(index));
         html! {
             (name)
             @if let Some(remedy) = remedy {
-                @if misses_targets && remedy.impact.verdict() == Some(TargetVerdict::Yes) { " " (status_icon(true)) }
                 code.pale { (text::set_options(&remedy.set)) }
             }
         }
     };
     html! { section {
         h2 { "Remedies for " (failure.name()) }
-        p { "Each changed design is compared with its own runs without the failure." }
-        (table(&tables::remedies(findings, failure, remedies), &first_cell))
+        p { (tables::REMEDY_CAPTION) " Each changed design is compared with its own runs without the failure." }
+        (table(&tables::remedies(findings, failure, remedies, decision), &first_cell))
         @if let Some(note) = text::second_copy_note(failure) { p.pale { (note) } }
     } }
 }

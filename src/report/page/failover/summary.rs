@@ -6,9 +6,11 @@ use maud::{Markup, html};
 use super::anchor;
 use crate::ordering::StableSort as _;
 use crate::record::decision::Decision;
-use crate::record::failover::{FailoverFindings, FailureFinding, Impact, is_above_zero};
+use crate::record::failover::{
+    FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
+};
 use crate::record::sizing::TargetVerdict;
-use crate::report::failover::{self as text, decision, tables};
+use crate::report::failover::{self as text, changes, decision, proposal, tables};
 use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::report::page::{collapsible, prose, status_icon};
@@ -19,30 +21,27 @@ const MAX_ROWS: usize = 10;
 
 pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
     let capacity = html! { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } };
-    let Some(Decision { joint, command, .. }) = decision else {
+    let Some(decision @ Decision { proposal, file, .. }) = decision else {
         return html! { section { (capacity) } };
     };
-    let (heading, remarks) = decision::describe_changes(findings, joint);
+    let remarks = proposal::remarks(findings, proposal);
     html! {
         section { (capacity) }
         section #changes {
-            h2 { (heading) }
-            @if !joint.changes.is_empty() {
-                ol.changes { @for change in &joint.changes { li {
-                    b { (decision::describe_change(change)) }
-                    @match &change.needed_for {
-                        Some(name) => { ", for the failure of " (name) }
-                        None => ", for the targets even without a failure",
-                    }
-                    code.pale { @for option in &change.set { span { (text::set_options(std::slice::from_ref(option))) } " " } }
-                } } }
+            h2 { (proposal::heading(findings, proposal)) }
+            @if !proposal.changes.is_empty() {
+                ol.changes { @for change in &proposal.changes {
+                    li { b { (changes::describe(change)) } " " span.reason { (changes::describe_reason(change)) } }
+                } }
             }
+            (super::table(&proposal::target_table(findings, proposal), &|_, target| html! { (target) }))
             @if !remarks.is_empty() { p.statement { (prose(&remarks.join(" "))) } }
-            @if !joint.changes.is_empty() {
-                p.pale { "The changes were simulated together. Cheaper ones may be enough." }
-                (collapsible("The command with all changes", "", &html! {
-                    pre { (command) }
-                }))
+            @if let Some(note) = proposal::policy_note(proposal) { p.statement { (prose(&note)) } }
+            @if let Some(cost) = proposal::describe_cost(proposal) {
+                p.pale { (prose(&cost)) " The changed scenario is " a href=(file) { (file) } "." }
+                @if let Some(command) = proposal::check_command(decision) {
+                    (collapsible("The command that checks it", "", &html! { pre { (command) } }))
+                }
             }
         }
     }
@@ -50,8 +49,9 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
 
 /// Renders the failures that stop service or miss a target, and then the most harmful others.
 pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
-    let changed =
-        decision.map(|it| &it.joint).filter(|it| !it.changes.is_empty()).map(|it| &it.outcome);
+    let changed = decision.and_then(|decision| decision.proposal.changed_outcome());
+    let assumed =
+        decision.map(|decision| decision.proposal.assumed_redundant()).unwrap_or_default();
     let all = &findings.main().failures;
     let urgency = |it: &FailureFinding| {
         (
@@ -69,11 +69,6 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
     let omitted = failures.split_off(failures.len().min(MAX_ROWS));
     failures.stable_sort_by_key(|&(_, rank, it)| (urgency(it), rank));
     let omitted: usize = omitted.iter().map(|(.., it)| it.all_names().count()).sum();
-    let after_changes = |failure: &FailureFinding| {
-        let same =
-            changed?.failures.iter().find(|it| it.all_names().any(|name| name == failure.name()));
-        same.map(|it| &it.impact)
-    };
     html! { section {
         h2 { "The failures that matter most" }
         p {
@@ -91,16 +86,24 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
                 td.n data-label="late" { (tables::estimate(failure.impact.faxes.late)) }
                 td.n data-label="service" { (tables::service(&failure.impact)) }
                 td.n data-label="targets" { (verdict(&failure.impact)) }
-                @if changed.is_some() {
-                    td.n data-label="after the changes" { @match after_changes(failure) {
+                @if let Some(changed) = changed {
+                    td.n data-label="after the changes" { @match worst_of(failure, changed) {
                         Some(impact) => { (verdict(impact)) (remaining_loss(impact)) }
-                        None => (if failure.is_pair() { "not tried" } else { "part removed" }),
+                        None if failure.is_pair() => "not tried",
+                        None if assumed.contains(&failure.name()) => "assumed redundant",
+                        None => "part removed",
                     } }
                 }
             } } }
         }
         @if omitted > 0 { p.pale.notes { (pluralise(omitted as u64, "more failure is", "more failures are")) " not listed here." } }
     } }
+}
+
+/// Parts that were identical may differ in the `changed` site.
+fn worst_of<'c>(failure: &FailureFinding, changed: &'c PolicyFindings) -> Option<&'c Impact> {
+    let impacts = failure.all_names().filter_map(|name| changed.impact_of(&name));
+    impacts.min_by_key(|impact| impact.verdict().map(TargetVerdict::rank))
 }
 
 /// Mentions the faxes that stay undelivered although no target is missed.

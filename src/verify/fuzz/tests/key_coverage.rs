@@ -29,6 +29,7 @@ const EXEMPT: &[Exemption] = &[
     ("", "setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
     ("[study]", "", REPORTS),
+    ("[design]", "", "affects only the changes that are proposed"),
     ("[full]", "", REPORTS),
     ("[policies.NAME]", "", POLICY),
     ("[settings.choose]", "", POLICY),

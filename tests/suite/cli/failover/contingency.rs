@@ -176,8 +176,10 @@ fn printed_options_reproduce_each_remedy() {
         (&single_server, "fax,fax.storage"),
         (&bridged, "link,a"),
     ] {
-        let (dir, options) =
-            (TestDir::new(scenario), "--json|--replications|2|--for|20 min|--part");
+        let (dir, options) = (
+            TestDir::new(scenario),
+            "--set|design.policies=['hardened']|--json|--replications|2|--for|20 min|--part",
+        );
         let findings = failover(&dir, &format!("{options}|{parts}|--set|load=2")).json();
         for failure in failures(&findings) {
             for remedy in failure["remedies"].as_array().unwrap() {

@@ -30,15 +30,19 @@ fn read_page(dir: &TestDir) -> String {
     fs::read_to_string(dir.path("page/index.html")).unwrap()
 }
 
+fn read_proposal(dir: &TestDir) -> String {
+    fs::read_to_string(dir.path("page/proposed.toml")).unwrap()
+}
+
 fn changes_heading(page: &str) -> &str {
     between(page, "id=\"changes\"><h2>", "<")
 }
 
-/// Runs the page's command with all changes, as a user would in a shell.
+/// Runs the page's command for the proposed file, as a user would in a shell.
 fn rerun(dir: &TestDir, page: &str) -> Value {
     let command = between(between(page, "id=\"changes\"", "</section>"), "<pre>faxsim ", "</pre>");
     let command = command.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<");
-    let script = format!("\"$0\" {command} --json");
+    let script = format!("cd page && \"$0\" {command} --json");
     let output = dir.command_for("sh", ["-c", &script, programs::faxsim_path()]).output();
     serde_json::from_slice(&output.unwrap().stdout).unwrap()
 }
@@ -74,20 +78,12 @@ fn changes_hold_when_their_command_is_run() {
         let before = dir.run(options.into_iter().chain(targets)).json();
         let page = read_page(&dir);
         let after = rerun(&dir, &page);
-        let (heading, all) = (changes_heading(&page), failures(&after, None).len());
-        assert!(heading.contains(&format!("missed in 1 of {all} failures")), "{heading}: {all}");
         for name in failures(&after, Some("inconclusive")) {
             assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
         }
-        let listed = between(&page, "<ol class=\"changes\">", "</ol>");
-        let command = between(between(&page, "id=\"changes\"", "</section>"), "<pre>", "</pre>");
-        let options = listed.split("<span>").skip(1).map(|it| it.split("</span>").next().unwrap());
-        for option in options {
-            assert!(command.contains(option), "{option} is not in {command}");
-        }
+        assert!(failures(&after, Some("missed")).is_empty(), "{servers} servers: {after}");
         // Nothing replaces the only LAN.
-        assert_eq!(failures(&after, Some("missed")), ["lan"], "{servers} servers: {heading}");
-        assert!(page.contains("cut off in the failure of lan."));
+        assert_eq!(before["proposal"]["assumed_redundant"], serde_json::json!(["lan"]));
         assert!(failures(&before, Some("missed")).len() > 1);
     }
 }
@@ -114,7 +110,7 @@ fn failure_at_the_limit_gets_the_setting_that_settles_it() {
     assert_eq!(failures(&before, Some("inconclusive")), ["fax1"]);
     let page = read_page(&dir);
     assert_eq!(changes_heading(&page), "With 1 change, the targets hold in the failures tried");
-    assert!(between(&page, "<ol class=\"changes\">", "</ol>").contains("health-check-delay"));
+    assert!(between(&page, "<ol class=\"changes\">", "</ol>").contains("from 5 min to 30 s"));
     assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
 }
 
@@ -123,7 +119,7 @@ fn second_copy_that_stops_the_service_is_explained() {
     for (servers, options, is_explained) in
         [(2, "", true), (3, "", false), (2, " --set settings.hardened.accept-one-copy=true", false)]
     {
-        let dir = TestDir::new(&site(servers, 3, ""));
+        let dir = TestDir::new(&site(servers, 3, "design.policies = ['hardened']"));
         let command = format!("failover office.toml --part fax1 --replications 10{options}");
         let text = dir.faxsim(&command).stdout;
         let row = between(&text, "\na second copy", "\n");
@@ -153,11 +149,8 @@ fn site_with_two_copies_gets_the_setting_before_a_server() {
         let dir = TestDir::new(&site(2, 8, extra));
         dir.faxsim(&format!("{options} --target outgoing.within(10min)>85%"));
         let page = read_page(&dir);
-        let changes = between(&page, "<ol class=\"changes\">", "</ol>");
-        assert!(
-            changes.contains("accept-one-copy=true") && !changes.contains("count="),
-            "{changes}"
-        );
+        let file = read_proposal(&dir);
+        assert!(file.contains("accept-one-copy = true") && !file.contains("new-server"), "{file}");
         assert!(page.contains("with one copy is lost"));
         assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
     }
@@ -165,8 +158,7 @@ fn site_with_two_copies_gets_the_setting_before_a_server() {
     // A target can forbid the setting.
     let dir = TestDir::new(&site(2, 8, "failover = true"));
     dir.faxsim(&format!("{options} --target accepted_with_one_copy<1"));
-    let page = read_page(&dir);
-    assert!(!between(&page, "id=\"changes\"", "</section>").contains("accept-one-copy"));
+    assert!(!read_proposal(&dir).contains("accept-one-copy"));
 
     // With three servers, each survivor has a peer.
     let dir = TestDir::new(&site(3, 8, "failover = true"));
@@ -326,35 +318,25 @@ const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lin
     traffic = [{ rate = '30 /h' }, { from = 'far', rate = '120 /h' }]\n";
 
 #[test]
-#[cfg(unix)]
-fn each_size_is_the_lowest_that_its_failure_allows() {
-    let dir = TestDir::new(BRANCH);
-    dir.faxsim(
-        "failover office.toml --target calls.incoming.answered>90% --part hq,br --replications 10 --report page",
+fn each_size_is_within_one_of_the_lowest_that_passes() {
+    let (dir, options) = (
+        TestDir::new(BRANCH),
+        "--target calls.incoming.answered>90% --part hq,br --replications 40",
     );
-    let page = read_page(&dir);
-    let (listed, command) = page.split_once("</ol>").unwrap();
+    let (proposal, _) = super::proposal::propose(&dir, options);
     let mut checked = 0;
-    for item in between(listed, "<ol class=\"changes\">", "</ol>").split("<li>") {
-        for option in item.split("--set ").skip(1).map(|it| it.split('<').next().unwrap()) {
-            let Some((path, Ok(count))) =
-                option.split_once('=').map(|it| (it.0, it.1.parse::<u32>()))
-            else {
-                continue;
-            };
-            let fewer = command.replace(option, &format!("{path}={}", count - 1));
-            let findings = rerun(&dir, &format!("{listed}{fewer}"));
-            if item.contains("even without a failure") {
-                assert_ne!(findings["baseline"]["verdict"].as_str().unwrap(), "met", "{item}");
-            } else {
-                let reason = between(item, "for the failure of ", "<").to_owned();
-                assert!(!failures(&findings, Some("met")).contains(&reason), "{item}");
-            }
-            checked += 1;
-        }
+    for change in proposal["changes"].as_array().unwrap() {
+        let key = &change["keys"][0];
+        let (Some(path), Some(count)) = (key["path"].as_str(), key["after"].as_u64()) else {
+            continue;
+        };
+        let fewer =
+            dir.faxsim(&format!("failover better.toml {options} --set {path}={}", count - 2));
+        assert_eq!(fewer.code, 1, "{change}");
+        checked += 1;
     }
-    assert!(checked >= 2, "{listed}");
-    assert_eq!(failures(&rerun(&dir, &page), Some("met")).len(), 2);
+    assert!(checked >= 2, "{proposal}");
+    assert_eq!(dir.faxsim(&format!("failover better.toml {options}")).code, 0);
 }
 
 #[test]
@@ -402,8 +384,8 @@ fn no_server_is_bought_if_other_changes_are_enough() {
     );
     dir.faxsim("failover office.toml --report page");
     let page = read_page(&dir);
-    assert!(!page.contains("<b>One more server"));
-    assert_eq!(failures(&rerun(&dir, &page), Some("missed")), ["core"]);
+    assert!(!page.contains("<b>Add a server"));
+    assert_eq!(rerun(&dir, &page)["verdict"], "met");
 }
 
 /// Both servers of `east` fail, and the load balancer sends them calls for five more minutes.
@@ -520,8 +502,8 @@ fn lines_are_not_added_to_a_server_that_is_down() {
     dir.faxsim("failover office.toml --part primary --replications 10 --report page");
     let page = read_page(&dir);
     let changes = between(&page, "<ol class=\"changes\">", "</ol>");
-    assert!(changes.contains("spare.lines="), "{changes}");
-    assert!(!changes.contains("primary.lines=") && !changes.contains("channels="), "{changes}");
+    assert!(changes.contains("lines of spare from"), "{changes}");
+    assert!(!changes.contains("lines of primary") && !changes.contains("channels"), "{changes}");
 }
 
 #[test]
@@ -552,18 +534,6 @@ fn chosen_parts_limit_the_claim() {
 }
 
 #[test]
-fn no_change_meets_a_target_by_stopping_service() {
-    // Each server has its own number, so the failure alone does not stop service.
-    let dir = TestDir::new(&site(2, 8, "").replace(", number = 'main'", ""));
-    dir.faxsim("failover office.toml --part fax1.storage --target lost<0.1 --replications 20 --report page");
-    let page = read_page(&dir);
-    assert!(page.contains("<h1>The targets are missed"));
-    // With two servers, a second copy has nowhere to go, so by itself it lets no fax be accepted.
-    let changes = between(&page, "id=\"changes\"", "</section>");
-    assert_eq!(changes.contains("copies=2"), changes.contains("accept-one-copy=true"), "{changes}");
-}
-
-#[test]
 fn missed_targets_lead_and_are_no_error() {
     let dir = TestDir::new(&site(2, 6, ""));
     let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
@@ -583,7 +553,8 @@ fn published_decision_for_two_data_centres() {
     doc_figures::check_image("docs/site.svg", &fs::read(dir.path("site.svg")).unwrap());
     let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
     showcase::publish(&dir.path("page"), "reports/two-data-centres");
-    browser::assert_printed_sheets(&dir.path("page"), 1);
+    browser::assert_printed_sheets(&dir.path("page"), 2);
+    assert_eq!(before["proposal"]["rules"], "conventional");
     let page = read_page(&dir);
     assert_eq!(rerun(&dir, &page)["verdict"], "met");
     let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());

@@ -1,0 +1,50 @@
+//! The copies of the user's scenario that get the proposed changes.
+
+use std::path::{Path, PathBuf};
+
+use crate::cli::exit::{Failure, usage};
+use crate::cli::output::output_file::OutputFile;
+use crate::record::proposal::Proposal;
+use crate::scenario::LoadedScenario;
+use crate::study_store::proposed_file;
+
+pub(super) struct ProposedFile {
+    pub(super) path: PathBuf,
+    /// Leads from its folder to that of the scenario.
+    way_back: PathBuf,
+}
+
+impl ProposedFile {
+    /// Fails if `path` cannot be written, so that no search is wasted.
+    pub(super) fn new(path: PathBuf, scenario: &Path) -> Result<Self, Failure> {
+        let (folder, origin) = (real_folder(&path)?, real_folder(scenario)?);
+        if folder == origin && path.file_name() == scenario.file_name() {
+            return Err(usage(format_args!(
+                "{} is the scenario itself; choose another name for the proposal",
+                path.display()
+            )));
+        }
+        let file = Self { path, way_back: pathdiff::diff_paths(&origin, folder).unwrap_or(origin) };
+        file.stage()?;
+        Ok(file)
+    }
+
+    pub(super) fn write(&self, site: &LoadedScenario, proposal: &Proposal) -> Result<(), Failure> {
+        let text = site.changed_file(&proposal.set, &self.way_back)?;
+        let mut file = self.stage()?;
+        file.append(proposed_file::marked(&text, proposal.outcome.is_some()).as_bytes())?;
+        file.publish()
+    }
+
+    fn stage(&self) -> Result<OutputFile, Failure> {
+        OutputFile::create(&self.path, "an unedited proposal", &|_| {
+            proposed_file::is_unedited(&self.path)
+        })
+    }
+}
+
+/// Returns the folder of `file`, without symbolic links.
+fn real_folder(file: &Path) -> Result<PathBuf, Failure> {
+    let folder = Path::new(".").join(file.parent().unwrap_or(file));
+    folder.canonicalize().map_err(|error| Failure::writing(file, error))
+}

@@ -1,0 +1,365 @@
+//! The changes to the structure of a site, and the `--set` options that make them.
+
+use super::new_parts;
+use crate::experiment::failover::remedies::{self, FAILOVER, SERVICE_CHECK};
+use crate::experiment::formula::traffic_directions;
+use crate::ids::ServerId;
+use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
+use crate::record::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
+use crate::scenario::{LoadedScenario, Name, Scenario, display_policy_name};
+use crate::units::{Octets, Span};
+
+/// The values to which a delay can be cut, in seconds. A standby cannot start faster than the first.
+const DELAY_STEPS: [u64; 3] = [30, 10, 5];
+
+/// The size to which a small disk is enlarged.
+const LARGE_DISK: Octets = Octets::new(20 << 30);
+/// Larger disks than this do not fill up in an outage.
+const SMALL_DISK: Octets = Octets::new(512 << 20);
+
+/// Actions are applied in this order. It is also that of the effort, so the search tries first to do
+/// without the first.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Action {
+    Policy(&'static str),
+    ActiveStandby(String),
+    NewPart(Box<NewPart>),
+    /// Enlarges the disks of this size.
+    LargerDisks(Octets),
+    SpreadClients,
+    SharedNumber,
+    AllPeers,
+    SecondCopy,
+    AcceptOneCopy,
+    T38Redundancy(String),
+    Delay(Delay, Span),
+    Overflow(String),
+    ServiceCheck,
+    Failover,
+    /// A part, and its kind.
+    AssumeRedundant(String, &'static str),
+}
+
+/// The effect of an action on a given site.
+#[derive(Clone, Debug)]
+pub(super) struct Edit {
+    pub(super) kind: ChangeKind,
+    /// The paths start at the root.
+    pub(super) set: Vec<String>,
+}
+
+impl Edit {
+    /// Returns the cost without lines and channels.
+    pub(super) fn cost(&self, prices: &PriceList) -> f64 {
+        match &self.kind {
+            ChangeKind::NewPart(part) => prices.of(part.item),
+            ChangeKind::LargerDisks { servers, .. } => servers.len() as f64 * prices.of(Item::Disk),
+            _ => 0.0,
+        }
+    }
+}
+
+/// Returns the settings and wiring that cost nothing and seldom do harm. Some of them apply only once
+/// the site has another part.
+pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
+    let [longest, .., shortest] = DELAY_STEPS.map(Span::from_secs);
+    let mut actions = vec![
+        Action::SpreadClients,
+        Action::SharedNumber,
+        Action::AllPeers,
+        Action::AcceptOneCopy,
+        Action::ServiceCheck,
+        Action::Failover,
+        Action::Delay(Delay::ClientFailover, shortest),
+        Action::Delay(Delay::Rerouting, shortest),
+    ];
+    for (index, server) in scenario.servers.iter().enumerate() {
+        if scenario.standby(index.into()).is_some() {
+            actions.push(Action::ActiveStandby(server.name.clone()));
+            actions
+                .push(Action::Delay(Delay::Switchover { standby: server.name.clone() }, longest));
+        }
+    }
+    for (name, _) in scenario.load_balancers() {
+        actions.push(Action::Overflow(name.clone()));
+        actions.push(Action::Delay(Delay::HealthCheck { hunt_group: name.clone() }, shortest));
+    }
+    actions.extend(scenario.trunks.iter().map(|trunk| Action::T38Redundancy(trunk.name.clone())));
+    actions
+}
+
+/// Returns the action that enlarges the smallest disks, if they may fill up.
+pub(super) fn larger_disks(scenario: &Scenario) -> Option<Action> {
+    let smallest = scenario.servers.iter().map(|server| server.storage).min()?;
+    (smallest <= SMALL_DISK).then_some(Action::LargerDisks(smallest))
+}
+
+impl Action {
+    pub(super) const fn is_purchase(&self) -> bool {
+        matches!(self, Self::NewPart(_) | Self::LargerDisks(_))
+    }
+
+    /// Returns whether a free action can make a target fail, because it moves work or takes a risk.
+    pub(super) const fn can_harm(&self) -> bool {
+        matches!(
+            self,
+            Self::ActiveStandby(_)
+                | Self::SpreadClients
+                | Self::SharedNumber
+                | Self::AllPeers
+                | Self::AcceptOneCopy
+                | Self::ServiceCheck
+                | Self::Failover
+        )
+    }
+
+    /// Returns the less demanding forms of the action, the mildest first.
+    pub(super) fn milder_forms(&self) -> Vec<Self> {
+        let Self::Delay(delay, time) = self else { return Vec::new() };
+        let longer = DELAY_STEPS.into_iter().map(Span::from_secs).filter(|step| step > time);
+        longer.map(|step| Self::Delay(delay.clone(), step)).collect()
+    }
+
+    /// Returns `None` if the action does not apply to `site`, which has the `earlier` edits.
+    pub(super) fn edit(&self, site: &LoadedScenario, earlier: &[(Self, Edit)]) -> Option<Edit> {
+        let scenario = &site.scenario;
+        let has_peers = scenario.servers.len() > 1 && !scenario.is_ideal_pool();
+        let (kind, set) = match self {
+            &Self::Policy(to) => (
+                ChangeKind::Policy { from: scenario.rules, to },
+                vec![format!("rules={}", display_policy_name(to))],
+            ),
+            Self::ActiveStandby(server) => return activate_standby(site, server),
+            Self::NewPart(part) => return new_parts::add(site, part, earlier),
+            Self::LargerDisks(from) => return enlarge_disks(site, *from),
+            Self::SpreadClients => return spread_clients(site),
+            Self::AllPeers => return complete_peers(site),
+            Self::SharedNumber => return share_number(site),
+            Self::Delay(delay, time) => return shorten(scenario, delay, *time),
+            Self::SecondCopy
+                if has_peers
+                    && remedies::is_hardened(scenario)
+                    && scenario.rules_of(scenario.rules)?.assumptions().copies < 2 =>
+            {
+                // Otherwise a lone survivor would meet a target on lost faxes by accepting none.
+                (ChangeKind::SecondCopy, vec![TWO_COPIES.to_owned(), ACCEPT_ONE_COPY.to_owned()])
+            }
+            Self::AcceptOneCopy if remedies::requires_second_copy(scenario) => {
+                (ChangeKind::AcceptOneCopy, vec![ACCEPT_ONE_COPY.to_owned()])
+            }
+            Self::T38Redundancy(name) => {
+                let index = scenario.trunks.iter().position(|trunk| trunk.name == *name)?;
+                let set = scenario.redundancy_options(index.into())?;
+                (
+                    ChangeKind::T38Redundancy { trunk: name.clone() },
+                    set.iter().map(|option| format!("trunks.{option}")).collect(),
+                )
+            }
+            Self::Overflow(name)
+                if scenario
+                    .load_balancers()
+                    .iter()
+                    .any(|(group, balancer)| group == name && !balancer.overflow) =>
+            {
+                (
+                    ChangeKind::Overflow { hunt_group: name.clone() },
+                    vec![format!("hunt-groups.{name}.overflow=true")],
+                )
+            }
+            Self::ServiceCheck if has_peers && !scenario.has_service_check() => {
+                (ChangeKind::ServiceCheck, vec![SERVICE_CHECK.to_owned()])
+            }
+            Self::Failover if has_peers && !scenario.failover => {
+                (ChangeKind::Failover, vec![FAILOVER.to_owned()])
+            }
+            Self::AssumeRedundant(part, kind) if site.permits(part) => (
+                ChangeKind::Redundant { parts: vec![part.clone()], kind },
+                vec![site.append_option("assume-redundant", part)],
+            ),
+            _ => return None,
+        };
+        Some(Edit { kind, set })
+    }
+}
+
+pub(super) fn active_servers(scenario: &Scenario) -> Vec<ServerId> {
+    let all = (0..scenario.servers.len()).map(ServerId::from);
+    all.filter(|&server| scenario.standby(server).is_none()).collect()
+}
+
+pub(super) fn server_id(scenario: &Scenario, name: &str) -> Option<ServerId> {
+    scenario.servers.iter().position(|server| server.name == name).map(ServerId::from)
+}
+
+/// Formats `names` as a TOML list.
+pub(super) fn name_list(names: &[String]) -> String {
+    format!("['{}']", names.join("','"))
+}
+
+fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
+    let (path, from) = match delay {
+        Delay::Switchover { standby } => (
+            format!("servers.{standby}.switchover-time"),
+            scenario.standby(server_id(scenario, standby)?)?.switchover_time,
+        ),
+        Delay::HealthCheck { hunt_group } => {
+            let (_, balancer) =
+                scenario.load_balancers().iter().find(|(name, _)| name == hunt_group)?;
+            (format!("hunt-groups.{hunt_group}.health-check-delay"), balancer.health_check_delay)
+        }
+        Delay::Rerouting => ("reroute-time".to_owned(), scenario.reroute_time()?),
+        Delay::ClientFailover => ("failover-time".to_owned(), scenario.failover_time()),
+    };
+    // A smaller gain is not worth a change.
+    (from * 2 >= to * 3).then(|| Edit {
+        kind: ChangeKind::Delay { delay: delay.clone(), from, to },
+        set: vec![format!("{path}={to}")],
+    })
+}
+
+fn enlarge_disks(site: &LoadedScenario, from: Octets) -> Option<Edit> {
+    let small = site.scenario.servers.iter().filter(|server| server.storage == from);
+    let mut servers: Vec<_> = small.map(|server| server.name.clone()).collect();
+    servers.retain(|server| site.permits(&format!("servers.{server}.storage")));
+    let tables = site.tables_for("servers", &servers);
+    let set = tables.iter().map(|table| format!("servers.{table}.storage={LARGE_DISK}")).collect();
+    (!tables.is_empty())
+        .then_some(Edit { kind: ChangeKind::LargerDisks { servers, from, to: LARGE_DISK }, set })
+}
+
+fn activate_standby(site: &LoadedScenario, server: &str) -> Option<Edit> {
+    let role = site.scenario.standby(server_id(&site.scenario, server)?)?;
+    let mut set = vec![format!("servers.{server}.standby-for=[]")];
+    let hunt_groups = join_hunt_groups(site, server, &role.primaries, &mut set);
+    Some(Edit { kind: ChangeKind::ActiveStandby { server: server.to_owned(), hunt_groups }, set })
+}
+
+/// Adds the options with which `server` joins the hunt groups of `others`, and returns their names.
+pub(super) fn join_hunt_groups(
+    site: &LoadedScenario,
+    server: &str,
+    others: &[ServerId],
+    set: &mut Vec<String>,
+) -> Vec<String> {
+    let mut names = Vec::new();
+    for group in &site.scenario.hunt_groups {
+        let options = extend_hunt_group(site, &group.name, &[server.to_owned()]);
+        if group.servers.iter().any(|member| others.contains(&member.id()))
+            && options.iter().all(|option| site.permits(option))
+        {
+            set.extend(options);
+            names.push(group.name.clone());
+        }
+    }
+    names
+}
+
+/// New members get the lowest of any weights.
+fn extend_hunt_group(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
+    let mut set =
+        vec![site.append_option(&format!("hunt-groups.{group}.servers"), &servers.join("','"))];
+    let balancer = site.scenario.load_balancers().iter().find(|(name, _)| name == group);
+    if let Some(mut weights) = balancer.and_then(|(_, balancer)| balancer.weights.clone()) {
+        let lowest = weights.iter().copied().min().unwrap_or(1);
+        weights.resize(weights.len() + servers.len(), lowest);
+        set.push(format!("hunt-groups.{group}.weights={weights:?}"));
+    }
+    set
+}
+
+/// Lets every server answer every number. Existing hunt groups stay in use, with their delays.
+fn share_number(site: &LoadedScenario) -> Option<Edit> {
+    let (scenario, mut set, mut hunt_groups) = (&site.scenario, Vec::new(), Vec::new());
+    let servers: Vec<_> = active_servers(scenario)
+        .iter()
+        .map(|&server| scenario.server_name(server).to_owned())
+        .collect();
+    let [_, has_incoming] = traffic_directions(scenario);
+    if !has_incoming || servers.len() < 2 {
+        return None;
+    }
+    let mut direct: Vec<_> = scenario.terminals.iter().collect();
+    for group in &scenario.hunt_groups {
+        let members: Vec<_> = group.servers.iter().map(Name::id).collect();
+        direct.retain(|client| client.number.servers != members);
+        let mut missing = servers.clone();
+        missing
+            .retain(|server| server_id(scenario, server).is_none_or(|id| !members.contains(&id)));
+        let options = if missing.is_empty() {
+            Vec::new()
+        } else {
+            extend_hunt_group(site, &group.name, &missing)
+        };
+        if options.iter().all(|option| site.permits(option)) {
+            set.extend(options);
+            hunt_groups.push(group.name.clone());
+        }
+    }
+    let mut clients: Vec<_> = direct.iter().map(|client| client.name.clone()).collect();
+    clients.retain(|client| site.permits(&format!("terminals.{client}.number")));
+    let is_new = hunt_groups.is_empty() && !clients.is_empty();
+    if is_new {
+        let name = site.unused_name("shared-number");
+        set.push(format!("hunt-groups.{name}={{servers={}}}", name_list(&servers)));
+        hunt_groups.push(name);
+    }
+    for table in site.tables_for("terminals", &clients) {
+        set.push(format!("terminals.{table}.number='{}'", hunt_groups[0]));
+    }
+    (!set.is_empty()).then_some(Edit {
+        kind: ChangeKind::SharedNumber { hunt_groups, is_new, servers, clients },
+        set,
+    })
+}
+
+/// Clients and callers fail over only to the peers of their server.
+fn complete_peers(site: &LoadedScenario) -> Option<Edit> {
+    let (all, mut servers, mut set) = (&site.scenario.servers, Vec::new(), Vec::new());
+    for server in all {
+        let Some(listed) = server.peers.as_ref().filter(|peers| peers.len() + 1 < all.len()) else {
+            continue;
+        };
+        let mut peers: Vec<_> = listed.iter().map(ToString::to_string).collect();
+        for other in all {
+            if other.name != server.name && !peers.contains(&other.name) {
+                peers.push(other.name.clone());
+            }
+        }
+        set.push(format!("servers.{}.peers={}", server.name, name_list(&peers)));
+        servers.push(server.name.clone());
+    }
+    (!set.is_empty()).then_some(Edit { kind: ChangeKind::AllPeers { servers }, set })
+}
+
+/// Moves clients to the servers that have none, so that a crash holds up fewer faxes.
+fn spread_clients(site: &LoadedScenario) -> Option<Edit> {
+    let (scenario, mut set, mut moves) = (&site.scenario, Vec::new(), Vec::new());
+    let mut counts = vec![0; scenario.servers.len()];
+    for client in &scenario.terminals {
+        counts[client.servers[0].index()] += 1;
+    }
+    let mut unused = active_servers(scenario);
+    unused.retain(|server| counts[server.index()] == 0);
+    for client in scenario.terminals.iter().rev() {
+        let to = unused.iter().copied().min_by_key(|server| counts[server.index()])?;
+        let option = format!("terminals.{}.server='{}'", client.name, scenario.server_name(to));
+        if let [from] = client.servers[..]
+            && counts[from.index()] > counts[to.index()] + 1
+            && site.permits(&option)
+        {
+            counts[from.index()] -= 1;
+            counts[to.index()] += 1;
+            set.push(option);
+            if scenario.servers[to.index()].lan.id() != client.lan.id() {
+                // By default, a client is on the LAN of its server.
+                set.push(format!("terminals.{}.lan='{}'", client.name, client.lan));
+            }
+            moves.insert(
+                0,
+                [&client.name, scenario.server_name(from), scenario.server_name(to)]
+                    .map(str::to_owned),
+            );
+        }
+    }
+    (!set.is_empty()).then_some(Edit { kind: ChangeKind::MovedClients(moves), set })
+}

@@ -1,0 +1,267 @@
+//! A candidate design: the structure that some actions give the site, and its lines and channels.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::actions::{Action, Edit};
+use super::new_parts::server_without_trunk;
+use crate::experiment::failover::failures::{self, Failure};
+use crate::record::proposal::{ChangeKind, Item, PriceList};
+use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
+
+/// The user's site, without faults.
+pub(super) struct Site {
+    pub(super) loaded: LoadedScenario,
+    /// The parts to fail. If empty, all are tried.
+    pub(super) chosen_parts: Vec<String>,
+    /// The size below which no new server or trunk goes, if the targets ignore some of its calls.
+    pub(super) least_new_size: u32,
+}
+
+/// The site after some actions.
+pub(super) struct Structure {
+    /// Includes those that do not apply to this structure.
+    pub(super) actions: Vec<Action>,
+    pub(super) edits: Vec<(Action, Edit)>,
+    pub(super) loaded: LoadedScenario,
+    /// The failures to survive, in sets that are much alike.
+    pub(super) failures: Vec<Vec<Failure>>,
+    pub(super) groups: Vec<SizeGroup>,
+}
+
+/// Servers or trunks that are alike, and so get the same number of lines or channels.
+#[derive(Clone, Debug)]
+pub(super) struct SizeGroup {
+    pub(super) item: Item,
+    pub(super) parts: Vec<String>,
+    /// The number that each part has, which is 0 for a new one.
+    pub(super) owned: u32,
+    pub(super) least: u32,
+}
+
+impl Structure {
+    /// Skips the actions that do not apply, are not permitted or give no valid scenario.
+    pub(super) fn new(site: &Site, mut actions: Vec<Action>) -> Rc<Self> {
+        actions.sort_unstable();
+        actions.dedup();
+        let (mut loaded, mut edits) = (site.loaded.clone(), Vec::new());
+        for action in &actions {
+            let Some(mut edit) = action.edit(&loaded, &edits) else { continue };
+            // The search checks a policy itself, because it also tries one that is not permitted.
+            let is_permitted = matches!(action, Action::Policy(_))
+                || edit.set.iter().all(|option| site.loaded.permits(option));
+            if is_permitted && let Ok(changed) = loaded.with_overrides(&edit.set) {
+                if let ChangeKind::NewPart(part) = &mut edit.kind {
+                    part.has_clients =
+                        changed.scenario.terminals.len() > loaded.scenario.terminals.len();
+                }
+                loaded = changed;
+                edits.push((action.clone(), edit));
+            }
+        }
+        if let Some((server, _)) =
+            edits.iter().find(|(_, edit)| server_without_trunk(&loaded.scenario, edit).is_some())
+        {
+            actions.retain(|action| action != server);
+            return Self::new(site, actions);
+        }
+        let graph = NetworkGraph::approximate(&loaded);
+        let mut structure =
+            Self { actions, edits, loaded, failures: Vec::new(), groups: Vec::new() };
+        structure.list_failures(site, &graph);
+        structure.list_groups(site, &graph);
+        Rc::new(structure)
+    }
+
+    pub(super) fn applied(&self) -> Vec<Action> {
+        self.edits.iter().map(|(action, _)| action.clone()).collect()
+    }
+
+    /// Returns the cost without lines and channels.
+    pub(super) fn cost(&self, prices: &PriceList) -> f64 {
+        self.edits.iter().map(|(_, edit)| edit.cost(prices)).sum()
+    }
+
+    pub(super) fn failure(&self, name: &str) -> Option<&Failure> {
+        self.failures.iter().flatten().find(|failure| failure.names == [name])
+    }
+
+    /// Returns the failure `name` together with those that are much alike.
+    pub(super) fn failures_like(&self, name: &str) -> &[Failure] {
+        for alike in &self.failures {
+            if alike.iter().any(|failure| failure.names == [name]) {
+                return alike;
+            }
+        }
+        &[]
+    }
+
+    fn list_failures(&mut self, site: &Site, graph: &NetworkGraph) {
+        let (scenario, mut all) = (&self.loaded.scenario, Vec::new());
+        for name in &site.chosen_parts {
+            let Ok(parts) = self.loaded.parts_named(name) else { continue };
+            let failure = Failure::new(name.clone(), parts, scenario);
+            if !self.applied().contains(&Action::AssumeRedundant(name.clone(), failure.kind)) {
+                all.push(failure);
+            }
+        }
+        if site.chosen_parts.is_empty() {
+            all = failures::of_every_part(scenario);
+            all.retain(|failure| !failure.is_of_redundant_part(scenario));
+        }
+        let mut indices = BTreeMap::new();
+        for failure in all.into_iter().filter(|failure| failure.applies_to(scenario)) {
+            let description = (failure.kind, graph.describe_failure(&failure.parts, scenario));
+            let index = *indices.entry(description).or_insert(self.failures.len());
+            match self.failures.get_mut(index) {
+                Some(alike) => alike.push(failure),
+                None => self.failures.push(vec![failure]),
+            }
+        }
+    }
+
+    fn list_groups(&mut self, site: &Site, graph: &NetworkGraph) {
+        let (scenario, mut indices) = (&self.loaded.scenario, BTreeMap::new());
+        let original = &site.loaded.scenario;
+        let owned: BTreeMap<_, _> =
+            sized_parts(original).map(|(part, _, size)| (part.owner(original), size)).collect();
+        for (part, item, size) in sized_parts(scenario) {
+            let name = part.owner(scenario);
+            let owned = owned.get(name).copied().unwrap_or(0);
+            if owned > 0 && !site.loaded.permits(&size_path(item, name)) {
+                continue;
+            }
+            // The members of a table stay equal, unless they fail with different parts.
+            let table = self.loaded.server_group(name);
+            let mut members: Vec<_> = sized_parts(scenario).map(|(other, ..)| other).collect();
+            members.retain(|&other| {
+                other == part
+                    || table.is_some() && self.loaded.server_group(other.owner(scenario)) == table
+            });
+            let mut likeness = graph.describe_failure(&members, scenario);
+            for (index, alike) in (0..).zip(&self.failures) {
+                let mut own = alike.iter().filter(|failure| failure.parts.contains(&part));
+                if own.any(|failure| failure.parts.len() > 1 || table.is_none()) {
+                    likeness.push(index);
+                }
+            }
+            let new_name = (owned == 0).then_some(name);
+            let index =
+                *indices.entry((item, owned, new_name, likeness)).or_insert(self.groups.len());
+            if index == self.groups.len() {
+                let least = if owned > 0 { owned } else { size.min(site.least_new_size) };
+                self.groups.push(SizeGroup { item, parts: Vec::new(), owned, least });
+            }
+            self.groups[index].parts.push(name.to_owned());
+        }
+    }
+}
+
+/// Returns each server with its lines, and each trunk with its channels.
+fn sized_parts(scenario: &Scenario) -> impl Iterator<Item = (Part, Item, u32)> {
+    let servers = scenario.servers.iter().enumerate();
+    let trunks = scenario.trunks.iter().enumerate();
+    servers.map(|(index, server)| (Part::Server(index.into()), Item::Line, server.lines)).chain(
+        trunks.map(|(index, trunk)| (Part::Trunk(index.into()), Item::Channel, trunk.channels)),
+    )
+}
+
+fn size_path(item: Item, table: &str) -> String {
+    if item == Item::Line {
+        format!("servers.{table}.lines")
+    } else {
+        format!("trunks.{table}.channels")
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Candidate {
+    pub(super) structure: Rc<Structure>,
+    /// The lines or channels of each part that may change.
+    sizes: BTreeMap<String, u32>,
+}
+
+impl Candidate {
+    /// Gives all parts at least `size` lines or channels.
+    pub(super) fn new(structure: &Rc<Structure>, size: u32) -> Self {
+        Self { structure: Rc::clone(structure), sizes: BTreeMap::new() }
+            .resized(&structure.groups, size)
+    }
+
+    /// Gives the parts of `groups` this `size`, or the least that they can have.
+    pub(super) fn resized(&self, groups: &[SizeGroup], size: u32) -> Self {
+        let mut resized = self.clone();
+        for group in groups {
+            resized
+                .sizes
+                .extend(group.parts.iter().map(|part| (part.clone(), size.max(group.least))));
+        }
+        resized
+    }
+
+    /// Returns another `structure` with the sizes of this candidate.
+    pub(super) fn with_structure(&self, structure: &Rc<Structure>) -> Self {
+        let mut other = Self::new(structure, 0);
+        for (part, size) in &mut other.sizes {
+            *size = self.sizes.get(part).copied().unwrap_or(*size);
+        }
+        other
+    }
+
+    pub(super) fn size_of(&self, group: &SizeGroup) -> u32 {
+        group.parts.iter().map(|part| self.sizes[part]).max().unwrap_or(group.least)
+    }
+
+    pub(super) fn scenario(&self) -> Scenario {
+        let mut scenario = self.structure.loaded.scenario.clone();
+        for server in &mut scenario.servers {
+            server.spec.lines = self.sizes.get(&server.name).copied().unwrap_or(server.lines);
+        }
+        for trunk in &mut scenario.trunks {
+            trunk.spec.channels = self.sizes.get(&trunk.name).copied().unwrap_or(trunk.channels);
+        }
+        scenario
+    }
+
+    /// Returns the parts that get more lines or channels, in groups with their new number.
+    pub(super) fn enlargements(&self) -> Vec<(SizeGroup, u32)> {
+        let mut enlargements = Vec::new();
+        for group in &self.structure.groups {
+            for parts in group.parts.chunk_by(|first, next| self.sizes[first] == self.sizes[next]) {
+                let size = self.sizes[&parts[0]];
+                if size > group.owned {
+                    enlargements.push((SizeGroup { parts: parts.to_vec(), ..*group }, size));
+                }
+            }
+        }
+        enlargements
+    }
+
+    pub(super) fn size_options(&self, group: &SizeGroup, size: u32) -> Vec<String> {
+        let tables = self.structure.loaded.tables_for("servers", &group.parts);
+        tables.iter().map(|table| format!("{}={size}", size_path(group.item, table))).collect()
+    }
+
+    /// Returns the `--set` options that turn the site into this candidate.
+    pub(super) fn options(&self) -> Vec<String> {
+        let mut set: Vec<_> =
+            self.structure.edits.iter().flat_map(|(_, edit)| edit.set.clone()).collect();
+        for (group, size) in self.enlargements() {
+            set.extend(self.size_options(&group, size));
+        }
+        set
+    }
+
+    /// Returns the cost of everything that the site does not have yet.
+    pub(super) fn cost(&self, prices: &PriceList) -> f64 {
+        let capacity: f64 =
+            self.enlargements().iter().map(|(group, size)| group.cost(*size, prices)).sum();
+        self.structure.cost(prices) + capacity
+    }
+}
+
+impl SizeGroup {
+    pub(super) fn cost(&self, size: u32, prices: &PriceList) -> f64 {
+        self.parts.len() as f64 * f64::from(size - self.owned) * prices.of(self.item)
+    }
+}

@@ -1,0 +1,325 @@
+//! Searches for the cheapest permitted changes with which the targets hold in every single failure.
+//!
+//! 1. `structure` chooses among the `actions` and `new_parts`, with ample capacity. A structural miss
+//!    is gross, so a few runs show it.
+//! 2. `sizing` lowers lines and channels against the failures that limit them. The settings that the
+//!    sized design does not need are then dropped.
+//! 3. The design is confirmed in every failure, with `runs` that the search has not used. A failure
+//!    that misses becomes a goal of its own, and the search is repeated, mostly from saved runs.
+//!
+//! `acceptance` judges a `candidate`, and `changes` describes the result.
+
+mod acceptance;
+mod actions;
+mod candidate;
+mod changes;
+mod new_parts;
+mod runs;
+mod sizing;
+mod structure;
+
+use self::acceptance::{Goal, Tolerance};
+use self::actions::Action;
+use self::candidate::{Candidate, Site, Structure};
+pub(crate) use self::runs::SearchRun;
+use self::runs::{Runs, SearchRuns};
+use super::design::{self, FailoverDesign, FailoverRequest};
+use crate::experiment::capacity::missing_targets;
+use crate::experiment::cases::CaseError;
+use crate::ordering::StableSort as _;
+use crate::record::capacity::TargetResult;
+use crate::record::failover::{Impact, PolicyFindings};
+use crate::record::proposal::{Item, Miss, PriceList, Proposal};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{DesignOptions, ScenarioError, display_policy_name};
+
+/// The number of times that confirmation may reject a design.
+const MAX_REJECTIONS: usize = 6;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SearchError {
+    /// The source supplies no more runs, and knows why.
+    #[error("the search was stopped")]
+    Stopped,
+    #[error("the proposed design is invalid: {0}")]
+    Scenario(#[from] ScenarioError),
+    #[error("the proposed design cannot be analysed: {0}")]
+    Case(#[from] CaseError),
+}
+
+/// Returns the changes for the site of `request`, whose first policy has the cases `design` and the
+/// `findings`. If `source` stops, they are the best so far, and have no outcome.
+pub(crate) fn propose(
+    (request, design): (&FailoverRequest<'_>, &FailoverDesign<'_>),
+    replications: Option<u32>,
+    findings: &PolicyFindings,
+    source: SearchRuns<'_>,
+) -> Result<Proposal, SearchError> {
+    let mut findings = findings.clone();
+    findings.failures.retain(|failure| !failure.is_pair());
+    let loaded =
+        design::parse(request.source, design.options(design.policies[0].baseline[0]).to_vec())?;
+    let policy =
+        request.policies.first().map(|policy| format!("rules={}", display_policy_name(policy)));
+    let mut proposal = Proposal {
+        changes: Vec::new(),
+        set: Vec::from_iter(policy),
+        prices: price_list(&loaded.design),
+        outcome: None,
+        kept: loaded.design.keep.clone().unwrap_or_default(),
+        hardened_gain: None,
+    };
+    if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {
+        return Ok(Proposal { outcome: Some(findings), ..proposal });
+    }
+    let outages: Vec<_> =
+        design.measurements.iter().map(|measurement| measurement.outage).collect();
+    let erlang_size = sizing::erlang_size(&loaded.scenario, &outages);
+    let counts_all_calls = missing_targets(&loaded.scenario, &request.targets.claims).is_empty();
+    let least_new_size = if counts_all_calls { 1 } else { erlang_size };
+    let site = Site { loaded, chosen_parts: request.parts.to_vec(), least_new_size };
+    let set = [&request.set[..], &proposal.set].concat();
+    let request =
+        FailoverRequest { set, policies: Vec::new(), tries_pairs: false, ..request.clone() };
+    let mut search = Search {
+        best_so_far: Candidate::new(&Structure::new(&site, Vec::new()), 0),
+        site,
+        findings,
+        prices: proposal.prices.clone(),
+        erlang_size,
+        runs: Runs::new(request, design, replications, source),
+        rejections: Vec::new(),
+        has_sized: false,
+    };
+    match search.complete(&mut proposal) {
+        Err(SearchError::Stopped) => {
+            let changes = search.list_changes(&search.best_so_far)?;
+            proposal.changes = changes.into_iter().map(|(change, _)| change).collect();
+        }
+        result => result?,
+    }
+    proposal.set.extend(search.best_so_far.options());
+    Ok(proposal)
+}
+
+fn price_list(options: &DesignOptions) -> PriceList {
+    PriceList::new(&|item| match item {
+        Item::Server => options.server_cost,
+        Item::Trunk => options.trunk_cost,
+        Item::Bridge => options.bridge_cost,
+        Item::Disk => options.disk_cost,
+        Item::Line => options.line_cost,
+        Item::Channel => options.channel_cost,
+    })
+}
+
+struct Search<'a, 's> {
+    site: Site,
+    /// Those of the unchanged site.
+    findings: PolicyFindings,
+    prices: PriceList,
+    /// The lines that all calls would need together, by Erlang B.
+    erlang_size: u32,
+    runs: Runs<'a, 's>,
+    /// The goals in which confirmation has rejected a design.
+    rejections: Vec<Goal>,
+    best_so_far: Candidate,
+    /// Whether the sizes of `best_so_far` come from runs.
+    has_sized: bool,
+}
+
+impl Search<'_, '_> {
+    /// Fills in `proposal`, and leaves its design in `best_so_far`.
+    fn complete(&mut self, proposal: &mut Proposal) -> Result<(), SearchError> {
+        let design = loop {
+            let design = self.best_design()?;
+            if self.rule_out_harm(&design)? {
+                continue;
+            }
+            self.best_so_far = design.clone();
+            match self.rejection(&design)? {
+                Some(goal) if self.rejections.len() < MAX_REJECTIONS => self.rejections.push(goal),
+                _ => break design,
+            }
+        };
+        let outcome = self.runs.findings(&design)?;
+        self.runs.stage = "finding the reasons";
+        for (mut change, reverted) in self.list_changes(&design)? {
+            change.reason = self.reason(&change.kind, &reverted, &design)?;
+            proposal.changes.push(change);
+        }
+        proposal.hardened_gain = self.hardened_gain(&design)?;
+        proposal.outcome = Some(outcome);
+        Ok(())
+    }
+
+    /// Returns the best design under any permitted policy. The site's own wins a tie.
+    fn best_design(&mut self) -> Result<Candidate, SearchError> {
+        let ample = self.choose_structure(None)?;
+        let (mut grade, mut best) = (self.grade(&ample)?, self.cheapest(ample)?);
+        for policy in self.site.loaded.design.policies.clone().unwrap_or_default() {
+            let is_unbeatable = grade == [0, 0] && best.cost(&self.prices) == 0.0;
+            if is_unbeatable || policy == self.findings.policy || !self.site.loaded.permits("rules")
+            {
+                continue;
+            }
+            let ample = self.choose_structure(Some(policy))?;
+            let other_grade = self.grade(&ample)?;
+            if other_grade <= grade {
+                let other = self.cheapest(ample)?;
+                if other_grade < grade || other.cost(&self.prices) < best.cost(&self.prices) {
+                    (grade, best) = (other_grade, other);
+                }
+            }
+        }
+        self.without_needless_settings(&best)
+    }
+
+    /// If `design` is much worse than the unchanged site while nothing fails, keeps the keys that are to
+    /// blame, and returns `true`. More channels on a poor trunk, for example, carry more poor calls.
+    fn rule_out_harm(&mut self, design: &Candidate) -> Result<bool, SearchError> {
+        let (unchanged, normal) =
+            (Candidate::new(&Structure::new(&self.site, Vec::new()), 0), [Goal::screened(None)]);
+        let is_harmful = |runs: &mut Runs<'_, '_>, candidate: &Candidate| {
+            let miss =
+                runs.first_clear_shortfall(candidate, &unchanged, &normal, Tolerance::Large)?;
+            Ok::<_, SearchError>(miss.is_some_and(|miss| miss.result.verdict == TargetVerdict::No))
+        };
+        if !is_harmful(&mut self.runs, design)? {
+            return Ok(false);
+        }
+        for (change, reverted) in self.list_changes(design)? {
+            // A key that is still permitted can be kept, so the search is repeated only so often.
+            let key = change
+                .keys
+                .into_iter()
+                .find(|key| key.before.is_some() && self.site.loaded.permits(&key.path));
+            if let Some(key) = key
+                && !is_harmful(&mut self.runs, &reverted)?
+            {
+                self.site.loaded.design.keep.get_or_insert_default().push(key.path.clone());
+                return Ok(!self.site.loaded.permits(&key.path));
+            }
+        }
+        Ok(false)
+    }
+
+    /// Counts the failures with unmet targets, and the assumptions. Less is better.
+    fn grade(&mut self, ample: &Candidate) -> Result<[usize; 2], SearchError> {
+        let mut unmet = 0;
+        for goal in self.goals(&ample.structure) {
+            let alike =
+                goal.failure.as_ref().map_or(1, |name| ample.structure.failures_like(name).len());
+            unmet += alike * self.runs.unmet(ample, &goal)?.len();
+        }
+        let actions = ample.structure.applied();
+        Ok([
+            unmet,
+            actions.iter().filter(|action| matches!(action, Action::AssumeRedundant(..))).count(),
+        ])
+    }
+
+    /// Returns a new goal in which `design` misses a target that screening has found within reach.
+    fn rejection(&mut self, design: &Candidate) -> Result<Option<Goal>, SearchError> {
+        self.runs.stage = "confirming the design";
+        // The closest results come first, so that a rejection wastes few runs.
+        let mut order = Vec::new();
+        for goal in
+            self.goals(&design.structure).into_iter().filter(|goal| !goal.needs_confirmation)
+        {
+            let results = self.runs.screen(design, goal.failure.as_deref(), None)?.results;
+            let slacks = results.iter().filter(|result| result.applies).map(|result| result.slack);
+            order.push((slacks.fold(f64::MAX, f64::min), goal));
+        }
+        order.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
+        let ample = Candidate::new(&design.structure, self.ample_size());
+        for (_, screened) in order {
+            let failures = match &screened.failure {
+                Some(name) => design
+                    .structure
+                    .failures_like(name)
+                    .iter()
+                    .map(|failure| Some(failure.names[0].clone()))
+                    .collect(),
+                None => vec![None],
+            };
+            for failure in failures {
+                let goal = Goal { failure, needs_confirmation: true };
+                for (target, _) in self.runs.unmet(design, &goal)? {
+                    if !self.rejections.contains(&goal)
+                        && self
+                            .runs
+                            .unmet(&ample, &screened)?
+                            .iter()
+                            .all(|(other, _)| *other != target)
+                    {
+                        return Ok(Some(goal));
+                    }
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns one goal for each set of failures that are alike. Those that the unchanged site misses by
+    /// most come first, after the site without a failure if that misses too.
+    fn goals(&self, structure: &Structure) -> Vec<Goal> {
+        let names = structure.failures.iter().map(|alike| Some(alike[0].names[0].clone()));
+        let mut goals = Vec::new();
+        for goal in names.chain([None]).map(Goal::screened) {
+            let slack = self
+                .original_impact(goal.failure.as_deref())
+                .and_then(Impact::worst_target)
+                .map_or(0.0, |result| result.slack);
+            goals
+                .push((if goal.failure.is_none() && slack < 0.0 { f64::MIN } else { slack }, goal));
+        }
+        goals.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
+        goals.into_iter().map(|(_, goal)| goal).chain(self.rejections.clone()).collect()
+    }
+
+    fn original_impact(&self, failure: Option<&str>) -> Option<&Impact> {
+        failure.map_or(Some(&self.findings.baseline), |name| self.findings.impact_of(name))
+    }
+
+    /// Returns the result of the unchanged site for the target and failure of `miss`.
+    fn original_result(&self, miss: &Miss) -> Option<&TargetResult> {
+        self.original_impact(miss.failure.as_deref())?
+            .targets
+            .iter()
+            .find(|result| result.target == miss.result.target)
+    }
+
+    /// Returns whether screening only doubts a target that the unchanged site meets. That justifies no
+    /// change, unless confirmation agrees.
+    fn is_chance(&self, miss: &Miss) -> bool {
+        miss.result.verdict == TargetVerdict::Undecided
+            && self.original_result(miss).is_some_and(|result| result.verdict == TargetVerdict::Yes)
+    }
+
+    /// Like [`Runs::first_shortfall`], without those that may be [chance](Self::is_chance).
+    fn first_new_shortfall(
+        &mut self,
+        candidate: &Candidate,
+        reference: &Candidate,
+        goals: &[Goal],
+    ) -> Result<Option<Miss>, SearchError> {
+        for goal in goals {
+            let miss = self.runs.shortfall(candidate, reference, goal, Tolerance::Small)?;
+            if miss.as_ref().is_some_and(|miss| goal.needs_confirmation || !self.is_chance(miss)) {
+                return Ok(miss);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Keeps `candidate` for an interruption. Erlang's figure stands in for an ample size.
+    fn note_progress(&mut self, candidate: &Candidate) {
+        let mut groups = candidate.structure.groups.clone();
+        groups.retain(|group| candidate.size_of(group) == self.ample_size());
+        if groups.is_empty() || !self.has_sized {
+            self.best_so_far = candidate.resized(&groups, self.erlang_size);
+            self.has_sized = groups.is_empty();
+        }
+    }
+}

@@ -1,0 +1,235 @@
+//! The servers, trunks and bridges that a site could buy, and the places in which they could stand.
+//! Their models are parts of the unchanged site. A place is a set of failure domains, which is empty only if the site has none.
+
+use super::actions::{Action, Edit, active_servers, join_hunt_groups, name_list, server_id};
+use crate::ids::{LanId, Part, ServerId};
+use crate::record::proposal::{ChangeKind, Item, NewPart};
+use crate::scenario::{LoadedScenario, Scenario};
+
+/// The keys that describe the role of a model, rather than its make.
+const SERVER_ROLE: [&str; 3] = ["peers", "proxy", "own-lines"];
+const TRUNK_ROLE: [&str; 4] =
+    ["other-traffic", "other-call-time", "incoming-only", "outgoing-only"];
+
+fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
+    let domains = scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part));
+    domains.map(|domain| domain.name.clone()).collect()
+}
+
+/// Returns the places of the site, starting with those of the parts `nearby`. A new part shares the
+/// place of an old one, so it is never in a rack without being in the rack's room.
+fn places(scenario: &Scenario, nearby: &[Part]) -> Vec<Vec<String>> {
+    let mut places = Vec::new();
+    for &part in
+        nearby.iter().chain(scenario.failure_domains().iter().flat_map(|domain| &domain.parts))
+    {
+        let place = domains_of(scenario, part);
+        if !place.is_empty() && !places.contains(&place) {
+            places.push(place);
+        }
+    }
+    if places.is_empty() { vec![Vec::new()] } else { places }
+}
+
+fn stands_in(scenario: &Scenario, part: Part, place: &[String]) -> bool {
+    place.is_empty() || domains_of(scenario, part).iter().any(|domain| place.contains(domain))
+}
+
+/// The name may be taken.
+fn unwired(item: Item, model: &str, domains: Vec<String>) -> NewPart {
+    let (lans, connections, hunt_groups) = Default::default();
+    let place = domains.first().map(|domain| format!("{domain}-")).unwrap_or_default();
+    let name = format!("new-{place}{}", item.noun());
+    NewPart {
+        item,
+        name,
+        model: model.to_owned(),
+        domains,
+        lans,
+        connections,
+        hunt_groups,
+        has_clients: false,
+        size: 0,
+    }
+}
+
+/// Returns a server for each place, LAN and set of trunks.
+pub(super) fn servers(site: &LoadedScenario) -> Vec<NewPart> {
+    let (scenario, mut parts) = (&site.scenario, Vec::<NewPart>::new());
+    for place in places(scenario, &[]) {
+        let mut models = active_servers(scenario);
+        if models.iter().any(|&server| stands_in(scenario, Part::Server(server), &place)) {
+            models.retain(|&server| stands_in(scenario, Part::Server(server), &place));
+        }
+        models.retain(|&server| site.permits_copy_of(scenario.server_name(server)));
+        let mut sites: Vec<_> =
+            models.iter().map(|&model| (model, scenario.servers[model.index()].lan.id())).collect();
+        for lan in (0..scenario.lans.len()).map(LanId::from) {
+            if stands_in(scenario, Part::Lan(lan), &place)
+                && sites.iter().all(|&(_, used)| used != lan)
+            {
+                sites.extend(models.first().map(|&model| (model, lan)));
+            }
+        }
+        for (model, lan) in sites {
+            let part = server_like(site, model, lan, &place);
+            let wiring = (&part.domains, &part.lans, &part.connections);
+            if parts.iter().all(|other| (&other.domains, &other.lans, &other.connections) != wiring)
+            {
+                parts.push(part);
+            }
+        }
+    }
+    parts
+}
+
+fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[String]) -> NewPart {
+    let scenario = &site.scenario;
+    let mut part = unwired(Item::Server, scenario.server_name(model), place.to_vec());
+    part.domains.extend(
+        domains_of(scenario, Part::Lan(lan)).into_iter().filter(|domain| !place.contains(domain)),
+    );
+    part.lans.push(scenario.lans[lan.index()].name.clone());
+    let (home, is_elsewhere) = (
+        domains_of(scenario, Part::Server(model)),
+        !stands_in(scenario, Part::Server(model), place),
+    );
+    for (index, trunk) in scenario.trunks.iter().enumerate() {
+        let id = Part::Trunk(index.into());
+        let stays_behind = is_elsewhere && !home.is_empty() && stands_in(scenario, id, &home);
+        let is_near = trunk.is_used_by(model) && !stays_behind
+            || is_elsewhere && stands_in(scenario, id, place);
+        if trunk.servers.is_none()
+            || is_near && site.permits(&format!("trunks.{}.servers", trunk.name))
+        {
+            part.connections.push(trunk.name.clone());
+        }
+    }
+    part
+}
+
+/// Returns a trunk for each place. If there are several models, it is like one of those that `failed`.
+pub(super) fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
+    let scenario = &site.scenario;
+    let mut parts = Vec::new();
+    for place in places(scenario, failed) {
+        let all = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into()));
+        let model = all
+            .min_by_key(|&trunk| (!stands_in(scenario, trunk, &place), !failed.contains(&trunk)));
+        parts.extend(model.map(|model| unwired(Item::Trunk, model.owner(scenario), place)));
+    }
+    parts
+}
+
+/// Returns the bridges that lead around the `failed` bridges and LANs, in each place.
+pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
+    let (scenario, mut parts) = (&site.scenario, Vec::new());
+    for &hop in failed {
+        let (mut models, mut ends) = (Vec::new(), Vec::new());
+        for (index, bridge) in scenario.bridges.iter().enumerate() {
+            let mut lans: Vec<_> = bridge.joins.iter().map(|lan| Part::Lan(lan.id())).collect();
+            if hop == Part::Bridge(index.into()) || lans.contains(&hop) {
+                lans.retain(|lan| *lan != hop && !ends.contains(lan));
+                ends.extend(lans);
+                models.push(Part::Bridge(index.into()));
+            }
+        }
+        if ends.len() < 2 {
+            continue;
+        }
+        for place in places(scenario, &[&models[..], &ends].concat()) {
+            let lans = ends.iter().map(|lan| lan.owner(scenario).to_owned()).collect();
+            parts.push(NewPart { lans, ..unwired(Item::Bridge, models[0].owner(scenario), place) });
+        }
+    }
+    parts
+}
+
+/// Returns the new server that `edit` adds, if it has no trunk in `scenario` although its model has.
+/// It would get direct lines, which the site does not have.
+pub(super) fn server_without_trunk(scenario: &Scenario, edit: &Edit) -> Option<ServerId> {
+    let ChangeKind::NewPart(part) = &edit.kind else { return None };
+    scenario.trunk_of(server_id(scenario, &part.model)?)?;
+    server_id(scenario, &part.name).filter(|&server| scenario.trunk_of(server).is_none())
+}
+
+/// Returns the edit that adds `part`, with the size of its model. The `earlier` edits have led to `site`.
+pub(super) fn add(
+    site: &LoadedScenario,
+    part: &NewPart,
+    earlier: &[(Action, Edit)],
+) -> Option<Edit> {
+    let mut part = part.clone();
+    let mut set = match part.item {
+        Item::Server => add_server(site, &mut part)?,
+        Item::Trunk => add_trunk(site, &mut part, earlier)?,
+        _ => vec![
+            site.copy_option("bridges", &part.model, &part.name, &[]),
+            format!("bridges.{}.joins={}", part.name, name_list(&part.lans)),
+        ],
+    };
+    for domain in &part.domains {
+        set.push(site.append_option(&format!("failure-domains.{domain}.parts"), &part.name));
+    }
+    Some(Edit { kind: ChangeKind::NewPart(part), set })
+}
+
+fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> {
+    let (scenario, name) = (&site.scenario, &part.name);
+    let model = server_id(scenario, &part.model)?;
+    let mut set = vec![
+        site.copy_option("servers", &part.model, name, &SERVER_ROLE),
+        format!("servers.{name}.lan='{}'", part.lans[0]),
+    ];
+    part.hunt_groups = join_hunt_groups(site, name, &[model], &mut set);
+    for trunk in scenario
+        .trunks
+        .iter()
+        .filter(|trunk| trunk.servers.is_some() && part.connections.contains(&trunk.name))
+    {
+        set.push(site.append_option(&format!("trunks.{}.servers", trunk.name), name));
+    }
+    // Its peers are all other servers, and some policies need peers to be mutual.
+    for other in &scenario.servers {
+        if let Some(peers) = &other.peers {
+            let peers: Vec<_> =
+                peers.iter().map(ToString::to_string).chain([name.clone()]).collect();
+            set.push(format!("servers.{}.peers={}", other.name, name_list(&peers)));
+        }
+    }
+    // The default for a client's server is the only one.
+    let only = site.server_group(&part.model).map_or(&*part.model, |(group, _)| group);
+    for client in site.clients_with_default_server() {
+        set.push(format!("terminals.{client}.server='{only}'"));
+    }
+    Some(set)
+}
+
+/// The trunk serves the servers in its place, and those of its model unless that stands elsewhere.
+/// A server with direct lines keeps them.
+fn add_trunk(
+    site: &LoadedScenario,
+    part: &mut NewPart,
+    earlier: &[(Action, Edit)],
+) -> Option<Vec<String>> {
+    let scenario = &site.scenario;
+    let index = scenario.trunks.iter().position(|trunk| trunk.name == part.model)?;
+    let (model, trunk) = (&scenario.trunks[index], Part::Trunk(index.into()));
+    let is_beside_model = model.servers.is_none()
+        || domains_of(scenario, trunk).is_empty()
+        || stands_in(scenario, trunk, &part.domains);
+    for server in (0..scenario.servers.len()).map(ServerId::from) {
+        let is_local = stands_in(scenario, Part::Server(server), &part.domains)
+            || domains_of(scenario, Part::Server(server)).is_empty();
+        let needs_trunk = scenario.trunk_of(server).is_some()
+            || earlier.iter().any(|(_, edit)| server_without_trunk(scenario, edit) == Some(server));
+        if is_local && needs_trunk || is_beside_model && model.is_used_by(server) {
+            part.connections.push(scenario.server_name(server).to_owned());
+        }
+    }
+    let mut set = vec![site.copy_option("trunks", &part.model, &part.name, &TRUNK_ROLE)];
+    if model.servers.is_some() {
+        set.push(format!("trunks.{}.servers={}", part.name, name_list(&part.connections)));
+    }
+    (!part.connections.is_empty()).then_some(set)
+}

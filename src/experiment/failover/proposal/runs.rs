@@ -1,0 +1,293 @@
+//! The runs of a search. Screening uses short runs with seeds of its own. Confirmation uses those that
+//! `faxsim failover` would make of the proposed file, and so gives that command's verdict.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::SearchError;
+use super::candidate::Candidate;
+use crate::experiment::cases::Outage;
+use crate::experiment::criteria::Criteria;
+use crate::experiment::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};
+use crate::experiment::excerpts::ExcerptPlan;
+use crate::experiment::failover::design::{self, FailoverDesign, FailoverRequest};
+use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
+use crate::ordering::StableSort as _;
+use crate::record::capacity::{TargetResult, keep_worse_results};
+use crate::record::failover::PolicyFindings;
+use crate::record::window::Window;
+use crate::scenario::Scenario;
+use crate::simulation::{self, RunStopped};
+
+/// Confirmation never gets as far as these seeds.
+const FIRST_SCREENING_SEED: u64 = 1_000_000;
+
+type Simulate<'r> =
+    &'r (dyn Fn(u32, &mut dyn FnMut() -> bool) -> Result<RunValues, RunStopped> + Sync);
+
+/// A run that the search needs.
+pub(crate) struct SearchRun<'r> {
+    /// Identifies the run among all those for one scenario file.
+    pub(crate) key: String,
+    replication: u32,
+    simulate: Simulate<'r>,
+}
+
+impl SearchRun<'_> {
+    pub(crate) fn simulate(
+        &self,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Result<RunValues, RunStopped> {
+        (self.simulate)(self.replication, should_continue)
+    }
+}
+
+/// The search asks for some runs repeatedly, so the source must keep them.
+pub(crate) type SearchRuns<'s> =
+    &'s mut dyn for<'r> RunSource<SearchRun<'r>, RunValues, SearchError>;
+
+/// The targets at one outage time, and the windows with traffic if excerpts can measure them.
+struct ScreeningCase {
+    criteria: Criteria,
+    excerpt: Vec<Window>,
+    outage: Window,
+}
+
+impl ScreeningCase {
+    fn new(scenario: &Scenario, criteria: &Criteria, outage: Window) -> Self {
+        match ExcerptPlan::for_all_targets(scenario, criteria) {
+            Some(ExcerptPlan { windows, criteria }) => Self { criteria, excerpt: windows, outage },
+            None => Self { criteria: criteria.clone(), excerpt: Vec::new(), outage },
+        }
+    }
+}
+
+/// The worst result of each target at any outage time.
+#[derive(Clone, Default)]
+pub(super) struct Screening {
+    pub(super) results: Vec<TargetResult>,
+    pub(super) runs: u32,
+}
+
+/// The options of a candidate, a failure, and a fixed number of runs if there is one.
+type ScreeningKey = (Vec<String>, Option<String>, Option<u32>);
+
+pub(super) struct Runs<'a, 's> {
+    /// Has the options of the user's site, and no list of policies.
+    request: FailoverRequest<'a>,
+    /// The user's number of runs, which applies to confirmation.
+    pub(super) replications: Option<u32>,
+    pub(super) screening_limit: u32,
+    /// The progress message.
+    pub(super) stage: &'static str,
+    normal_cases: Vec<ScreeningCase>,
+    outage_cases: Vec<ScreeningCase>,
+    screenings: BTreeMap<ScreeningKey, Screening>,
+    /// The options and cases of the candidate that was confirmed last. They keep its baselines.
+    confirmed: Option<(Vec<String>, Rc<FailoverDesign<'a>>)>,
+    source: SearchRuns<'s>,
+}
+
+impl<'a, 's> Runs<'a, 's> {
+    pub(super) fn new(
+        request: FailoverRequest<'a>,
+        design: &FailoverDesign<'_>,
+        replications: Option<u32>,
+        source: SearchRuns<'s>,
+    ) -> Self {
+        let (scenario, mut normal_cases, mut outage_cases) =
+            (design.baseline(), Vec::new(), Vec::new());
+        for measurement in &design.measurements {
+            normal_cases.push(ScreeningCase::new(
+                &scenario,
+                measurement.normal_criteria(),
+                measurement.outage,
+            ));
+            outage_cases.push(ScreeningCase::new(
+                &scenario,
+                &measurement.criteria,
+                measurement.outage,
+            ));
+        }
+        Self {
+            request,
+            replications,
+            screening_limit: RunLimit::screening_runs(
+                replications,
+                &scenario,
+                design.measurements[0].outage,
+            ),
+            stage: "",
+            normal_cases,
+            outage_cases,
+            screenings: BTreeMap::new(),
+            confirmed: None,
+            source,
+        }
+    }
+
+    /// Judges the targets in `failure`, or only measures them in a fixed `count` of runs. There are no
+    /// results if the candidate need not survive that failure.
+    pub(super) fn screen(
+        &mut self,
+        candidate: &Candidate,
+        failure: Option<&str>,
+        count: Option<u32>,
+    ) -> Result<Screening, SearchError> {
+        let key = (candidate.options(), failure.map(str::to_owned), count);
+        if let Some(known) = self.screenings.get(&key) {
+            return Ok(known.clone());
+        }
+        let mut screening = Screening::default();
+        let (cases, parts) = match failure.map(|name| candidate.structure.failure(name)) {
+            None => (&self.normal_cases, Vec::new()),
+            Some(Some(failure)) => (&self.outage_cases, failure.parts.clone()),
+            Some(None) => return Ok(screening),
+        };
+        // Assumptions change no run.
+        let mut options = [&self.request.set[..], &key.0].concat();
+        options.retain(|option| !option.starts_with("assume-redundant="));
+        for ScreeningCase { criteria, excerpt, outage } in cases {
+            let (mut scenario, probes) = (candidate.scenario(), criteria.checked_probes());
+            Outage::new(&scenario, parts.clone(), outage.from, Some(outage.length()))
+                .add_to(&mut scenario);
+            scenario.restrict_traffic_to(excerpt);
+            scenario.study.metrics =
+                Some(probes.iter().map(|probe| probe.metric.clone()).collect());
+            let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
+                let scenario = Scenario {
+                    seed: FIRST_SCREENING_SEED + u64::from(replication),
+                    ..scenario.clone()
+                };
+                simulation::measure_probes(&scenario, probes, Some(*outage), &mut (), &mut |_| {
+                    should_continue()
+                })
+            };
+            let case = CaseRuns::new(&(&options, failure, outage, excerpt, probes), &simulate);
+            let mut source = |stage: &str, runs: &[CaseRun]| {
+                self.source.fetch(stage, &case.list(runs.iter().map(|run| run.replication)))
+            };
+            // Confirmation corrects for the number of checks.
+            let mut evaluator =
+                Evaluator::new(criteria, 1, Judge::new(RunLimit::fixed(self.screening_limit), 1));
+            evaluator.settle_each_target();
+            match count {
+                Some(count) if !probes.is_empty() => {
+                    evaluator.extend(count, (&mut source, self.stage))?;
+                }
+                _ => _ = evaluator.decide((&mut source, self.stage))?,
+            }
+            screening.runs = screening.runs.max(evaluator.runs(0).len() as u32);
+            let results = evaluator.target_results(&|_| None);
+            if screening.results.is_empty() {
+                screening.results = results;
+            } else {
+                keep_worse_results(&mut screening.results, results);
+            }
+        }
+        self.screenings.insert(key, screening.clone());
+        Ok(screening)
+    }
+
+    /// Like [`Self::screen`], with the runs of confirmation.
+    pub(super) fn confirm(
+        &mut self,
+        candidate: &Candidate,
+        failure: Option<&str>,
+    ) -> Result<Vec<TargetResult>, SearchError> {
+        if failure.is_some_and(|name| candidate.structure.failure(name).is_none()) {
+            return Ok(Vec::new());
+        }
+        let design = self.design_of(candidate)?;
+        let baseline = &design.policies[0].baseline;
+        let failed = failure.and_then(|name| design.find_failure(name)).map(|(_, cases)| cases);
+        let (replications, mut source) =
+            (self.replications, ConfirmingRuns { design: &design, runs: self });
+        let mut analysis = Analysis::new(&design, replications, &mut source);
+        Ok(analysis.worst_impact(failed.unwrap_or(baseline), failed.and(Some(baseline)))?.1.targets)
+    }
+
+    /// Returns the findings for all failures that `candidate` must survive.
+    pub(super) fn findings(
+        &mut self,
+        candidate: &Candidate,
+    ) -> Result<PolicyFindings, SearchError> {
+        let design = self.design_of(candidate)?;
+        let (replications, mut source) =
+            (self.replications, ConfirmingRuns { design: &design, runs: self });
+        let mut findings = Analysis::new(&design, replications, &mut source)
+            .policy_findings(&design.policies[0])?;
+        findings.failures.retain(|failure| candidate.structure.failure(&failure.name()).is_some());
+        findings.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
+        Ok(findings)
+    }
+
+    fn design_of(&mut self, candidate: &Candidate) -> Result<Rc<FailoverDesign<'a>>, SearchError> {
+        let set = [self.request.set.clone(), candidate.options()].concat();
+        if let Some((_, design)) = self.confirmed.as_ref().filter(|(options, _)| *options == set) {
+            return Ok(Rc::clone(design));
+        }
+        let loaded = design::parse(self.request.source, set.clone())?;
+        let request = FailoverRequest { set, ..self.request.clone() };
+        let design = Rc::new(FailoverDesign::new(&request, &loaded.scenario)?);
+        self.confirmed = Some((request.set, Rc::clone(&design)));
+        Ok(design)
+    }
+}
+
+/// The runs of one case, which differ in their seeds.
+struct CaseRuns<'r> {
+    hash: blake3::Hash,
+    simulate: Simulate<'r>,
+}
+
+impl<'r> CaseRuns<'r> {
+    fn new(definition: &dyn std::fmt::Debug, simulate: Simulate<'r>) -> Self {
+        Self { hash: blake3::hash(format!("{definition:?}").as_bytes()), simulate }
+    }
+
+    fn list(&self, replications: impl Iterator<Item = u32>) -> Vec<SearchRun<'r>> {
+        let run = |replication| SearchRun {
+            key: format!("{:.24}-{replication}", self.hash.to_hex()),
+            replication,
+            simulate: self.simulate,
+        };
+        replications.map(run).collect()
+    }
+}
+
+/// Supplies an analysis from the source of the search.
+struct ConfirmingRuns<'c, 'a, 's> {
+    design: &'c FailoverDesign<'a>,
+    runs: &'c mut Runs<'a, 's>,
+}
+
+impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, '_> {
+    fn fetch(&mut self, _: &str, runs: &[(usize, u32)]) -> Result<Vec<RunValues>, SearchError> {
+        let (design, mut rows) = (self.design, Vec::new());
+        let complete_runs = self.runs.replications.unwrap_or(DEFAULT_REPLICATIONS);
+        for runs in runs.chunk_by(|first, next| first.0 == next.0) {
+            let case = runs[0].0;
+            let (first_column, probes) =
+                (design.columns(case).start, &design.criteria(case).probes);
+            let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
+                let mut values = design.run((case, replication), should_continue)?;
+                if replication > complete_runs {
+                    // Further runs serve only the targets, and a small site has many thousands.
+                    values.truncate(first_column + probes.len());
+                }
+                Ok(values)
+            };
+            let case = CaseRuns::new(
+                &(design.options(case), first_column, probes, complete_runs),
+                &simulate,
+            );
+            rows.extend(
+                self.runs
+                    .source
+                    .fetch(self.runs.stage, &case.list(runs.iter().map(|run| run.1)))?,
+            );
+        }
+        Ok(rows)
+    }
+}

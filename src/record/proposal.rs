@@ -1,0 +1,257 @@
+//! The changes with which a site meets its targets in every failure, with their reasons and costs.
+
+use super::capacity::TargetResult;
+use super::failover::PolicyFindings;
+use crate::units::{Octets, Span};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Proposal {
+    /// Settings and wiring come first, and assumptions last.
+    pub(crate) changes: Vec<Change>,
+    /// The `--set` options that make all changes, in order. They follow those of the user.
+    pub(crate) set: Vec<String>,
+    pub(crate) prices: PriceList,
+    /// The single failures of the changed site. `None` if the search was interrupted.
+    pub(crate) outcome: Option<PolicyFindings>,
+    /// The parts and keys that the user has excluded.
+    pub(crate) kept: Vec<String>,
+    /// The gain from `hardened`, if it is large and the site may not use that policy.
+    pub(crate) hardened_gain: Option<PolicyGain>,
+}
+
+impl Proposal {
+    pub(crate) fn cost(&self) -> f64 {
+        self.changes.iter().fold(0.0, |sum, change| sum + change.cost)
+    }
+
+    /// Returns the outcome if anything has changed.
+    pub(crate) fn changed_outcome(&self) -> Option<&PolicyFindings> {
+        self.outcome.as_ref().filter(|_| !self.changes.is_empty())
+    }
+
+    /// Returns the parts that must get redundancy of their own.
+    pub(crate) fn assumed_redundant(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for change in &self.changes {
+            if let ChangeKind::Redundant { parts, .. } = &change.kind {
+                names.extend_from_slice(parts);
+            }
+        }
+        names
+    }
+
+    /// Returns whether any change gives a number of lines or channels.
+    pub(crate) fn has_sizes(&self) -> bool {
+        self.changes.iter().any(|change| match &change.kind {
+            ChangeKind::NewPart(part) => part.item != Item::Bridge,
+            kind => matches!(kind, ChangeKind::Capacity { .. }),
+        })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Change {
+    pub(crate) kind: ChangeKind,
+    pub(crate) keys: Vec<ChangedKey>,
+    pub(crate) cost: f64,
+    /// The result with all other changes, but not this one.
+    pub(crate) reason: Option<Miss>,
+}
+
+/// A key or table with its values in the user's file and in the proposed one.
+#[derive(Clone, Debug, serde::Serialize)]
+pub(crate) struct ChangedKey {
+    pub(crate) path: String,
+    pub(crate) before: Option<toml::Value>,
+    pub(crate) after: Option<toml::Value>,
+}
+
+/// A target that is not clearly met.
+#[derive(Clone, Debug)]
+pub(crate) struct Miss {
+    /// `None` for the site without a failure.
+    pub(crate) failure: Option<String>,
+    pub(crate) result: TargetResult,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ChangeKind {
+    Policy {
+        from: &'static str,
+        to: &'static str,
+    },
+    Failover,
+    ServiceCheck,
+    Delay {
+        delay: Delay,
+        from: Span,
+        to: Span,
+    },
+    Overflow {
+        hunt_group: String,
+    },
+    T38Redundancy {
+        trunk: String,
+    },
+    SecondCopy,
+    AcceptOneCopy,
+    ActiveStandby {
+        server: String,
+        hunt_groups: Vec<String>,
+    },
+    /// All `servers` join the `hunt_groups`, and the first of these gets the calls for `clients`.
+    SharedNumber {
+        hunt_groups: Vec<String>,
+        is_new: bool,
+        servers: Vec<String>,
+        clients: Vec<String>,
+    },
+    AllPeers {
+        servers: Vec<String>,
+    },
+    /// Each entry has a client, its old server and its new one.
+    MovedClients(Vec<[String; 3]>),
+    /// More lines or channels for each of `parts`.
+    Capacity {
+        item: Item,
+        parts: Vec<String>,
+        from: u32,
+        to: u32,
+    },
+    LargerDisks {
+        servers: Vec<String>,
+        from: Octets,
+        to: Octets,
+    },
+    NewPart(NewPart),
+    /// An assumption, which no run tests. `kind` is that of the failures.
+    Redundant {
+        parts: Vec<String>,
+        kind: &'static str,
+    },
+}
+
+impl ChangeKind {
+    /// Returns the position among the changes of a proposal, and the name in JSON.
+    pub(crate) const fn category(&self) -> (u8, &'static str) {
+        match self {
+            Self::Policy { .. } => (0, "policy"),
+            Self::Failover
+            | Self::ServiceCheck
+            | Self::Delay { .. }
+            | Self::Overflow { .. }
+            | Self::T38Redundancy { .. }
+            | Self::SecondCopy
+            | Self::AcceptOneCopy => (1, "setting"),
+            Self::ActiveStandby { .. }
+            | Self::SharedNumber { .. }
+            | Self::AllPeers { .. }
+            | Self::MovedClients(_) => (2, "wiring"),
+            Self::Capacity { .. } | Self::LargerDisks { .. } => (3, "capacity"),
+            Self::NewPart(_) => (4, "new_part"),
+            Self::Redundant { .. } => (5, "assumption"),
+        }
+    }
+}
+
+/// A delay in reacting to a failure.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Delay {
+    Switchover { standby: String },
+    Rerouting,
+    HealthCheck { hunt_group: String },
+    ClientFailover,
+}
+
+/// A server, trunk or bridge to buy.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct NewPart {
+    pub(crate) item: Item,
+    pub(crate) name: String,
+    /// The part from which it has its other settings.
+    pub(crate) model: String,
+    pub(crate) domains: Vec<String>,
+    /// The LAN of a server, or those of a bridge.
+    pub(crate) lans: Vec<String>,
+    /// The trunks of a server, or the servers of a trunk.
+    pub(crate) connections: Vec<String>,
+    pub(crate) hunt_groups: Vec<String>,
+    /// Whether a server gets a share of the users in a replayed log.
+    pub(crate) has_clients: bool,
+    /// Its lines or channels.
+    pub(crate) size: u32,
+}
+
+/// Something that has a price.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Item {
+    Server,
+    Trunk,
+    Bridge,
+    Disk,
+    Line,
+    Channel,
+}
+
+impl Item {
+    /// Each item with its relative weight. The weights are no market prices: they put all the lines
+    /// and channels of a small site before any new part.
+    pub(crate) const WEIGHTS: [(Self, f64); 6] = [
+        (Self::Line, 1.0),
+        (Self::Channel, 1.0),
+        (Self::Disk, 10.0),
+        (Self::Bridge, 50.0),
+        (Self::Trunk, 50.0),
+        (Self::Server, 100.0),
+    ];
+
+    pub(crate) const fn noun(self) -> &'static str {
+        match self {
+            Self::Server => "server",
+            Self::Trunk => "trunk",
+            Self::Bridge => "bridge",
+            Self::Disk => "disk",
+            Self::Line => "line",
+            Self::Channel => "channel",
+        }
+    }
+}
+
+/// The price of each item.
+#[derive(Clone, Debug)]
+pub(crate) struct PriceList {
+    /// Indexed by item.
+    prices: [f64; 6],
+    /// The items for which the user has given a price.
+    pub(crate) given: Vec<Item>,
+}
+
+impl PriceList {
+    /// An item without a price gets its weight, in proportion to the first price above zero.
+    pub(crate) fn new(given_price: &dyn Fn(Item) -> Option<f64>) -> Self {
+        let mut scales =
+            Item::WEIGHTS.iter().filter_map(|&(item, weight)| Some(given_price(item)? / weight));
+        let scale = scales.find(|scale| *scale > 0.0).unwrap_or(1.0);
+        let mut list = Self { prices: [0.0; 6], given: Vec::new() };
+        for (item, weight) in Item::WEIGHTS {
+            list.prices[item as usize] = given_price(item).unwrap_or(weight * scale);
+            list.given.extend(given_price(item).and(Some(item)));
+        }
+        list
+    }
+
+    pub(crate) const fn of(&self, item: Item) -> f64 {
+        self.prices[item as usize]
+    }
+}
+
+/// The respect in which another policy would do much better.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum PolicyGain {
+    /// It meets the targets in these failures, which the proposal misses or assumes away.
+    Survives(Vec<String>),
+    /// It does as well without the new parts.
+    NoNewParts,
+    /// It does as well without any purchase.
+    NoPurchase,
+}

@@ -1,0 +1,134 @@
+//! Says in plain words what to change, from what to what, and why.
+
+use super::{MAX_LISTED, list};
+use crate::record::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
+use crate::record::sizing::TargetVerdict;
+use crate::report::capacity::TargetLabels;
+use crate::report::format;
+
+pub(super) fn names(names: &[String]) -> String {
+    list(names.to_vec(), MAX_LISTED)
+}
+
+/// Returns the instruction, as a sentence.
+pub(in crate::report) fn describe(change: &Change) -> String {
+    match &change.kind {
+        ChangeKind::Policy { from, to } => format!("Change the policy from {} to {}.", format::policy_name(from), format::policy_name(to)),
+        ChangeKind::Failover => "Turn failover on, so that clients and callers move to a working server.".to_owned(),
+        ChangeKind::ServiceCheck => "Let the health check test a server's modem, disk and trunks, instead of only its process.".to_owned(),
+        ChangeKind::Delay { delay, from, to } => {
+            let event = match delay {
+                Delay::Switchover { standby } => format!("{standby} takes over"),
+                Delay::Rerouting => "the network takes another path".to_owned(),
+                Delay::HealthCheck { hunt_group } => format!("the load balancer {hunt_group} notices a failed server"),
+                Delay::ClientFailover => "clients leave a failed server".to_owned(),
+            };
+            format!("Cut the time until {event} from {from} to {to}.")
+        }
+        ChangeKind::Overflow { hunt_group } => format!("Turn overflow on in {hunt_group}, so that a rejected call tries the next server."),
+        ChangeKind::T38Redundancy { trunk } => {
+            let redundancy = change.keys.last().and_then(|key| key.after.as_ref()?.as_integer());
+            let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
+            format!("Run {trunk} with T.38 and a redundancy{count}, against its packet loss.")
+        }
+        ChangeKind::SecondCopy => "Keep two copies of each fax instead of one, whenever a peer can store the second.".to_owned(),
+        ChangeKind::AcceptOneCopy => "Accept faxes with one copy while no peer can store a second, instead of turning them away.".to_owned(),
+        ChangeKind::ActiveStandby { server, hunt_groups } => {
+            format!("Run {server} as an active server instead of a standby{}.", clause(", and add it to", hunt_groups))
+        }
+        ChangeKind::SharedNumber { hunt_groups, is_new: true, servers, clients } => format!(
+            "Let {} share one number (a new hunt group, {}), and send the calls for {} there instead of to one server.",
+            names(servers), hunt_groups[0], names(clients)
+        ),
+        ChangeKind::SharedNumber { hunt_groups, servers, clients, .. } => {
+            let moved = clause(&format!(", and let {} take the calls for", hunt_groups[0]), clients);
+            format!("Let each of {} answer the calls to {}{moved}.", names(servers), names(hunt_groups))
+        }
+        ChangeKind::AllPeers { servers } => format!("Give {} all other servers as peers, instead of the present list.", names(servers)),
+        ChangeKind::MovedClients(moves) => {
+            let moves: Vec<_> = moves.iter().map(|[client, from, to]| format!("{client} from {from} to {to}")).collect();
+            format!("Move the {} {}.", if moves.len() == 1 { "client" } else { "clients" }, names(&moves))
+        }
+        ChangeKind::Capacity { item, parts, from, to } => {
+            let each = if parts.len() > 1 { " each" } else { "" };
+            format!("Raise the {}s of {} from {from} to {to}{each}.", item.noun(), names(parts))
+        }
+        ChangeKind::LargerDisks { servers, from, to } => format!("Enlarge the disk of {} from {from} to {to}.", names(servers)),
+        ChangeKind::NewPart(part) => describe_new_part(part, change.keys.iter().any(|key| key.path.rsplit('.').next() == Some("peers"))),
+        ChangeKind::Redundant { parts, kind: "disk" } => {
+            let owners: Vec<_> = parts.iter().map(|part| part.trim_end_matches(".storage").to_owned()).collect();
+            format!("Make the disk of {} redundant, for example with a mirror.", names(&owners))
+        }
+        ChangeKind::Redundant { parts, kind } => {
+            let example = if *kind == "LAN" { "with stacked switches" } else { "as a cluster" };
+            format!("Make {} redundant, for example {example}.", names(parts))
+        }
+    }
+}
+
+/// Returns `start` and the `parts`, or nothing if there are none.
+fn clause(start: &str, parts: &[String]) -> String {
+    if parts.is_empty() { String::new() } else { format!("{start} {}", names(parts)) }
+}
+
+fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
+    let NewPart { item, name, model, lans, connections, size, .. } = part;
+    let plural = if *size == 1 { "" } else { "s" };
+    let details = match item {
+        Item::Server => [
+            format!("with {size} line{plural}, on {}", lans[0]),
+            clause(", using", connections),
+            clause(", answering", &part.hunt_groups),
+            if joins_peer_lists { ", as a peer of all servers" } else { "" }.to_owned(),
+            if part.has_clients { ", with an equal share of the users" } else { "" }.to_owned(),
+        ]
+        .concat(),
+        Item::Trunk => {
+            format!("with {size} channel{plural} for the faxes of {}", names(connections))
+        }
+        _ => format!("between {}", names(lans)),
+    };
+    format!(
+        "Add a {} ({name}){} {details}, and otherwise like {model}.",
+        item.noun(),
+        clause(" in", &part.domains)
+    )
+}
+
+/// Says what happens without the change, if the search got that far.
+pub(in crate::report) fn describe_reason(change: &Change) -> String {
+    let mut sentences = Vec::new();
+    if let Some(Miss { failure, result }) = &change.reason {
+        let labels = TargetLabels::new(&result.target);
+        let state = if result.verdict == TargetVerdict::No { "is missed" } else { "is in doubt" };
+        let case = failure.as_ref().map_or_else(
+            || "even without a failure".to_owned(),
+            |name| format!("when {name} fails"),
+        );
+        let value = result.mean.map(|mean| {
+            format!(" (about {})", rough(labels.format_value(&result.target, mean.value)))
+        });
+        sentences.push(format!(
+            "Without this, the target of {} {state} {case}{}.",
+            labels.requirement(),
+            value.unwrap_or_default()
+        ));
+    }
+    match change.kind {
+        ChangeKind::Redundant { .. } => sentences.push("No other permitted change helps enough. This is an assumption, not a failure survived.".to_owned()),
+        ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
+            sentences.push("A fax that is accepted with one copy is lost if the disk that holds it fails.".to_owned());
+        }
+        ChangeKind::Policy { to: "shared-queue", .. } => sentences.push("This policy needs a central queue, which the cost leaves out.".to_owned()),
+        _ => {}
+    }
+    sentences.join(" ")
+}
+
+/// Drops the decimals that a few short runs cannot tell.
+fn rough(value: String) -> String {
+    match value.strip_suffix(" %").and_then(|number| number.parse::<f64>().ok()) {
+        Some(percent @ (0.0 | 10.0..80.0)) => format!("{percent:.0} %"),
+        _ => value.parse::<f64>().map_or(value, |count| format!("{count:.2}")),
+    }
+}

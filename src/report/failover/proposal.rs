@@ -1,0 +1,267 @@
+//! Phrases a proposal as a whole: what it achieves, what it leaves open, and what it costs.
+
+use super::changes::names;
+use super::tables::{self, TextTable};
+use super::{MIN_NAMED_FAXES, policy_clause};
+use crate::record::capacity::TargetResult;
+use crate::record::decision::Decision;
+use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings};
+use crate::record::proposal::{ChangeKind, Item, PolicyGain, Proposal};
+use crate::record::sizing::TargetVerdict;
+use crate::report::capacity::TargetLabels;
+use crate::report::format::{self, join_with_and, shell_quote};
+use crate::report::headline::pluralise;
+use crate::statistics::interval::MeanEstimate;
+
+const ABOUT_HARDENED: &str =
+    "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";
+
+pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
+    let changes = pluralise(proposal.changes.len() as u64, "change", "changes");
+    let Some(outcome) = &proposal.outcome else {
+        return format!("Unconfirmed: the best design so far has {changes}");
+    };
+    let [missed, undecided] =
+        [TargetVerdict::No, TargetVerdict::Undecided].map(|verdict| outcome.count(verdict));
+    let (total, verdict) = (outcome.failure_count(), outcome.verdict());
+    let other = if proposal.assumed_redundant().is_empty() { "" } else { "other " };
+    let scope = match (findings.has_chosen_parts, has_pairs(findings)) {
+        _ if total == 0 => "while nothing fails".to_owned(),
+        (true, false) => format!("in the {other}failures tried"),
+        (true, true) => format!("in the {other}single failures tried"),
+        (false, _) if other.is_empty() => "whenever one part fails".to_owned(),
+        (false, _) => "whenever one part fails that is not made redundant".to_owned(),
+    };
+    let under = policy_clause(findings, outcome);
+    let result = match verdict {
+        Some(TargetVerdict::Yes) if proposal.changes.is_empty() => {
+            return format!("No change is needed{under}: the targets hold {scope}");
+        }
+        Some(TargetVerdict::No) if proposal.changes.is_empty() => {
+            return format!("None of the permitted changes makes the targets hold{under}");
+        }
+        _ if proposal.changes.is_empty() => {
+            return "The runs do not show whether a change is needed".to_owned();
+        }
+        Some(TargetVerdict::Yes) => format!("the targets hold {scope}"),
+        _ if outcome.baseline.verdict() == Some(TargetVerdict::No) => {
+            "a target is still missed even without a failure".to_owned()
+        }
+        Some(TargetVerdict::No) => {
+            format!("a target is still missed in {missed} of {total} failures")
+        }
+        _ if undecided == 0 => "the result is inconclusive".to_owned(),
+        _ => format!("the result is inconclusive in {undecided} of {total} failures"),
+    };
+    let harm = match harmed_by_changes(findings.main(), outcome).len() {
+        0 => "",
+        1 => ", but one failure does more harm",
+        _ => ", but some failures do more harm",
+    };
+    format!("With {changes}{under}, {result}{harm}")
+}
+
+fn has_pairs(findings: &FailoverFindings) -> bool {
+    findings.main().failures.iter().any(FailureFinding::is_pair)
+}
+
+/// Returns sentences on what the changes leave open.
+pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
+    let Some(outcome) = &proposal.outcome else {
+        return vec!["The search was interrupted. These changes may be too few, or more than the site needs.".to_owned()];
+    };
+    let mut sentences = describe_open_failures(outcome, &proposal.kept);
+    let [before, after] = [findings.main(), outcome].map(|design| design.baseline.faxes.missed);
+    if clear_rise(before, after) > 0.0 {
+        let [before, after] = [before, after].map(|faxes| tables::number(faxes.value));
+        sentences.push(format!("While nothing fails, the changes raise the undelivered faxes of a run from {before} to {after}."));
+    }
+    let mut add = |start: &str, failures: Vec<String>| {
+        if !failures.is_empty() && !proposal.changes.is_empty() {
+            sentences.push(format!("{start} in the failure of {}.", names(&failures)));
+        }
+    };
+    add(
+        "The changes leave significantly more faxes undelivered",
+        harmed_by_changes(findings.main(), outcome),
+    );
+    add(
+        "With these changes, service stops",
+        outcome.single_points().flat_map(FailureFinding::all_names).collect(),
+    );
+    let losing = outcome
+        .failures
+        .iter()
+        .filter(|failure| failure.impact.faxes.lost.value >= MIN_NAMED_FAXES);
+    let most_lost =
+        losing.clone().map(|failure| failure.impact.faxes.lost.value).fold(0.0, f64::max);
+    add(
+        &format!("Up to {} faxes are still lost for good", tables::number(most_lost)),
+        losing.flat_map(FailureFinding::all_names).collect(),
+    );
+    if findings.has_chosen_parts {
+        let singles = findings.main().failures.iter().filter(|failure| !failure.is_pair());
+        let tried: Vec<_> = singles.map(FailureFinding::name).collect();
+        sentences.push(format!("These runs try only {}. Other failures may need further changes, or do more harm with these.", names(&tried)));
+    }
+    if has_pairs(findings) {
+        sentences.push("No changes were sought for pairs.".to_owned());
+    }
+    sentences
+}
+
+/// Returns the failures in which the changes significantly raise the undelivered faxes. Faxes that
+/// the site no longer misses on an ordinary day count in its favour.
+fn harmed_by_changes(before: &PolicyFindings, after: &PolicyFindings) -> Vec<String> {
+    let saved = (before.baseline.faxes.missed.value - after.baseline.faxes.missed.value).max(0.0);
+    let mut names = Vec::new();
+    for failure in &after.failures {
+        for name in failure.all_names() {
+            if before.impact_of(&name).is_some_and(|old| {
+                clear_rise(old.faxes.missed, failure.impact.faxes.missed) > saved
+            }) {
+                names.push(name);
+            }
+        }
+    }
+    names
+}
+
+/// Returns the rise of a mean, less the sampling errors of both estimates together.
+fn clear_rise(before: MeanEstimate, after: MeanEstimate) -> f64 {
+    let (Some(first), Some(second)) = (before.interval, after.interval) else { return 0.0 };
+    after.value
+        - before.value.max(0.0)
+        - libm::hypot(first.high - before.value, second.high - after.value)
+}
+
+fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for (index, normal) in outcome.baseline.targets.iter().enumerate() {
+        let target = TargetLabels::new(&normal.target).requirement();
+        let failures = outcome
+            .failures
+            .iter()
+            .filter(|failure| failure.impact.targets[index].verdict == TargetVerdict::No);
+        let missed: Vec<_> = failures.flat_map(FailureFinding::all_names).collect();
+        if normal.verdict == TargetVerdict::No {
+            sentences.push(format!("No change that was tried reaches {target}, even when nothing fails; `faxsim plan` looks for the cause."));
+        } else if !missed.is_empty() {
+            sentences.push(format!(
+                "No change that was tried reaches {target} in the failure of {}.",
+                names(&missed)
+            ));
+        }
+    }
+    let cuts_off = |failure: &FailureFinding| {
+        failure.kind == DOMAIN_KIND
+            && failure.impact.verdict() == Some(TargetVerdict::No)
+            && failure.impact.cut_off > 0.05
+    };
+    if outcome.failures.iter().any(cuts_off) {
+        sentences.push("New parts go only into the failure domains that the file declares, and clients fail with their LAN.".to_owned());
+    }
+    if !sentences.is_empty() && !kept.is_empty() {
+        sentences.push(format!("`keep` rules out changes to {}.", names(kept)));
+    }
+    let undecided = outcome.names_with(TargetVerdict::Undecided);
+    if outcome.baseline.verdict() == Some(TargetVerdict::Undecided) {
+        sentences.push("A target is inconclusive when nothing fails.".to_owned());
+    }
+    if !undecided.is_empty() {
+        sentences
+            .push(format!("The result is inconclusive for the failure of {}.", names(&undecided)));
+    }
+    sentences
+}
+
+/// Returns the line on `hardened`, if the proposal uses it or it would do much better.
+pub(in crate::report) fn policy_note(proposal: &Proposal) -> Option<String> {
+    if let Some(ChangeKind::Policy { to, .. }) = proposal.changes.first().map(|change| &change.kind)
+        && to.starts_with("hardened")
+    {
+        return Some(ABOUT_HARDENED.to_owned());
+    }
+    let gain = match proposal.hardened_gain.as_ref()? {
+        PolicyGain::Survives(failures) => format!(
+            " with two copies of each fax would probably also survive the failure of {}",
+            names(failures)
+        ),
+        PolicyGain::NoNewParts => " would probably do as well without the new parts".to_owned(),
+        PolicyGain::NoPurchase => " would probably do as well without any purchase".to_owned(),
+    };
+    Some(format!(
+        "The policy `hardened`{gain}. {ABOUT_HARDENED} To allow it, list it in `[design] policies`."
+    ))
+}
+
+/// States the cost with the prices behind it, unless nothing changes.
+pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
+    proposal.changes.first()?;
+    let (prices, mut rates) = (&proposal.prices, Vec::new());
+    let amount = |value: f64| format!("{value:.2}").trim_end_matches(".00").to_owned();
+    for (item, _) in Item::WEIGHTS {
+        let is_assumed = !prices.given.is_empty() && !prices.given.contains(&item);
+        rates.push(format!(
+            "{} {}{}",
+            item.noun(),
+            amount(prices.of(item)),
+            if is_assumed { " (assumed)" } else { "" }
+        ));
+    }
+    let (cost, rates) = (amount(proposal.cost()), join_with_and(&rates));
+    let mut text = if prices.given.is_empty() {
+        format!("Relative cost: {cost}, with the weights {rates}; `[design]` takes your prices.")
+    } else {
+        format!("Cost: {cost}, with the prices {rates}.")
+    };
+    text += " Settings and wiring count as free.";
+    if !proposal.assumed_redundant().is_empty() {
+        text += " Making parts redundant is not included.";
+    }
+    if proposal.has_sizes() && proposal.outcome.is_some() {
+        text += " Sizes have a margin, so one line or channel less may do.";
+    }
+    Some(text)
+}
+
+/// Returns the value of each target in its worst single failure, before and after any changes.
+pub(in crate::report) fn target_table(
+    findings: &FailoverFindings,
+    proposal: &Proposal,
+) -> TextTable {
+    let after = proposal.changed_outcome();
+    let mut headings = vec!["target, in its worst case".to_owned(), "now".to_owned()];
+    headings.extend(after.map(|_| "with the changes".to_owned()));
+    let mut rows = Vec::new();
+    for (index, result) in findings.main().baseline.targets.iter().enumerate() {
+        let mut row = vec![TargetLabels::new(&result.target).requirement()];
+        row.extend(
+            [findings.main()]
+                .into_iter()
+                .chain(after)
+                .map(|design| describe_result(design.worst_result(index))),
+        );
+        rows.push(row);
+    }
+    TextTable { headings, rows }
+}
+
+fn describe_result((failure, result): (Option<String>, &TargetResult)) -> String {
+    let value = result.mean.map(|mean| {
+        TargetLabels::new(&result.target).format_value(&result.target, mean.value) + ", "
+    });
+    let verdict = result.verdict_label().trim_start_matches("target ");
+    format!(
+        "{}{verdict} ({})",
+        value.unwrap_or_default(),
+        failure.as_deref().unwrap_or("no failure")
+    )
+}
+
+/// Returns the command that analyses the proposed file.
+pub(in crate::report) fn check_command(decision: &Decision) -> Option<String> {
+    let options = decision.options.as_ref()?.iter().map(|word| shell_quote(word));
+    let words = [format::command("failover"), format::path_argument(&decision.file)];
+    Some(words.into_iter().chain(options).collect::<Vec<_>>().join(" "))
+}

@@ -1,0 +1,163 @@
+//! Proposals for generated sites: they pass, also with other traffic, and no much cheaper design does.
+
+use std::fmt::Write as _;
+
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+
+use super::proposal::propose;
+use crate::cli::TestDir;
+
+/// Leaves no remedy to simulate.
+const NO_REMEDIES: &str = "--set design.keep=['servers','trunks','bridges','hunt-groups']";
+
+/// Calls take at most 90 s, so the faxes that a crash holds up stay within the default targets.
+fn traffic(random: &mut ChaCha8Rng) -> String {
+    let [seconds, outgoing, incoming] =
+        [45..=90, 20..=100, 30..=160].map(|range| random.random_range(range));
+    format!(
+        "length = '2 h'\ndocuments.letter = {{ pages = ['itu1'], holding-time = '{seconds} s' }}\n\
+         traffic = [{{ rate = '{outgoing} /h' }}, {{ from = 'remote', rate = '{incoming} /h' }}]\n"
+    )
+}
+
+/// The site is feasible, because it has no failure domain or two, and its clients are in neither.
+fn feasible_site(random: &mut ChaCha8Rng) -> String {
+    let policy = ["conventional", "conventional", "conventional", "patent", "hardened"]
+        .choose(random)
+        .unwrap();
+    let mut text = format!(
+        "rules = '{policy}'\nfailover = {}\nlans.campus = {{}}\n{}",
+        random.random_bool(0.5),
+        traffic(random)
+    );
+    let rooms: &[_] = if random.random_bool(0.5) { &["east", "west"] } else { &["campus"] };
+    let names: Vec<_> =
+        (0..random.random_range(1..=4)).map(|number| format!("s{number}")).collect();
+    let active = &names[..names.len() - usize::from(names.len() > 1 && random.random_bool(0.3))];
+    let (has_trunks, has_number) = (random.random_bool(0.7), random.random_bool(0.6));
+    for (index, room) in rooms.iter().enumerate() {
+        let mut parts: Vec<_> = names.iter().skip(index).step_by(rooms.len()).cloned().collect();
+        for name in &parts {
+            let role = if active.contains(name) {
+                ""
+            } else {
+                ", standby-for = 's0', switchover-time = '10 min'"
+            };
+            let lines = random.random_range(2..=8);
+            let _ = writeln!(
+                text,
+                "servers.{name} = {{ lan = '{room}', lines = {lines}, storage = '20 GiB'{role} }}"
+            );
+        }
+        if has_trunks && !parts.is_empty() {
+            let _ = writeln!(
+                text,
+                "trunks.{room}-sip = {{ channels = {}, servers = {parts:?} }}",
+                random.random_range(3..=14)
+            );
+            parts.push(format!("{room}-sip"));
+        }
+        if rooms.len() > 1 {
+            parts.push((*room).to_owned());
+            let _ = writeln!(
+                text,
+                "lans.{room} = {{}}\nbridges.{room}-link.joins = ['{room}', 'campus']\nfailure-domains.{room}-room.parts = {parts:?}"
+            );
+        }
+    }
+    if has_number {
+        let routing = ["ordered", "round-robin", "weighted"].choose(random).unwrap();
+        let (delay, overflow) = ([0, 10, 120].choose(random).unwrap(), random.random_bool(0.7));
+        let _ = writeln!(
+            text,
+            "hunt-groups.main = {{ servers = {active:?}, routing = '{routing}', health-check-delay = '{delay} s', overflow = {overflow} }}"
+        );
+    }
+    for name in active {
+        let number = if has_number { "main" } else { name };
+        let _ = writeln!(
+            text,
+            "terminals.pc-{name} = {{ lan = 'campus', server = '{name}', number = '{number}' }}"
+        );
+    }
+    text
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
+    let mut passed = 0;
+    for seed in 0..30 {
+        let text = feasible_site(&mut ChaCha8Rng::seed_from_u64(seed));
+        let dir = TestDir::new(&text);
+        let (proposal, _) = propose(&dir, "");
+        let code = dir.faxsim(&format!("failover better.toml {NO_REMEDIES}")).code;
+        println!("site {seed}: exit code {code}, {}", proposal["set"]);
+        assert_eq!(code == 0, proposal["verdict"] == "met", "{text}");
+        assert_eq!(proposal["assumed_redundant"], serde_json::json!(["campus"]), "{text}");
+        if code == 0 {
+            // The name of a traffic source selects its random numbers.
+            let renamed = "--set traffic.1.name=other-out --set traffic.2.name=other-in";
+            let code = dir.faxsim(&format!("failover better.toml {NO_REMEDIES} {renamed}")).code;
+            assert!(matches!(code, 0 | 5), "{text}");
+            passed += 1;
+        }
+    }
+    assert!(passed >= 27, "{passed}");
+}
+
+/// Each site has two servers, and perhaps a trunk. Its rivals have every free setting, two to four
+/// equal servers, and two equal trunks or none. More lines never harm these, so of the rivals within a
+/// budget only those with the most lines are simulated.
+#[test]
+#[ignore = "takes minutes"]
+fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
+    const OWNED: u32 = 2;
+    for seed in 0..10 {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let [line, channel, server, trunk] =
+            [10..=40, 10..=40, 20..=300, 200..=400].map(|range| random.random_range(range));
+        let trunks = 2 * u32::from(seed % 2 == 0);
+        let dir = TestDir::new(&format!(
+            "rules = 'conventional'\n{}servers.fax = {{ count = 2, lines = {OWNED}, storage = '20 GiB' }}\n\
+             terminals.pc.count = 2\n{}\n\
+             design = {{ line-cost = {line}, channel-cost = {channel}, server-cost = {server}, trunk-cost = {trunk} }}",
+            traffic(random),
+            if trunks > 0 { "trunks.sip.channels = 2" } else { "" },
+        ));
+        let (proposal, _) = propose(&dir, "");
+        assert_eq!(proposal["verdict"], "met");
+        let (proposed, mut rivals) = (proposal["cost"].as_f64().unwrap(), 0);
+        for servers in 2..=4 {
+            let budget =
+                (proposed / 1.1).min(proposed - f64::from(servers * line + trunks * channel));
+            let mut most_lines = 0;
+            for channels in (OWNED..=40).rev() {
+                let others = (servers - 2) * server
+                    + trunks / 2 * (trunk + (2 * channels - OWNED) * channel);
+                let affordable = (OWNED..=40).rfind(|lines| {
+                    f64::from(others + (servers * lines - 2 * OWNED) * line) < budget
+                });
+                let Some(lines) = affordable.filter(|lines| *lines > most_lines) else { continue };
+                let mut options = format!(
+                    "--set failover=true --set health-check=service --set hunt-groups.main={{servers=['fax']}} \
+                     --set pc.number=main --set fax.count={servers} --set fax.lines={lines}"
+                );
+                if trunks > 0 {
+                    let _ = write!(
+                        options,
+                        " --set sip.channels={channels} --set trunks.second={{channels={channels}}}"
+                    );
+                }
+                let code =
+                    dir.faxsim(&format!("failover office.toml {NO_REMEDIES} {options}")).code;
+                assert!(matches!(code, 1 | 5), "site {seed}: {options} beats {}", proposal["set"]);
+                (most_lines, rivals) = (lines, rivals + 1);
+            }
+        }
+        println!("site {seed}: {rivals} cheaper designs fail, {}", proposal["set"]);
+        assert!(rivals > 0);
+    }
+}

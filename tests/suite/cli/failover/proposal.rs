@@ -1,0 +1,348 @@
+//! The proposal of `faxsim failover`. Its claims are checked in the file that it writes.
+
+use std::fs;
+use std::process::Stdio;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::cli::{TestDir, interrupt};
+use crate::support::repository;
+
+/// Lenient targets, which a few runs decide.
+const TARGETS: &str =
+    "targets = ['calls.incoming.answered >= 90 %', 'outgoing.within(10 min) >= 85 %']\n";
+
+const ONE_SERVER: &str = "# Our site.\nrules = 'conventional'\nlength = '2 h'\n\
+    traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '60 /h' }]\n\n\
+    [servers.fax]  # in the cellar\nlines = 2  # too few\nstorage = '1 GiB'\n";
+
+fn one_server(tables: &str) -> TestDir {
+    TestDir::new(&format!("{TARGETS}{ONE_SERVER}{tables}"))
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(repository().join(path)).unwrap()
+}
+
+fn fixture(name: &str) -> TestDir {
+    TestDir::new(&read(&format!("tests/fixtures/verdicts/{name}.toml")))
+}
+
+/// Returns the JSON of the proposal, and the file as JSON.
+pub(super) fn propose(dir: &TestDir, options: &str) -> (Value, Value) {
+    let mut findings =
+        dir.faxsim(&format!("failover office.toml --propose better.toml --json {options}")).json();
+    (
+        findings["proposal"].take(),
+        toml::from_str(&fs::read_to_string(dir.path("better.toml")).unwrap()).unwrap(),
+    )
+}
+
+fn changes(proposal: &Value) -> &[Value] {
+    proposal["changes"].as_array().unwrap()
+}
+
+fn count(table: &Value) -> usize {
+    table.as_object().unwrap().len()
+}
+
+#[test]
+fn terminal_page_json_and_file_agree() {
+    let dir = one_server("[lans.office]\n[trunks.sip]\nchannels = 3\n");
+    let options = "--replications 10 --report page";
+    let (proposal, file) = propose(&dir, options);
+    let output = dir.faxsim(&format!("failover office.toml {options}"));
+    assert_eq!(output.code, 1, "the exit code judges the input");
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    let printed = page.split_once("class=\"further\"").unwrap().0;
+    assert!(!printed.contains("--set") && printed.contains("assumed redundant"));
+    for change in changes(&proposal) {
+        for text in ["description", "reason"].map(|field| change[field].as_str().unwrap()) {
+            assert!(
+                !text.is_empty() && output.stdout.contains(text) && printed.contains(text),
+                "{text}"
+            );
+        }
+        for key in change["keys"].as_array().unwrap().iter().filter(|key| !key["after"].is_object())
+        {
+            let pointer = format!("/{}", key["path"].as_str().unwrap().replace('.', "/"));
+            assert_eq!(file.pointer(&pointer), Some(&key["after"]));
+        }
+    }
+    assert_eq!(
+        (&file["rules"], &file["assume-redundant"]),
+        (&json!("conventional"), &json!(["office"]))
+    );
+    assert_eq!([count(&file["servers"]), count(&file["trunks"])], [2, 2]);
+    let text = fs::read_to_string(dir.path("page/proposed.toml")).unwrap();
+    assert_eq!(text, fs::read_to_string(dir.path("better.toml")).unwrap());
+    assert!(
+        ["# Our site.\n", "[servers.fax]  # in the cellar\n", "  # too few\n"]
+            .iter()
+            .all(|kept| text.contains(kept)),
+        "{text}"
+    );
+
+    let check = dir.faxsim("failover better.toml --replications 10 --json");
+    assert_eq!(check.code, 0);
+    let checked = check.json();
+    for (index, failure) in checked["failures"].as_array().unwrap().iter().enumerate() {
+        assert_eq!(failure["targets"], proposal["failures"][index]["targets"]);
+    }
+    let again =
+        dir.faxsim("failover page/proposed.toml --replications 10 --json --report again").json();
+    assert!(changes(&again["proposal"]).is_empty() && dir.path("again/proposed-2.toml").is_file());
+}
+
+#[test]
+fn settings_and_a_standby_come_before_purchases() {
+    for keep in ["[]", "['health-check']"] {
+        let (proposal, file) =
+            propose(&fixture("two-branches"), &format!("--part ta,tb --set design.keep={keep}"));
+        assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)));
+        assert_eq!(file["hunt-groups"].is_object(), keep != "[]");
+    }
+    let (proposal, file) = propose(&fixture("idle-standby"), "--part primary,pri");
+    assert_eq!((&proposal["verdict"], count(&file["servers"])), (&json!("met"), 2));
+    // Erlang B gives 7 channels for 2.2 erlangs.
+    assert!((7..=9).contains(&file["trunks"]["new-trunk"]["channels"].as_u64().unwrap()), "{file}");
+}
+
+#[test]
+fn unreachable_target_hides_no_other_gain() {
+    for options in ["", "--set in.active=false"] {
+        let (proposal, file) =
+            propose(&fixture("wrong-numbers"), &format!("--part sip --replications 20 {options}"));
+        assert_eq!(
+            (&proposal["verdict"], changes(&proposal).len(), count(&file["trunks"])),
+            (&json!("missed"), 1, 2)
+        );
+        assert!(proposal["failures"][0]["missed"].as_f64() < Some(1.0), "{proposal}");
+    }
+}
+
+#[test]
+fn page_gives_one_number_of_lines() {
+    let dir = fixture("five-or-six");
+    assert_eq!(propose(&dir, "--part lan --report page").1["servers"]["fax"]["lines"], 5);
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    assert!(page.contains("from 4 to 5") && !page.contains("are needed"));
+}
+
+#[test]
+fn policy_changes_only_if_it_is_listed() {
+    let (dir, options) =
+        (fixture("dead-disk-overflow"), "--part fax1.storage --target lost<0.1 --replications 20");
+    let (proposal, file) = propose(&dir, options);
+    assert_eq!(
+        (&file["rules"], &file["assume-redundant"]),
+        (&json!("conventional"), &json!(["fax1.storage"]))
+    );
+    assert!(proposal["policy_note"].as_str().unwrap().contains("not for sale"));
+    assert_eq!(proposal["failures"], json!([]), "an assumption is no failure survived");
+    assert!(!dir.faxsim(&format!("failover office.toml {options}")).stdout.contains("hardened"));
+
+    let (proposal, file) = propose(&dir, &format!("{options} --set design.policies=['hardened']"));
+    assert_eq!((&file["rules"], &file["assume-redundant"]), (&json!("hardened"), &Value::Null));
+    // Without this key, a lone survivor would lose no fax by accepting none.
+    assert_eq!(file["settings"]["hardened"], json!({ "copies": 2, "accept-one-copy": true }));
+    assert_eq!(proposal["failures"][0]["verdict"], "met");
+}
+
+#[test]
+fn kept_parts_and_keys_stay() {
+    for (keep, pointer) in [
+        ("'fax'", "/servers/fax"),
+        ("'lines'", "/servers/fax/lines"),
+        ("'sip.channels'", "/trunks/sip"),
+        ("'trunks'", "/trunks"),
+        ("'failover'", "/failover"),
+        ("'count'", "/servers/new-server"),
+        ("'fax.count'", "/servers/new-server"),
+    ] {
+        let dir = one_server(&format!("[trunks.sip]\nchannels = 3\n[design]\nkeep = [{keep}]\n"));
+        let original: Value =
+            toml::from_str(&fs::read_to_string(dir.path("office.toml")).unwrap()).unwrap();
+        let (proposal, file) = propose(&dir, "--replications 5 --part fax,sip");
+        assert!(!changes(&proposal).is_empty());
+        assert_eq!(file.pointer(pointer), original.pointer(pointer), "{keep}");
+    }
+    let error = one_server("[design]\nkeep = ['fax.line']\n")
+        .faxsim("failover office.toml")
+        .expect_error(2);
+    assert!(error.contains("office.toml:11:9") && error.contains("`fax.lines`"), "{error}");
+    let dir = one_server("[trunks.design]\nchannels = 3\n[design]\nkeep = ['design']\n");
+    assert!(
+        dir.faxsim("explain office.toml --set design.channels=77").stdout.contains("channels = 77")
+    );
+}
+
+#[test]
+fn new_parts_stand_in_a_failure_domain() {
+    let dir = one_server(
+        "lan = 'east'\n[lans]\neast = {}\nwest = {}\ncampus = {}\n\
+         [bridges]\nto-east.joins = ['east', 'campus']\nto-west.joins = ['west', 'campus']\n\
+         [terminals.pc]\nlan = 'campus'\n[trunks.sip]\nchannels = 8\nservers = ['fax']\n\
+         [failure-domains]\ncellar.parts = ['fax', 'sip', 'east']\nattic.parts = ['west']\n",
+    );
+    for keep in ["[]", "['sip']"] {
+        let (proposal, file) =
+            propose(&dir, &format!("--replications 10 --set fax.lines=8 --set design.keep={keep}"));
+        assert_eq!(
+            file["failure-domains"]["attic"]["parts"],
+            json!(["west", "new-attic-server", "new-attic-trunk"])
+        );
+        assert_eq!(file["trunks"]["sip"]["servers"], json!(["fax"]));
+        assert_eq!(
+            (&proposal["verdict"], &proposal["assumed_redundant"]),
+            (&json!("met"), &json!(["campus"]))
+        );
+    }
+}
+
+#[test]
+fn peers_are_completed_before_a_server_is_bought() {
+    let (proposal, file) =
+        propose(&one_server("count = 2\npeers = []\n"), "--replications 10 --set fax.lines=8");
+    assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)));
+    assert_eq!(file["servers"]["fax1"]["peers"], json!(["fax2"]));
+}
+
+/// Calls take the first trunk that has a channel, and that one cuts them off.
+#[test]
+fn no_change_makes_an_ordinary_day_much_worse() {
+    let dir = one_server(
+        "[trunks]\npoor = { channels = 1, max-call-time = '20 s' }\ngood.channels = 8\n",
+    );
+    let (_, file) = propose(&dir, "--replications 10 --part good --set fax.lines=9 --set load=2");
+    assert_eq!(file["trunks"]["poor"]["channels"], 1);
+}
+
+#[test]
+fn prices_choose_the_design_and_serve_plan() {
+    for (server_cost, buys_server) in [(1, true), (1_000, false)] {
+        let dir = one_server(&format!(
+            "count = 2\n[design]\nline-cost = 20\nserver-cost = {server_cost}\n"
+        ));
+        let (proposal, file) = propose(&dir, "--replications 10 --set load=2 --part fax1,fax2");
+        let servers = file["servers"].as_object().unwrap();
+        assert_eq!(servers.len() > 1, buys_server, "{file}");
+        let lines: u64 = servers
+            .values()
+            .map(|table| table["lines"].as_u64().unwrap() * table["count"].as_u64().unwrap_or(1))
+            .sum();
+        assert_eq!(
+            proposal["cost"],
+            ((lines - 4) * 20 + (servers.len() as u64 - 1) * server_cost) as f64
+        );
+
+        let plan = "plan office.toml --choose fax.count=1..3 --choose fax.lines=1..6 --replications 10 --json";
+        let with_flags =
+            dir.faxsim(&format!("{plan} --line-cost 20 --server-cost {server_cost}")).json();
+        assert_eq!(dir.faxsim(plan).json(), with_flags);
+        assert_ne!(dir.faxsim(&format!("{plan} --line-cost 7")).json(), with_flags);
+    }
+}
+
+#[test]
+fn paths_resolve_from_the_new_folder() {
+    let dir = TestDir::new(
+        "rules = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\n\
+         pages.own.file = 'invoice.tif' # ours\ndocuments.order.pages = ['own']\n\
+         [[traffic]]\nrate = '20 /h'\n[[traffic]]\nxferfaxlog = ['xferfaxlog']\n",
+    );
+    fs::copy(repository().join("scenarios/invoice.tif"), dir.path("invoice.tif")).unwrap();
+    fs::copy(repository().join("tests/fixtures/xferfaxlog"), dir.path("xferfaxlog")).unwrap();
+    let (_, file) = propose(&dir, "--replications 2 --part fax --report deep/page");
+    assert_eq!(file["pages"]["own"]["file"], "invoice.tif");
+    let moved = fs::read_to_string(dir.path("deep/page/proposed.toml")).unwrap();
+    assert!(moved.contains("\"../../invoice.tif\" # ours"), "{moved}");
+    let [here, there] = ["better.toml", "deep/page/proposed.toml"]
+        .map(|file| dir.faxsim(&format!("run {file} --json")).json());
+    assert!(here["faxes"].is_object() && here["faxes"] == there["faxes"]);
+}
+
+#[test]
+fn only_an_unedited_proposal_is_replaced() {
+    let (dir, command) = (one_server(""), "failover office.toml --part fax --replications 2");
+    for (option, file) in
+        [("--propose better.toml", "better.toml"), ("--report page", "page/proposed.toml")]
+    {
+        let command = format!("{command} {option}");
+        assert_eq!([dir.faxsim(&command).code, dir.faxsim(&command).code], [1, 1]);
+        let edited = fs::read_to_string(dir.path(file)).unwrap().replace("cellar", "attic");
+        fs::write(dir.path(file), &edited).unwrap();
+        assert!(dir.faxsim(&command).expect_error(2).contains(file));
+        assert_eq!(fs::read_to_string(dir.path(file)).unwrap(), edited);
+    }
+    assert!(
+        dir.faxsim(&format!("{command} --propose ./office.toml"))
+            .expect_error(2)
+            .contains("itself")
+    );
+    assert!(
+        dir.faxsim("failover office.toml better.toml --propose c.toml")
+            .expect_error(2)
+            .contains("one scenario")
+    );
+}
+
+#[test]
+#[cfg(unix)]
+fn interrupted_search_is_unconfirmed_and_resumes() {
+    let (dir, command) = (
+        fixture("idle-standby"),
+        "failover office.toml --part primary,pri --jobs 1 --json --report",
+    );
+    let mut process = dir.command(command.split(' ').chain(["resumed"]));
+    let mut child = process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    while !dir.path("resumed/design-runs.jsonl").exists() {
+        assert!(child.try_wait().unwrap().is_none());
+        std::thread::sleep(Duration::from_millis(1));
+    }
+    let output = interrupt(child);
+    let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
+    assert_eq!((output.code, &output.json()["proposal"]["confirmed"]), (130, &json!(false)));
+    assert!(
+        read("resumed/proposed.toml").contains("unconfirmed")
+            && read("resumed/index.html").contains("Unconfirmed")
+    );
+    for folder in ["resumed", "resumed", "whole"] {
+        assert_eq!(dir.faxsim(&format!("{command} {folder}")).code, 1);
+    }
+    // Equal logs show that no run was made twice.
+    for name in ["design-runs.jsonl", "proposed.toml", "index.html", "failover.json"] {
+        assert!(read(&format!("resumed/{name}")) == read(&format!("whole/{name}")), "{name}");
+    }
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn hospital_needs_no_new_part() {
+    let dir = TestDir::new(&read("benches/hospital.toml"));
+    let (proposal, file) = propose(&dir, "");
+    assert!(changes(&proposal).iter().all(|change| change["kind"] != "new_part"), "{file}");
+    assert_eq!(
+        (&file["rules"], &file["assume-redundant"]),
+        (&json!("conventional"), &json!(["annex-lan", "main-lan"]))
+    );
+    assert_eq!(dir.faxsim("failover better.toml").code, 0);
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn plan_gives_the_hospital_numbers_beside_a_faster_health_check() {
+    let dir = TestDir::new(&read("benches/hospital.toml"));
+    let plan = |options: &str| {
+        let command = ["plan", "office.toml", "--also", "main-room down for 1 h", "--json"];
+        dir.run(command.into_iter().chain(options.split_whitespace())).json()["situations"][1]
+            .take()
+    };
+    let sizes = &plan("")["remedy"]["with_short_delays"];
+    let options = format!(
+        "--set sbc.health-check-delay=5s --set annex.lines={} --set sip.channels={}",
+        sizes["lines"], sizes["channels"]
+    );
+    assert_eq!(plan(&options)["verdict"], "met");
+}
