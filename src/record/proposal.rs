@@ -109,6 +109,11 @@ pub(crate) enum ChangeKind {
     AllPeers {
         servers: Vec<String>,
     },
+    /// Connects further `servers` to a trunk.
+    SharedTrunk {
+        trunk: String,
+        servers: Vec<String>,
+    },
     /// Each entry has a client, its old server and its new one.
     MovedClients(Vec<[String; 3]>),
     /// More lines or channels for each of `parts`.
@@ -146,6 +151,7 @@ impl ChangeKind {
             Self::ActiveStandby { .. }
             | Self::SharedNumber { .. }
             | Self::AllPeers { .. }
+            | Self::SharedTrunk { .. }
             | Self::MovedClients(_) => (2, "wiring"),
             Self::Capacity { .. } | Self::LargerDisks { .. } => (3, "capacity"),
             Self::NewPart(_) => (4, "new_part"),
@@ -171,11 +177,15 @@ pub(crate) struct NewPart {
     /// The part from which it has its other settings.
     pub(crate) model: String,
     pub(crate) domains: Vec<String>,
+    /// The failure domains of its model that it must stay out of.
+    pub(crate) independent_of: Vec<String>,
     /// The LAN of a server, or those of a bridge.
     pub(crate) lans: Vec<String>,
     /// The trunks of a server, or the servers of a trunk.
     pub(crate) connections: Vec<String>,
     pub(crate) hunt_groups: Vec<String>,
+    /// For a standby: its primaries, and its switchover time.
+    pub(crate) standby_for: Option<(Vec<String>, Span)>,
     /// Whether a server gets a share of the users in a replayed log.
     pub(crate) has_clients: bool,
     /// Its lines or channels.

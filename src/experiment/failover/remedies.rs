@@ -79,7 +79,7 @@ impl Remedy {
                 changed.scenario.failure_domains().iter().flat_map(|domain| &domain.parts);
             if placed.all(|part| part.owner(&changed.scenario) != name) {
                 self.set.retain(|option| path_of(option) != path);
-                self.set.push(changed.append_option(&path, name));
+                self.set.push(changed.append_option(&path, &[name]));
             }
         }
         self

@@ -45,6 +45,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             format!("Let each of {} answer the calls to {}{moved}.", names(servers), names(hunt_groups))
         }
         ChangeKind::AllPeers { servers } => format!("Give {} all other servers as peers, instead of the present list.", names(servers)),
+        ChangeKind::SharedTrunk { trunk, servers } => format!("Connect {} to the trunk {trunk} as well.", names(servers)),
         ChangeKind::MovedClients(moves) => {
             let moves: Vec<_> = moves.iter().map(|[client, from, to]| format!("{client} from {from} to {to}")).collect();
             format!("Move the {} {}.", if moves.len() == 1 { "client" } else { "clients" }, names(&moves))
@@ -53,17 +54,21 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             let each = if parts.len() > 1 { " each" } else { "" };
             format!("Raise the {}s of {} from {from} to {to}{each}.", item.noun(), names(parts))
         }
-        ChangeKind::LargerDisks { servers, from, to } => format!("Enlarge the disk of {} from {from} to {to}.", names(servers)),
+        ChangeKind::LargerDisks { servers, from, to } => format!("Enlarge {} from {from} to {to}.", disks_of(servers)),
         ChangeKind::NewPart(part) => describe_new_part(part, change.keys.iter().any(|key| key.path.rsplit('.').next() == Some("peers"))),
         ChangeKind::Redundant { parts, kind: "disk" } => {
             let owners: Vec<_> = parts.iter().map(|part| part.trim_end_matches(".storage").to_owned()).collect();
-            format!("Make the disk of {} redundant, for example with a mirror.", names(&owners))
+            format!("Make {} redundant, for example by mirroring.", disks_of(&owners))
         }
         ChangeKind::Redundant { parts, kind } => {
             let example = if *kind == "LAN" { "with stacked switches" } else { "as a cluster" };
             format!("Make {} redundant, for example {example}.", names(parts))
         }
     }
+}
+
+fn disks_of(servers: &[String]) -> String {
+    clause(if servers.len() == 1 { "the disk of" } else { "the disks of" }, servers)
 }
 
 /// Returns `start` and the `parts`, or nothing if there are none.
@@ -79,8 +84,14 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
             format!("with {size} line{plural}, on {}", lans[0]),
             clause(", using", connections),
             clause(", answering", &part.hunt_groups),
+            part.standby_for
+                .as_ref()
+                .map(|(primaries, time)| {
+                    format!(", as a standby that replaces {} within {time}", primaries.join(" or "))
+                })
+                .unwrap_or_default(),
             if joins_peer_lists { ", as a peer of all servers" } else { "" }.to_owned(),
-            if part.has_clients { ", with an equal share of the users" } else { "" }.to_owned(),
+            if part.has_clients { ", with its share of the users" } else { "" }.to_owned(),
         ]
         .concat(),
         Item::Trunk => {
@@ -89,9 +100,10 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
         _ => format!("between {}", names(lans)),
     };
     format!(
-        "Add a {} ({name}){} {details}, and otherwise like {model}.",
+        "Add a {} ({name}){} {details}{}, and otherwise like {model}.",
         item.noun(),
-        clause(" in", &part.domains)
+        clause(" in", &part.domains),
+        clause(", independent of", &part.independent_of)
     )
 }
 

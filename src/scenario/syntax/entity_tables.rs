@@ -68,9 +68,9 @@ impl LoadedScenario {
         format!("{section}.{name}={{{}}}", keys.join(","))
     }
 
-    /// Returns the option that adds `name` to the list at `path`, which starts at the root. The
+    /// Returns the option that adds `names` to the list at `path`, which starts at the root. The
     /// names of groups stay in the list.
-    pub(crate) fn append_option(&self, path: &str, name: &str) -> String {
+    pub(crate) fn append_option(&self, path: &str, names: &[impl AsRef<str>]) -> String {
         let mut keys = path.split('.');
         let list_key = keys.next_back().unwrap_or_default();
         let list = keys.try_fold(self.root(), Table::table).and_then(|table| table.get(list_key));
@@ -85,7 +85,7 @@ impl LoadedScenario {
         } else {
             items.extend(list.map(Node::to_toml));
         }
-        items.push(format!("'{name}'"));
+        items.extend(names.iter().map(|name| format!("'{}'", name.as_ref())));
         format!("{path}=[{}]", items.join(",").replace('"', "'"))
     }
 

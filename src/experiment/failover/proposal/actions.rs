@@ -3,14 +3,15 @@
 use super::new_parts;
 use crate::experiment::failover::remedies::{self, FAILOVER, SERVICE_CHECK};
 use crate::experiment::formula::traffic_directions;
-use crate::ids::ServerId;
+use crate::ids::{Part, ServerId};
 use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
 use crate::record::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
 use crate::scenario::{LoadedScenario, Name, Scenario, display_policy_name};
 use crate::units::{Octets, Span};
 
-/// The values to which a delay can be cut, in seconds. A standby cannot start faster than the first.
+/// The values to which a delay can be cut, in seconds.
 const DELAY_STEPS: [u64; 3] = [30, 10, 5];
+pub(super) const FAST_SWITCHOVER: Span = Span::from_secs(DELAY_STEPS[0]);
 
 /// The size to which a small disk is enlarged.
 const LARGE_DISK: Octets = Octets::new(20 << 30);
@@ -26,6 +27,7 @@ pub(super) enum Action {
     NewPart(Box<NewPart>),
     /// Enlarges the disks of this size.
     LargerDisks(Octets),
+    SharedTrunk(String),
     SpreadClients,
     SharedNumber,
     AllPeers,
@@ -62,7 +64,7 @@ impl Edit {
 /// Returns the settings and wiring that cost nothing and seldom do harm. Some of them apply only once
 /// the site has another part.
 pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
-    let [longest, .., shortest] = DELAY_STEPS.map(Span::from_secs);
+    let [.., shortest] = DELAY_STEPS.map(Span::from_secs);
     let mut actions = vec![
         Action::SpreadClients,
         Action::SharedNumber,
@@ -76,8 +78,10 @@ pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
     for (index, server) in scenario.servers.iter().enumerate() {
         if scenario.standby(index.into()).is_some() {
             actions.push(Action::ActiveStandby(server.name.clone()));
-            actions
-                .push(Action::Delay(Delay::Switchover { standby: server.name.clone() }, longest));
+            actions.push(Action::Delay(
+                Delay::Switchover { standby: server.name.clone() },
+                FAST_SWITCHOVER,
+            ));
         }
     }
     for (name, _) in scenario.load_balancers() {
@@ -97,6 +101,16 @@ pub(super) fn larger_disks(scenario: &Scenario) -> Option<Action> {
 impl Action {
     pub(super) const fn is_purchase(&self) -> bool {
         matches!(self, Self::NewPart(_) | Self::LargerDisks(_))
+    }
+
+    /// Returns whether both actions differ at most in the name of a new part.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::NewPart(own), Self::NewPart(other)) => {
+                **own == NewPart { name: own.name.clone(), ..*other.clone() }
+            }
+            _ => self == other,
+        }
     }
 
     /// Returns whether a free action can make a target fail, because it moves work or takes a risk.
@@ -134,6 +148,7 @@ impl Action {
             Self::LargerDisks(from) => return enlarge_disks(site, *from),
             Self::SpreadClients => return spread_clients(site),
             Self::AllPeers => return complete_peers(site),
+            Self::SharedTrunk(name) => return share_trunk(site, name),
             Self::SharedNumber => return share_number(site),
             Self::Delay(delay, time) => return shorten(scenario, delay, *time),
             Self::SecondCopy
@@ -174,7 +189,7 @@ impl Action {
             }
             Self::AssumeRedundant(part, kind) if site.permits(part) => (
                 ChangeKind::Redundant { parts: vec![part.clone()], kind },
-                vec![site.append_option("assume-redundant", part)],
+                vec![site.append_option("assume-redundant", &[part])],
             ),
             _ => return None,
         };
@@ -256,8 +271,7 @@ pub(super) fn join_hunt_groups(
 
 /// New members get the lowest of any weights.
 fn extend_hunt_group(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
-    let mut set =
-        vec![site.append_option(&format!("hunt-groups.{group}.servers"), &servers.join("','"))];
+    let mut set = vec![site.append_option(&format!("hunt-groups.{group}.servers"), servers)];
     let balancer = site.scenario.load_balancers().iter().find(|(name, _)| name == group);
     if let Some(mut weights) = balancer.and_then(|(_, balancer)| balancer.weights.clone()) {
         let lowest = weights.iter().copied().min().unwrap_or(1);
@@ -308,6 +322,34 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
     }
     (!set.is_empty()).then_some(Edit {
         kind: ChangeKind::SharedNumber { hunt_groups, is_new, servers, clients },
+        set,
+    })
+}
+
+/// Connects the servers that use other trunks, if they have the LAN and the failure domains of one that
+/// uses this.
+fn share_trunk(site: &LoadedScenario, name: &str) -> Option<Edit> {
+    let scenario = &site.scenario;
+    let trunk = scenario.trunks.iter().find(|trunk| trunk.name == name)?;
+    let location = |server: ServerId| {
+        (
+            scenario.servers[server.index()].lan.id(),
+            new_parts::domains_of(scenario, Part::Server(server)),
+        )
+    };
+    let served: Vec<_> = trunk.servers.iter().flatten().map(|user| location(user.id())).collect();
+    let mut added = Vec::new();
+    for id in (0..scenario.servers.len()).map(ServerId::from) {
+        if !trunk.is_used_by(id)
+            && scenario.trunk_of(id).is_some()
+            && served.contains(&location(id))
+        {
+            added.push(scenario.server_name(id).to_owned());
+        }
+    }
+    let set = vec![site.append_option(&format!("trunks.{name}.servers"), &added)];
+    (!added.is_empty()).then(|| Edit {
+        kind: ChangeKind::SharedTrunk { trunk: name.to_owned(), servers: added },
         set,
     })
 }

@@ -7,6 +7,7 @@ use super::actions::{Action, Edit};
 use super::new_parts::server_without_trunk;
 use crate::experiment::failover::failures::{self, Failure};
 use crate::record::proposal::{ChangeKind, Item, PriceList};
+use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
 
 /// The user's site, without faults.
@@ -52,8 +53,7 @@ impl Structure {
                 || edit.set.iter().all(|option| site.loaded.permits(option));
             if is_permitted && let Ok(changed) = loaded.with_overrides(&edit.set) {
                 if let ChangeKind::NewPart(part) = &mut edit.kind {
-                    part.has_clients =
-                        changed.scenario.terminals.len() > loaded.scenario.terminals.len();
+                    part.has_clients = has_own_calls(&changed.scenario, &part.name);
                 }
                 loaded = changed;
                 edits.push((action.clone(), edit));
@@ -155,6 +155,12 @@ impl Structure {
             self.groups[index].parts.push(name.to_owned());
         }
     }
+}
+
+fn has_own_calls(scenario: &Scenario, server: &str) -> bool {
+    let mut clients = CallSource::all(scenario).into_iter().flat_map(|source| source.clients);
+    clients
+        .any(|client| scenario.server_name(scenario.terminals[client.index()].servers[0]) == server)
 }
 
 /// Returns each server with its lines, and each trunk with its channels.

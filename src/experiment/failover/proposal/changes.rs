@@ -76,6 +76,9 @@ impl Search<'_, '_> {
         reverted: &Candidate,
         design: &Candidate,
     ) -> Result<Option<Miss>, SearchError> {
+        if let ChangeKind::Redundant { parts, .. } = change {
+            return Ok(self.incurable.get(&parts[0]).cloned());
+        }
         let mut goals = self.goals(&reverted.structure);
         if let &ChangeKind::Capacity { item, ref parts, from, to } = change {
             let group = SizeGroup { item, parts: parts.clone(), owned: from, least: from };

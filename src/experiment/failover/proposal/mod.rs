@@ -18,6 +18,8 @@ mod runs;
 mod sizing;
 mod structure;
 
+use std::collections::BTreeMap;
+
 use self::acceptance::{Goal, Tolerance};
 use self::actions::Action;
 use self::candidate::{Candidate, Site, Structure};
@@ -89,6 +91,7 @@ pub(crate) fn propose(
         erlang_size,
         runs: Runs::new(request, design, replications, source),
         rejections: Vec::new(),
+        incurable: BTreeMap::new(),
         has_sized: false,
     };
     match search.complete(&mut proposal) {
@@ -123,6 +126,8 @@ struct Search<'a, 's> {
     runs: Runs<'a, 's>,
     /// The goals in which confirmation has rejected a design.
     rejections: Vec<Goal>,
+    /// For each part that is assumed redundant, what its failure misses despite all other changes.
+    incurable: BTreeMap<String, Miss>,
     best_so_far: Candidate,
     /// Whether the sizes of `best_so_far` come from runs.
     has_sized: bool,

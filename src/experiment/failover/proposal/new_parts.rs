@@ -1,8 +1,12 @@
 //! The servers, trunks and bridges that a site could buy, and the places in which they could stand.
-//! Their models are parts of the unchanged site. A place is a set of failure domains, which is empty only if the site has none.
+//! Their models are parts of the unchanged site. A place is a set of failure domains,
+//! which is empty only if the site has none for such a part.
 
-use super::actions::{Action, Edit, active_servers, join_hunt_groups, name_list, server_id};
+use super::actions::{
+    Action, Edit, FAST_SWITCHOVER, active_servers, join_hunt_groups, name_list, server_id,
+};
 use crate::ids::{LanId, Part, ServerId};
+use crate::ordering::StableSort as _;
 use crate::record::proposal::{ChangeKind, Item, NewPart};
 use crate::scenario::{LoadedScenario, Scenario};
 
@@ -11,20 +15,22 @@ const SERVER_ROLE: [&str; 3] = ["peers", "proxy", "own-lines"];
 const TRUNK_ROLE: [&str; 4] =
     ["other-traffic", "other-call-time", "incoming-only", "outgoing-only"];
 
-fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
+pub(super) fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
     let domains = scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part));
     domains.map(|domain| domain.name.clone()).collect()
 }
 
-/// Returns the places of the site, starting with those of the parts `nearby`. A new part shares the
-/// place of an old one, so it is never in a rack without being in the rack's room.
-fn places(scenario: &Scenario, nearby: &[Part]) -> Vec<Vec<String>> {
+/// Returns the places for an `item`, starting with those of the parts `nearby`. A new part shares the
+/// place of an old one, so it is never in a rack without being in the rack's room. Only a trunk shares
+/// that of a trunk, whose domain may be a carrier.
+fn places(scenario: &Scenario, item: Item, nearby: &[Part]) -> Vec<Vec<String>> {
     let mut places = Vec::new();
     for &part in
         nearby.iter().chain(scenario.failure_domains().iter().flat_map(|domain| &domain.parts))
     {
-        let place = domains_of(scenario, part);
-        if !place.is_empty() && !places.contains(&place) {
+        let (place, is_suitable) =
+            (domains_of(scenario, part), item == Item::Trunk || !matches!(part, Part::Trunk(_)));
+        if is_suitable && !place.is_empty() && !places.contains(&place) {
             places.push(place);
         }
     }
@@ -36,18 +42,20 @@ fn stands_in(scenario: &Scenario, part: Part, place: &[String]) -> bool {
 }
 
 /// The name may be taken.
-fn unwired(item: Item, model: &str, domains: Vec<String>) -> NewPart {
-    let (lans, connections, hunt_groups) = Default::default();
+fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -> NewPart {
     let place = domains.first().map(|domain| format!("{domain}-")).unwrap_or_default();
-    let name = format!("new-{place}{}", item.noun());
+    let mut independent_of = domains_of(scenario, model);
+    independent_of.retain(|domain| !domains.contains(domain));
     NewPart {
         item,
-        name,
-        model: model.to_owned(),
+        name: format!("new-{place}{}", item.noun()),
+        model: model.owner(scenario).to_owned(),
         domains,
-        lans,
-        connections,
-        hunt_groups,
+        independent_of,
+        lans: Vec::new(),
+        connections: Vec::new(),
+        hunt_groups: Vec::new(),
+        standby_for: None,
         has_clients: false,
         size: 0,
     }
@@ -56,7 +64,7 @@ fn unwired(item: Item, model: &str, domains: Vec<String>) -> NewPart {
 /// Returns a server for each place, LAN and set of trunks.
 pub(super) fn servers(site: &LoadedScenario) -> Vec<NewPart> {
     let (scenario, mut parts) = (&site.scenario, Vec::<NewPart>::new());
-    for place in places(scenario, &[]) {
+    for place in places(scenario, Item::Server, &[]) {
         let mut models = active_servers(scenario);
         if models.iter().any(|&server| stands_in(scenario, Part::Server(server), &place)) {
             models.retain(|&server| stands_in(scenario, Part::Server(server), &place));
@@ -71,6 +79,7 @@ pub(super) fn servers(site: &LoadedScenario) -> Vec<NewPart> {
                 sites.extend(models.first().map(|&model| (model, lan)));
             }
         }
+        sites.stable_sort_by_key(|&(_, lan)| !stands_in(scenario, Part::Lan(lan), &place));
         for (model, lan) in sites {
             let part = server_like(site, model, lan, &place);
             let wiring = (&part.domains, &part.lans, &part.connections);
@@ -80,14 +89,31 @@ pub(super) fn servers(site: &LoadedScenario) -> Vec<NewPart> {
             }
         }
     }
+    // A standby does no better than an active server, unless the ways to that may not change.
+    if site.design.keep.is_some() {
+        let primaries = active_servers(scenario)
+            .into_iter()
+            .map(|server| scenario.server_name(server).to_owned());
+        let standby_for = Some((primaries.collect(), FAST_SWITCHOVER));
+        parts.extend(
+            parts
+                .clone()
+                .into_iter()
+                .map(|part| NewPart { standby_for: standby_for.clone(), ..part }),
+        );
+    }
     parts
 }
 
 fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[String]) -> NewPart {
     let scenario = &site.scenario;
-    let mut part = unwired(Item::Server, scenario.server_name(model), place.to_vec());
-    part.domains.extend(
-        domains_of(scenario, Part::Lan(lan)).into_iter().filter(|domain| !place.contains(domain)),
+    let of_lan =
+        domains_of(scenario, Part::Lan(lan)).into_iter().filter(|domain| !place.contains(domain));
+    let mut part = unwired(
+        scenario,
+        Item::Server,
+        Part::Server(model),
+        place.iter().cloned().chain(of_lan).collect(),
     );
     part.lans.push(scenario.lans[lan.index()].name.clone());
     let (home, is_elsewhere) = (
@@ -112,11 +138,11 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
 pub(super) fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
     let scenario = &site.scenario;
     let mut parts = Vec::new();
-    for place in places(scenario, failed) {
+    for place in places(scenario, Item::Trunk, failed) {
         let all = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into()));
         let model = all
             .min_by_key(|&trunk| (!stands_in(scenario, trunk, &place), !failed.contains(&trunk)));
-        parts.extend(model.map(|model| unwired(Item::Trunk, model.owner(scenario), place)));
+        parts.extend(model.map(|model| unwired(scenario, Item::Trunk, model, place)));
     }
     parts
 }
@@ -137,9 +163,9 @@ pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
         if ends.len() < 2 {
             continue;
         }
-        for place in places(scenario, &[&models[..], &ends].concat()) {
+        for place in places(scenario, Item::Bridge, &[&models[..], &ends].concat()) {
             let lans = ends.iter().map(|lan| lan.owner(scenario).to_owned()).collect();
-            parts.push(NewPart { lans, ..unwired(Item::Bridge, models[0].owner(scenario), place) });
+            parts.push(NewPart { lans, ..unwired(scenario, Item::Bridge, models[0], place) });
         }
     }
     parts
@@ -169,7 +195,7 @@ pub(super) fn add(
         ],
     };
     for domain in &part.domains {
-        set.push(site.append_option(&format!("failure-domains.{domain}.parts"), &part.name));
+        set.push(site.append_option(&format!("failure-domains.{domain}.parts"), &[&part.name]));
     }
     Some(Edit { kind: ChangeKind::NewPart(part), set })
 }
@@ -181,13 +207,18 @@ fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> 
         site.copy_option("servers", &part.model, name, &SERVER_ROLE),
         format!("servers.{name}.lan='{}'", part.lans[0]),
     ];
-    part.hunt_groups = join_hunt_groups(site, name, &[model], &mut set);
+    if let Some((primaries, time)) = &part.standby_for {
+        set.push(format!("servers.{name}.standby-for={}", name_list(primaries)));
+        set.push(format!("servers.{name}.switchover-time={time}"));
+    } else {
+        part.hunt_groups = join_hunt_groups(site, name, &[model], &mut set);
+    }
     for trunk in scenario
         .trunks
         .iter()
         .filter(|trunk| trunk.servers.is_some() && part.connections.contains(&trunk.name))
     {
-        set.push(site.append_option(&format!("trunks.{}.servers", trunk.name), name));
+        set.push(site.append_option(&format!("trunks.{}.servers", trunk.name), &[name]));
     }
     // Its peers are all other servers, and some policies need peers to be mutual.
     for other in &scenario.servers {

@@ -59,6 +59,9 @@ impl Search<'_, '_> {
         }
         let (structure, mut steps) = (&current.structure, Vec::new());
         steps.extend(self.extended(structure, &[Action::SecondCopy]));
+        for trunk in &self.site.loaded.scenario.trunks {
+            steps.extend(self.extended(structure, &[Action::SharedTrunk(trunk.name.clone())]));
+        }
         for action in structure.applied().iter().filter(|action| action.can_harm()) {
             steps.push(Structure::new(&self.site, without(&structure.actions, action)));
         }
@@ -128,7 +131,9 @@ impl Search<'_, '_> {
         for server in
             servers.iter().filter(|server| has_failed_trunk || server.connections.is_empty())
         {
-            let beside = trunks.iter().filter(|trunk| trunk.domains == server.domains);
+            let beside = trunks
+                .iter()
+                .filter(|trunk| server.domains.is_empty() || trunk.domains == server.domains);
             orders.extend(beside.map(|trunk| vec![buy(server), buy(trunk)]));
         }
         let mut purchases: Vec<_> =
@@ -176,8 +181,8 @@ impl Search<'_, '_> {
                 let least = normal.slack - Tolerance::Large.at(normal.slack);
                 unmet.retain(|(other, result)| other != target || result.slack < least);
             }
-            let Some(name) = goal.failure.filter(|_| !unmet.is_empty()) else { continue };
-            for failure in structure.failures_like(&name) {
+            let Some(name) = goal.failure.as_ref().filter(|_| !unmet.is_empty()) else { continue };
+            for failure in structure.failures_like(name) {
                 let mut parts = failure.parts.iter();
                 if failure.kind != DOMAIN_KIND
                     && !failure.is_of_redundant_part(&structure.loaded.scenario)
@@ -185,6 +190,7 @@ impl Search<'_, '_> {
                         matches!(part, Part::Lan(_) | Part::Storage(_)) || *part == queue
                     })
                 {
+                    self.incurable.insert(failure.names[0].clone(), goal.miss(unmet[0].1.clone()));
                     assumptions
                         .push(Action::AssumeRedundant(failure.names[0].clone(), failure.kind));
                 }
@@ -193,14 +199,16 @@ impl Search<'_, '_> {
         Ok(assumptions)
     }
 
-    /// Drops the purchases that later ones have made needless, the dearest first. `kept` stay.
+    /// Drops the purchases that later ones have made needless, the dearest first. Those like `kept` stay.
     pub(super) fn without_needless_purchases(
         &mut self,
         all: Candidate,
         kept: &[Action],
     ) -> Result<Candidate, SearchError> {
         let (mut edits, mut current) = (all.structure.edits.clone(), None::<Candidate>);
-        edits.retain(|(action, _)| action.is_purchase() && !kept.contains(action));
+        edits.retain(|(action, _)| {
+            action.is_purchase() && !kept.iter().any(|other| other.is_like(action))
+        });
         edits
             .stable_sort_by(|(_, a), (_, b)| b.cost(&self.prices).total_cmp(&a.cost(&self.prices)));
         for (action, _) in edits {

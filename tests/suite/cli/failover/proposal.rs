@@ -202,6 +202,30 @@ fn new_parts_stand_in_a_failure_domain() {
 }
 
 #[test]
+fn standby_and_shared_trunk_stand_in_for_a_kept_failover() {
+    let options = "--replications 10 --set fax.lines=8 --set design.keep=['failover']";
+    let (proposal, file) = propose(&one_server(""), options);
+    assert_eq!((&proposal["verdict"], &proposal["assumed_redundant"]), (&json!("met"), &json!([])));
+    assert_eq!(file["servers"]["new-server"]["standby-for"], json!(["fax"]));
+
+    let dir = one_server(
+        "count = 2\n[trunks]\na = { channels = 8, servers = ['fax1'] }\nb = { channels = 8, servers = ['fax2'] }",
+    );
+    let (proposal, _) = propose(&dir, &format!("{options} --part a,b"));
+    assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)));
+}
+
+#[test]
+fn no_server_stands_in_a_carrier() {
+    let dir = one_server(
+        "[trunks.sip]\nchannels = 8\n[failure-domains]\ncarrier.parts = ['sip']\nroom.parts = ['fax']",
+    );
+    let (proposal, file) = propose(&dir, "--replications 10 --part fax,room");
+    assert_eq!(file["failure-domains"]["room"]["parts"], json!(["fax", "new-room-server"]));
+    assert_eq!((&proposal["verdict"], count(&file["servers"])), (&json!("missed"), 2));
+}
+
+#[test]
 fn peers_are_completed_before_a_server_is_bought() {
     let (proposal, file) =
         propose(&one_server("count = 2\npeers = []\n"), "--replications 10 --set fax.lines=8");
