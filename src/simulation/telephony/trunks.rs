@@ -522,6 +522,10 @@ impl Core<'_, '_> {
                 && !trunks.tracks_channels(server)
             {
                 request_line_review(&mut self.servers, &mut self.context, server);
+                // A worker has no waiting faxes for a review to find, but must report its lines.
+                if self.context.assumptions.has_queue {
+                    self.offer_idle_line(server);
+                }
             }
         }
     }
