@@ -4,11 +4,12 @@
 //! - `hardened` is not clearly worse than both `conventional` and `patent`;
 //! - two copies with `accept-one-copy` are not clearly worse than one.
 //!
-//! There is one trade-off: a line that sends a peer's fax cannot answer a caller. It excuses blocked
-//! callers under three conditions, which together may cover a tenth of the cases:
+//! There is one trade-off: a line that sends a peer's fax cannot answer a caller. Every case is
+//! first judged without it. At most a tenth may need one of three conditions, which excuse callers:
 //!
-//! - They ring during a batch. The faxes that queue up during an outage are a batch too, so repairs
-//!   come after the last caller.
+//! - They ring before a batch is sent. Load sharing must also end the batch over a minute sooner than
+//!   each baseline, or deliver more of it. The faxes that queue up during an outage are a batch too,
+//!   so repairs come after the last caller.
 //! - Lines are so short that `ideal-pool`, which wastes none, blocks as many.
 //! - Both baselines keep lines free by leaving faxes until the callers have gone. Each fax that
 //!   `hardened` sends meanwhile, beyond those of the better baseline, excuses one caller. This is no
@@ -27,6 +28,7 @@ use rand_chacha::ChaCha8Rng;
 const SCREENING_SEEDS: Range<u64> = 1..2;
 const CONFIRMING_SEEDS: Range<u64> = 100..120;
 const DECIDING_SEEDS: Range<u64> = 1_000..1_100;
+const STAGES: [Range<u64>; 3] = [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEEDS];
 
 const ALL_CALLERS: f64 = f64::INFINITY;
 
@@ -151,6 +153,7 @@ struct Service {
     sent: f64,
     undelivered_outgoing: f64,
     undelivered: f64,
+    callers: f64,
     blocked_callers: f64,
     /// The longest time that an outgoing fax took.
     backlog_minutes: f64,
@@ -174,6 +177,7 @@ fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
         service.undelivered_outgoing +=
             (value("outgoing.offered") - value("outgoing.delivered")) / runs;
         service.undelivered += (value("offered") - value("delivered")) / runs;
+        service.callers += value("calls.incoming.made") / runs;
         service.blocked_callers +=
             value("calls.incoming.made") * (1.0 - value("calls.incoming.answered")) / runs;
         service.backlog_minutes += value("outgoing.delivery_time.max") / 60.0 / runs;
@@ -204,16 +208,28 @@ impl Service {
     }
 }
 
+/// The blocked callers that do not count as harm.
+#[derive(Clone, Copy)]
+enum Excuse {
+    Callers(f64),
+    Batch,
+}
+
 /// Describes the harm if `policy` is clearly worse than all `baselines` in one respect.
 fn find_harm(
     text: &str,
     policy: &[&str],
     baselines: &[&[&str]],
-    excused_callers: f64,
+    excuse: Excuse,
+    stages: &[Range<u64>],
 ) -> Option<String> {
     let (mut harms, mut description) = ([true; 3], String::new());
-    for seeds in [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEEDS] {
+    for seeds in stages {
         let service = measure(text, policy, seeds.clone());
+        let excused_callers = match excuse {
+            Excuse::Callers(callers) => callers,
+            Excuse::Batch => callers_during_batch(text, policy, seeds, service),
+        };
         description = format!("{service:.1?}");
         for baseline in baselines {
             let other = measure(text, baseline, seeds.clone());
@@ -243,38 +259,71 @@ fn additional_faxes(text: &str) -> f64 {
     (hardened - patent.max(conventional)).max(0.0)
 }
 
-/// Returns the share of the cases that have the trade-off.
+/// Returns the calls that ring until `policy` has sent the batch, unless load sharing gains nothing.
+fn callers_during_batch(text: &str, policy: &[&str], seeds: &Range<u64>, service: Service) -> f64 {
+    let is_beaten = |baseline| {
+        let other = measure(text, baseline, seeds.clone());
+        other.backlog_minutes > service.backlog_minutes + 1.0
+            || other.undelivered_outgoing > service.undelivered_outgoing + 1.0
+    };
+    if policy == ONE_COPY && !(is_beaten(PATENT) && is_beaten(CONVENTIONAL)) {
+        return 0.0;
+    }
+    let length = format!("length={}min", service.backlog_minutes.ceil());
+    measure(text, &[policy, &[&length]].concat(), seeds.clone()).callers
+}
+
+/// Describes the harm that none of the three conditions excuses.
+fn find_unexcused_harm(
+    site: &Site,
+    text: &str,
+    policy: &[&str],
+    baselines: &[&[&str]],
+) -> Option<String> {
+    if site.has_callers_during_batch {
+        find_harm(text, policy, baselines, Excuse::Batch, &STAGES)?;
+    }
+    let callers = if is_short_of_lines(text, policy) {
+        ALL_CALLERS
+    } else if policy == ONE_COPY {
+        additional_faxes(text)
+    } else {
+        0.0
+    };
+    find_harm(text, policy, baselines, Excuse::Callers(callers), &STAGES)
+}
+
+/// Returns the share of the cases that need the trade-off.
 fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> f64 {
     let (mut cases, mut excused, mut harmed) = (0, 0, 0);
+    let (mut batch_cases, mut excused_batches) = (0, 0);
     for seed in seeds {
         let site = Site::generate(seed);
         for part in [None].into_iter().chain(site.parts.iter().map(Some)) {
             let text = site.with_failure(part);
-            let mut excused_callers = if site.has_callers_during_batch { ALL_CALLERS } else { 0.0 };
-            let mut harm = find_harm(&text, policy, baselines, excused_callers);
-            if harm.is_some() && !site.has_callers_during_batch {
-                if is_short_of_lines(&text, policy) {
-                    excused_callers = ALL_CALLERS;
-                } else if policy == ONE_COPY {
-                    excused_callers = additional_faxes(&text);
-                }
-                harm = find_harm(&text, policy, baselines, excused_callers);
-            }
             cases += 1;
-            excused += u32::from(excused_callers > 0.0);
-            if let Some(harm) = harm {
+            batch_cases += u32::from(site.has_callers_during_batch);
+            // Batches are slow to run, so harm in the first run already counts against the tenth.
+            let stages = if site.has_callers_during_batch { &STAGES[..1] } else { &STAGES[..] };
+            if find_harm(&text, policy, baselines, Excuse::Callers(0.0), stages).is_none() {
+                continue;
+            }
+            excused += 1;
+            excused_batches += u32::from(site.has_callers_during_batch);
+            if let Some(harm) = find_unexcused_harm(&site, &text, policy, baselines) {
                 harmed += 1;
                 println!("# site {seed}, failure of {part:?}: {harm}\n{text}");
             }
         }
     }
     println!("# {cases} cases, {excused} with the trade-off, {harmed} harmed");
+    println!("# {batch_cases} have callers during a batch, {excused_batches} with the trade-off");
     assert_eq!(harmed, 0);
     f64::from(excused) / f64::from(cases)
 }
 
 const FEW_SITES: Range<u64> = 0..10;
-const MANY_SITES: Range<u64> = 60_000..60_300;
+const MANY_SITES: Range<u64> = 70_000..70_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
