@@ -158,9 +158,11 @@ impl Protocol for Server {
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool {
         let Message::Heartbeat { open_from } = *heartbeat else { return false };
         // A heartbeat has an effect if the peer was not considered reachable on the LAN, if it
-        // vouches for the first time since a restart, or if it releases an offer made to that peer.
+        // vouches for the first time since a restart, if it allows bypasses again, or if it releases
+        // an offer made to that peer.
         peers::find(&self.peers, peer)
             .is_some_and(|it| !it.is_on_lan() || it.has_yet_to_vouch && open_from != NOT_VOUCHING)
+            || self.can_end_refusal(peer)
             || self.reservations.iter().any(|reservation| reservation.is_obsolete(peer, open_from))
     }
 

@@ -350,6 +350,7 @@ impl<O: Outbox> StepContext<'_, O> {
             if let Some(job) = self.job(id) {
                 job.options.deferred = false;
             }
+            self.require_renewal(id);
             self.retry_sending(id);
         } else if self.server.waits_for_line(id) {
             self.leave_queue(id);

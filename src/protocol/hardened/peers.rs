@@ -53,6 +53,9 @@ pub(super) struct PeerState {
     /// copy promptly since.
     #[serde(default)]
     pub(super) is_slow: bool,
+    /// Counts the second copies that the peer has confirmed after several timeouts. It wraps around.
+    #[serde(default)]
+    pub(super) late_copies: u32,
     /// This server has restarted, and no heartbeat of the peer has since vouched that the peer has
     /// no fax that it committed alone.
     #[serde(default)]
@@ -87,6 +90,7 @@ impl PeerState {
             shared_domains: 0,
             is_overdue: false,
             is_slow: false,
+            late_copies: 0,
             has_yet_to_vouch: false,
             was_cut_off: false,
             bypass: Bypass::NONE,
@@ -227,6 +231,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     pub(super) fn on_heartbeat(&mut self, id: ServerId, vouches: bool) {
         let span = self.settings.silence_timeout();
+        let ends_refusal = self.server.can_end_refusal(id);
         let Some(peer) = self.peer(id) else { return };
         let previous = std::mem::replace(&mut peer.reachability, Reachability::Lan);
         peer.probe_pending = false;
@@ -235,7 +240,9 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.is_overdue &= previous == Reachability::Lan;
         peer.has_yet_to_vouch &= !vouches;
         peer.was_cut_off = false;
-        peer.bypass.allow();
+        if ends_refusal {
+            peer.bypass.allow();
+        }
         self.server.isolation.set_hears_no_peer(false);
         self.out.put(Output::Arm { timer: Timer::Silence(id), span });
         if matches!(previous, Reachability::Pstn | Reachability::Dead) {

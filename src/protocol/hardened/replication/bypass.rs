@@ -6,18 +6,22 @@
 //! for the acknowledgement. One announcement covers all faxes, until the peer has caught up.
 //!
 //! A peer that has meanwhile taken over faxes of the announcing server does not acknowledge, because
-//! that server would go on to send them too.
+//! that server would go on to send them too. A takeover does trust a fax that is not yet due, so an
+//! announcement covers only the faxes that were due when it was made, and is *renewed* for later ones.
+//!
+//! A peer that seems dead cannot acknowledge, but may have taken over with the votes of other servers
+//! that are cut off from the owner. One of those, the *arbiter*, then has to vote by call.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::super::StepContext;
 use super::super::peers::{self, PeerState, Reachability};
+use super::super::{Server, StepContext};
 use super::Replica;
-use super::members::Member;
+use super::members::{Member, Ownership};
 use super::timers::ReplicationTimer;
-use crate::ids::ServerId;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::{CustomValue, Delivery, Message, Outbox, Output, Timer};
 
 /// The announcements between this server and one peer. Odd numbers begin a bypass, and even ones end
@@ -27,14 +31,17 @@ pub(in super::super) struct Bypass {
     sent: u32,
     acknowledged: u32,
     received: u32,
-    /// This server has taken over a fax without the peer's vote, and has not heard it on the LAN since.
+    /// This server has taken over a fax without the peer's vote, and the peer may not know that.
     #[serde(default)]
     is_refused: bool,
+    /// The last announcement renews one that the peer has acknowledged.
+    #[serde(default)]
+    is_renewal: bool,
 }
 
 impl Bypass {
     pub(in super::super) const NONE: Self =
-        Self { sent: 0, acknowledged: 0, received: 0, is_refused: false };
+        Self { sent: 0, acknowledged: 0, received: 0, is_refused: false, is_renewal: false };
 
     pub(in super::super) const fn allow(&mut self) {
         self.is_refused = false;
@@ -48,6 +55,13 @@ impl Bypass {
         self.acknowledged < self.sent
     }
 
+    /// Returns whether the peer, as `member`, has agreed to commits without it.
+    const fn covers(self, member: &Member) -> bool {
+        self.is_announced()
+            && (self.is_renewal || !self.awaits_reply())
+            && self.acknowledged >= member.min_announcement
+    }
+
     /// Returns whether the peer may be committing without this server.
     const fn is_granted_to_peer(self) -> bool {
         self.received % 2 == 1
@@ -56,9 +70,56 @@ impl Bypass {
 
 impl PeerState {
     /// Returns whether the peer will not take over from a record that it wrongly trusts.
-    pub(super) fn can_be_bypassed(&self) -> bool {
-        self.is_dead()
-            || !self.is_on_lan() && self.bypass.is_announced() && !self.bypass.awaits_reply()
+    pub(super) fn can_be_bypassed(&self, member: &Member) -> bool {
+        self.is_dead() || !self.is_on_lan() && self.bypass.covers(member)
+    }
+
+    /// Returns whether the peer is off the LAN, but has not been declared dead.
+    pub(super) fn is_cut_off(&self) -> bool {
+        !self.is_on_lan() && !self.is_dead()
+    }
+}
+
+impl Ownership {
+    /// Returns whether a holder has acknowledged no announcement since the fax became due.
+    pub(super) fn needs_renewal(&self, peers: &[PeerState]) -> bool {
+        self.members.iter().filter(|member| member.may_hold()).any(|member| {
+            peers::find(peers, member.id)
+                .is_some_and(|peer| peer.bypass.acknowledged < member.min_announcement)
+        })
+    }
+
+    /// Returns whether a holder that seems dead could have taken over and trusted its record.
+    pub(super) fn may_have_rival(&self, peers: &[PeerState]) -> bool {
+        self.outdated_holders().any(|holder| {
+            peers::find(peers, holder.id)
+                .is_some_and(|peer| peer.is_dead() && !peer.bypass.covers(holder))
+        })
+    }
+
+    /// Returns the cut-off peer whose vote on the last change would reveal or stop a rival, unless
+    /// one has voted.
+    pub(super) fn arbiter(&self, peers: &[PeerState]) -> Option<ServerId> {
+        let has_voted = |member: &Member| {
+            member.has_voted_for(self.changed_at)
+                && !member.is_being_released()
+                && peers::find(peers, member.id).is_some_and(PeerState::is_cut_off)
+        };
+        if !self.may_have_rival(peers) || self.members.iter().any(has_voted) {
+            return None;
+        }
+        let candidates = peers.iter().filter(|peer| peer.is_cut_off());
+        Some(candidates.min_by_key(|peer| peer.reachability != Reachability::Pstn)?.id)
+    }
+}
+
+impl Server {
+    /// Returns whether `peer` is refused bypasses, although it now knows of every takeover here.
+    pub(in super::super) fn can_end_refusal(&self, peer: ServerId) -> bool {
+        let owned = self.replicas.iter().filter_map(Replica::ownership);
+        let mut members = owned.flat_map(|ownership| &ownership.members);
+        peers::find(&self.peers, peer).is_some_and(|state| state.bypass.is_refused)
+            && !members.any(|member| member.id == peer && member.is_uncertain())
     }
 }
 
@@ -89,16 +150,32 @@ impl CustomValue for BypassMessage {
 }
 
 impl<O: Outbox> StepContext<'_, O> {
-    /// Announces a bypass to a peer that answers only calls, unless its votes are needed anyway.
+    /// Announces or renews a bypass of a peer that answers only calls, unless its votes are needed
+    /// anyway.
     pub(super) fn begin_bypass(&mut self, id: ServerId) {
         let has_alternative = self.settings.accept_one_copy || self.has_peer_on_lan();
         let Some(peer) = self.peer(id) else { return };
-        if has_alternative && peer.reachability == Reachability::Pstn && !peer.bypass.is_announced()
-        {
-            peer.bypass.sent += 1;
+        let is_pending = peer.bypass.is_announced() && peer.bypass.awaits_reply();
+        if has_alternative && peer.reachability == Reachability::Pstn && !is_pending {
+            peer.bypass.is_renewal = peer.bypass.is_announced();
+            peer.bypass.sent = (peer.bypass.sent + 1) | 1;
             let message = BypassMessage::Announce(peer.bypass.sent);
             self.send(id, Message::custom(None, &message));
             self.arm_bypass_timer();
+        }
+    }
+
+    /// Excludes fax `id`, which has just become due, from the announcements made so far.
+    pub(in super::super) fn require_renewal(&mut self, id: JobId) {
+        if self.settings.delivery == Delivery::AtMostOnce
+            && let Some(ownership) =
+                self.server.replicas.get_mut(id).and_then(Replica::ownership_mut)
+        {
+            for member in &mut ownership.members {
+                if let Some(peer) = peers::find(&self.server.peers, member.id) {
+                    member.min_announcement = peer.bypass.sent + 1;
+                }
+            }
         }
     }
 
@@ -136,7 +213,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn has_caught_up(&self, peer: ServerId) -> bool {
         let mut owned = self.server.replicas.iter().filter_map(Replica::ownership);
-        owned.all(|ownership| ownership.outdated_holders().all(|holder| holder != peer))
+        owned.all(|ownership| ownership.outdated_holders().all(|holder| holder.id != peer))
     }
 
     pub(in super::super) fn on_bypass_message(&mut self, sender: ServerId, message: BypassMessage) {
@@ -163,7 +240,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Returns whether a claim without the votes of the `absent` servers can miss a commit at all.
-    fn can_miss_commit(&self, absent: &[Member]) -> bool {
+    pub(super) fn can_miss_commit(&self, absent: &[Member]) -> bool {
         absent.len() > 1 || self.settings.accept_one_copy && !absent.is_empty()
     }
 

@@ -17,7 +17,8 @@ use crate::protocol::hardened::{RecordMutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::line_queue::LineQueue;
 
-/// Limits a server to one open intent per line. An intent is open until its result is committed.
+/// Limits a server to one open intent per line. An intent is open until its result is committed,
+/// or a successor has confirmed the appointment that carries the result.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(in super::super) struct Intents {
     /// The working lines at the last diagnosis.
@@ -103,6 +104,7 @@ impl<O: Outbox> StepContext<'_, O> {
     fn can_commit_promptly(&self, id: JobId) -> bool {
         let peers = &self.server.peers;
         peers.iter().any(PeerState::is_responsive)
+            && self.awaited_arbiter(id).is_none()
             && self.blocking_holders(id).into_iter().all(|holder| peers::is_on_lan(peers, holder))
     }
 

@@ -49,6 +49,9 @@ pub(super) struct Member {
     #[serde(default)]
     pub(super) may_have_document: bool,
     pub(super) is_draining: bool,
+    /// Announcements of a bypass with lower numbers were made before the fax was due.
+    #[serde(default)]
+    pub(super) min_announcement: u32,
     /// The member has been allowed to finish its drain although it has the document.
     may_leave_with_copy: bool,
     /// The release that the member has yet to confirm.
@@ -76,6 +79,7 @@ impl Member {
             has_document: false,
             may_have_document: false,
             is_draining: false,
+            min_announcement: 0,
             may_leave_with_copy: false,
             release,
             sent,
@@ -94,7 +98,11 @@ impl Member {
 
     /// Forgets all votes before `version`, and cancels any release.
     const fn reset(&mut self, version: u32) {
-        *self = Self { may_have_document: self.may_hold(), ..Self::new(self.id, version) };
+        *self = Self {
+            may_have_document: self.may_hold(),
+            min_announcement: self.min_announcement,
+            ..Self::new(self.id, version)
+        };
     }
 
     const fn repeat_request(&mut self) {
@@ -105,7 +113,7 @@ impl Member {
         self.release.is_some()
     }
 
-    fn has_voted_for(&self, version: u32) -> bool {
+    pub(super) fn has_voted_for(&self, version: u32) -> bool {
         self.voted >= Some(version)
     }
 
@@ -163,9 +171,9 @@ impl Ownership {
     }
 
     /// Returns the members that may have the document, but not the last change.
-    pub(super) fn outdated_holders(&self) -> impl Iterator<Item = ServerId> {
+    pub(super) fn outdated_holders(&self) -> impl Iterator<Item = &Member> {
         let holders = self.members.iter().filter(|member| member.may_hold());
-        holders.filter(|member| !member.has_voted_for(self.changed_at)).map(|member| member.id)
+        holders.filter(|member| !member.has_voted_for(self.changed_at))
     }
 
     /// Returns whether a live peer has voted for the last change, or none can. While the mirror
@@ -189,7 +197,9 @@ impl Ownership {
 
     /// Returns whether no peer is on the LAN, and those with a copy have had time to find that out.
     fn is_cut_off(&self, peers: &[PeerState]) -> bool {
-        let has_just_gone = |id| peers::reachability(peers, id) == Some(Reachability::Silent(0));
+        let has_just_gone = |holder: &Member| {
+            peers::reachability(peers, holder.id) == Some(Reachability::Silent(0))
+        };
         !peers.iter().any(PeerState::is_on_lan) && !self.outdated_holders().any(has_just_gone)
     }
 
@@ -271,23 +281,35 @@ impl<O: Outbox> StepContext<'_, O> {
         let peers = &self.server.peers;
         ownership.is_some_and(|ownership| ownership.has_witness_vote(peers, self.settings))
             && self.blocking_holders(id).is_empty()
+            && self.awaited_arbiter(id).is_none()
+    }
+
+    /// Returns the ownership of fax `id` if that is accepted, and must never be sent twice.
+    fn at_most_once_ownership(&self, id: JobId) -> Option<&Ownership> {
+        if self.settings.delivery != Delivery::AtMostOnce {
+            return None;
+        }
+        let replica = self.server.replicas.get(id)?;
+        replica.ownership().filter(|_| replica.is_outbound() && replica.record.progress.is_accepted)
+    }
+
+    /// Returns the [arbiter](super::bypass) that a call or a result waits for.
+    pub(super) fn awaited_arbiter(&self, id: JobId) -> Option<ServerId> {
+        let ownership = self.at_most_once_ownership(id)?;
+        let phase = self.server.replicas.get(id)?.phase();
+        let could_conflict = matches!(phase, Phase::Dialling | Phase::Ended(_));
+        ownership.arbiter(&self.server.peers).filter(|_| could_conflict)
     }
 
     /// Returns the peers that a commit waits for under `at-most-once`, because they could send the
     /// fax again.
     pub(super) fn blocking_holders(&self, id: JobId) -> Peers {
-        if self.settings.delivery == Delivery::AtMostOnce
-            && let Some(replica) = self.server.replicas.get(id)
-            && let Some(ownership) = replica.ownership()
-            && replica.is_outbound()
-            && replica.record.progress.is_accepted
-        {
-            let holders = ownership
-                .outdated_holders()
-                .filter_map(|holder| peers::find(&self.server.peers, holder));
-            return holders.filter(|peer| !peer.can_be_bypassed()).map(|peer| peer.id).collect();
-        }
-        Peers::new()
+        let Some(ownership) = self.at_most_once_ownership(id) else { return Peers::new() };
+        let blocks = |holder: &&Member| {
+            peers::find(&self.server.peers, holder.id)
+                .is_some_and(|peer| !peer.can_be_bypassed(holder))
+        };
+        ownership.outdated_holders().filter(blocks).map(|holder| holder.id).collect()
     }
 
     /// Counts a vote that names no later term.
@@ -396,6 +418,8 @@ impl<O: Outbox> StepContext<'_, O> {
     fn review_members(&mut self, id: JobId, successor: Option<ServerId>) -> Option<ServerId> {
         let drops_tombstones = self.has_record_mutant(RecordMutant::TombstoneDroppedEarly);
         let (own_id, peers) = (self.server.setup.id, &self.server.peers);
+        let keeps_arbiters =
+            self.at_most_once_ownership(id).is_some_and(|owned| owned.may_have_rival(peers));
         let replica = self.server.replicas.get_mut(id)?;
         let (version, progress) = (replica.record.version, replica.record.progress);
         let (has_document, is_closed) = (replica.has_document, progress.phase == Phase::Closed);
@@ -432,7 +456,10 @@ impl<O: Outbox> StepContext<'_, O> {
             let member = ownership.members[index];
             let is_needed = [mirror.map(|it| it.id), successor].contains(&Some(member.id));
             // The next search would only enlist a released candidate again.
-            let is_needed = is_needed || ownership.search.will_ask_again(member.id);
+            let is_needed = is_needed
+                || ownership.search.will_ask_again(member.id)
+                || keeps_arbiters
+                    && peers::find(peers, member.id).is_some_and(PeerState::is_cut_off);
             let is_spare = is_replicated && !is_needed && member.release.is_none();
             let is_last_to_know = unsettled_count <= 1
                 && ownership.is_settled_apart_from(Some(member.id))
@@ -454,7 +481,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn update_members(&mut self, id: JobId, is_repeat: bool) {
         let successor = self.job(id).and_then(|job| job.helper_link()).map(|link| link.peer);
         let witness = self.review_members(id, successor);
-        let blocking = self.blocking_holders(id);
+        let (blocking, arbiter) = (self.blocking_holders(id), self.awaited_arbiter(id));
         for &peer in &blocking {
             self.begin_bypass(peer);
         }
@@ -469,6 +496,9 @@ impl<O: Outbox> StepContext<'_, O> {
         let lacks_document = is_repeat && !replica.has_document && !replica.phase().is_over();
         let needs_all_votes = !is_verified || replica.needs_verification() || lacks_document;
         let Some(ownership) = replica.ownership_mut() else { return };
+        if let Some(arbiter) = arbiter {
+            ownership.enlist(arbiter, record.version);
+        }
         let mirror = ownership.mirror(peers).map(|it| it.id);
         let witness = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings));
         let mut requests: SmallVec<[(ServerId, Request); 2]> = SmallVec::new();
@@ -482,7 +512,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 None if ownership.search.asked_peer() == peer => {
                     Some(Request::Update(Errand::store(size)))
                 }
-                None if is_behind || blocking.contains(&member.id) => {
+                None if is_behind || peer == arbiter || blocking.contains(&member.id) => {
                     Some(Request::Update(Errand::Note))
                 }
                 None if is_mirror
@@ -495,6 +525,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 None => None,
             };
             let needs_call = peer == witness
+                || peer == arbiter
                 || ownership.search.candidate() == peer
                 || needs_all_votes
                 || votes_by_call && (is_repeat || blocking.contains(&member.id));

@@ -247,6 +247,7 @@ impl<O: Outbox> StepContext<'_, O> {
             Role::Voter { .. } | Role::Claimant(_) | Role::Predecessor(..) => {
                 replica.awaits_verdict(peer)
             }
+            Role::Owner(_) if self.awaited_arbiter(replica.id).is_some() => true,
             Role::Owner(ownership) => {
                 let Some(member) = ownership.members.iter().find(|member| member.id == peer) else {
                     return false;

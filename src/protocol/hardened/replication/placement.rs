@@ -49,6 +49,9 @@ enum Attempt {
         link: HandoverLink,
         /// The number of timeouts during the transfer. Each asks the peer again.
         timeouts: u32,
+        /// The peer's [`PeerState::late_copies`] when the transfer was queued.
+        #[serde(default)]
+        late_copies: u32,
     },
 }
 
@@ -209,6 +212,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     fn send_copy(&mut self, id: JobId, peer: ServerId) {
         let link = HandoverLink { peer, round: self.next_round() };
+        let late_copies = self.peer(peer).map_or(0, |peer| peer.late_copies);
         self.save_header(id);
         let Some(replica) = self.replica(id).filter(|it| it.has_document) else { return };
         let (Some(mut document), term) = (replica.header, replica.record.term) else { return };
@@ -217,7 +221,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 (link.round, HandoverPurpose::Mirror, term);
         }
         let Some(ownership) = replica.ownership_mut() else { return };
-        ownership.search.attempt = Some(Attempt::Sending { link, timeouts: 0 });
+        ownership.search.attempt = Some(Attempt::Sending { link, timeouts: 0, late_copies });
         if let Some(member) = ownership.member(peer) {
             member.may_have_document = true;
         }
@@ -239,6 +243,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 search.reconsider(peer);
                 if let Some(peer) = self.peer(peer) {
                     peer.is_slow &= !matches!(attempt, Attempt::Sending { timeouts: 0, .. });
+                    let is_late = matches!(attempt, Attempt::Sending { timeouts: 2.., .. });
+                    peer.late_copies = peer.late_copies.wrapping_add(is_late.into());
                 }
             }
             (Attempt::Asking(_), Custody::Ready) => self.send_copy(id, peer),
@@ -299,13 +305,18 @@ impl<O: Outbox> StepContext<'_, O> {
         let (confirm_after, check_after) = (self.settings.confirm_after, self.settings.check_after);
         let has_choice = self.live_peers().nth(1).is_some();
         let sends_once = self.has_mutant(Mutant::CopySentOnce);
-        let Some(search) = self.ownership(id).map(|it| &mut it.search) else { return };
+        let ownership = self.server.replicas.get_mut(id).and_then(Replica::ownership_mut);
+        let Some(Ownership { search, .. }) = ownership else { return };
         let (peer, setback) = match &mut search.attempt {
             None if sends_once => return,
             None => return search.setbacks.clear(),
             Some(Attempt::Asking(peer)) => (*peer, Some(Setback::Unanswered)),
-            Some(Attempt::Sending { link, timeouts }) => {
-                let limit = check_after * (1 << (search.slow_transfers / 2));
+            Some(Attempt::Sending { link, timeouts, late_copies }) => {
+                // A peer that works off a queue of copies is busy rather than slow.
+                let copies_ahead = peers::find(&self.server.peers, link.peer)
+                    .map_or(0, |peer| peer.late_copies.wrapping_sub(*late_copies));
+                let limit = check_after * (1 << (search.slow_transfers / 2))
+                    + confirm_after * u64::from(copies_ahead);
                 let is_overdue = confirm_after * u64::from(*timeouts) >= limit;
                 let gives_up =
                     is_overdue && has_choice && search.slow_transfers < MAX_SLOW_TRANSFERS;

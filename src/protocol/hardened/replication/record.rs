@@ -143,11 +143,15 @@ pub(super) enum Custody {
 
 /// A server's knowledge of a fax, sent in reply to a record or claim, or to poll the owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Vote {
     pub(super) promise: Term,
     pub(super) record: Record,
     pub(super) custody: Custody,
     pub(super) is_verified: bool,
+    /// The voter would be verified, had it not been cut off from the owner.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_only_bypassed: bool,
     pub(super) is_draining: bool,
     /// No peer of the voter has yet to vouch, so none has a fax that it committed alone.
     #[serde(default)]
@@ -175,6 +179,9 @@ pub(crate) struct Appointment {
     pub(super) is_verified: bool,
     /// The former owner is draining or has lost the document, rather than short of a resource.
     pub(super) is_takeover: bool,
+    /// The successor's announcements of bypasses may date from before the fax was due.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) needs_renewal: bool,
 }
 
 /// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.

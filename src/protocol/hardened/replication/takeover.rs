@@ -36,6 +36,9 @@ pub(super) struct Claim {
     /// A verified server without the document has voted. No owner keeps such a server up to date.
     #[serde(default)]
     has_verified_witness: bool,
+    /// A server that has stayed up, but was cut off from the owner, has voted.
+    #[serde(default)]
+    has_bypassed_witness: bool,
 }
 
 impl Claim {
@@ -181,6 +184,7 @@ impl<O: Outbox> StepContext<'_, O> {
         } else {
             claim.has_verified_witness |= vote.is_verified && !replica.is_verified;
         }
+        claim.has_bypassed_witness |= vote.is_only_bypassed && !replica.is_verified;
     }
 
     /// Completes a claim once all live peers have voted. Every peer is then a member, because a
@@ -204,9 +208,12 @@ impl<O: Outbox> StepContext<'_, O> {
         let may_be_outdated = self.server.replicas.get(id).is_some_and(|replica| {
             replica.record.term != Term::NONE && self.may_have_missed_commit(replica, &absent)
         });
+        // An owner with a live peer needs a witness, so a bypass hides nothing if all of those have voted.
+        let has_every_witness = !self.can_miss_commit(&absent) && !self.server.has_partial_peers;
         self.refuse_bypasses(&absent);
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
-        replica.is_verified |= claim.has_verified_witness;
+        replica.is_verified |=
+            claim.has_verified_witness || claim.has_bypassed_witness && has_every_witness;
         // A late vote may echo a first term that this server has withdrawn.
         let withdrawn =
             Record { term: Term { number: FIRST_TERM, server: own_id }, ..Record::NONE };
@@ -240,8 +247,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.cancel_copy_search(id);
 
         let own_id = self.server.setup.id;
-        let Some(replica) = self.replica(id) else { return };
+        let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let Some(ownership) = replica.ownership() else { return };
+        let needs_renewal = ownership.needs_renewal(&self.server.peers);
         let others = ownership.members.iter().filter(|it| it.id != successor);
         // This server comes last, so that the successor prefers another mirror.
         let members =
@@ -249,9 +257,8 @@ impl<O: Outbox> StepContext<'_, O> {
         let members = members.collect();
         replica.record.version += 1;
         let (record, is_verified) = (replica.record, replica.is_verified);
-        let appointment = Appointment { record, members, is_verified, is_takeover };
+        let appointment = Appointment { record, members, is_verified, is_takeover, needs_renewal };
         replica.role = Role::Predecessor(successor, Box::new(appointment));
-        self.close_intent(id);
         self.send_appointment(id, false);
     }
 
@@ -316,6 +323,9 @@ impl<O: Outbox> StepContext<'_, O> {
             replica.infer_acceptance();
             replica.record.progress.apply_doubt(self.settings.delivery == Delivery::AtLeastOnce);
             replica.start_term(record.term.number + APPOINTMENT_STEP, own_id, members);
+            if appointment.needs_renewal {
+                self.require_renewal(id);
+            }
             if is_takeover {
                 self.out.put(Output::TakenOver(id));
             } else {

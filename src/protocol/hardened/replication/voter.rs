@@ -250,11 +250,13 @@ impl<O: Outbox> StepContext<'_, O> {
     fn own_vote(&self, id: JobId) -> Option<Vote> {
         let replica = self.server.replicas.get(id)?;
         let is_for_claim = replica.promise.number % 2 == 1;
+        let is_bypassed = is_for_claim && self.may_be_bypassed(replica);
         Some(Vote {
             promise: replica.promise,
             record: replica.record,
             custody: if replica.has_document { Custody::Holds } else { Custody::Lacks },
-            is_verified: replica.is_verified && !(is_for_claim && self.may_be_bypassed(replica)),
+            is_verified: replica.is_verified && !is_bypassed,
+            is_only_bypassed: replica.is_verified && is_bypassed,
             is_draining: self.server.draining,
             vouches_for_peers: self.server.peers.iter().all(|it| !it.has_yet_to_vouch),
         })

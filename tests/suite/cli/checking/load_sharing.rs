@@ -73,6 +73,32 @@ fn cut_off_server_that_was_taken_for_dead_does_not_resume_alone() {
     }
 }
 
+#[test]
+fn bypass_does_not_cover_faxes_that_become_due_after_a_takeover() {
+    for fault in ["", "--set faults.2.part=s1 --set faults.2.hangs=true"] {
+        for servers in [2, 3] {
+            let options = format!("--set s.count={servers} {fault}");
+            assert_meets("bypass-before-send-time", &options, &["delivered == 12", "doubled == 0"]);
+        }
+    }
+}
+
+#[test]
+fn renewed_bypass_lets_a_cut_off_server_send_on_time() {
+    let options = "--set faults.2.active=false --set length=2h";
+    assert_meets("bypass-before-send-time", options, &["delivered == 12", "doubled == 0"]);
+}
+
+#[test]
+fn cut_off_owner_asks_a_third_server_if_its_mirror_seems_dead() {
+    for fixture in ["owner-and-mirror-suspect-each-other", "data-centre-pauses-behind-link"] {
+        for accepts in [false, true] {
+            let options = format!("--set settings.hardened.accept-one-copy={accepts}");
+            assert_meets(fixture, &options, &["delivered == 10", "doubled == 0"]);
+        }
+    }
+}
+
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
 #[test]
 fn declined_offers_keep_no_caller_out() {
