@@ -63,7 +63,7 @@ enum Setback {
     Full,
     /// The question has not been answered in time.
     Unanswered,
-    /// The answer came after the timeout. The peer is a last resort, like a full one.
+    /// The answer came after the search had moved on. The peer is a last resort, like a full one.
     Late,
     /// The peer has died, or left the LAN.
     Unreachable,
@@ -230,8 +230,15 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles what the vote of `peer` says about the document.
     pub(super) fn on_custody_reported(&mut self, peer: ServerId, id: JobId, custody: Custody) {
+        let may_be_on_lan = self.has_lan_to(peer);
         let Some(search) = self.ownership(id).map(|it| &mut it.search) else { return };
-        if custody == Custody::Ready && search.setback(peer) == Some(Setback::Unanswered) {
+        let was_passed_over = match search.setback(peer) {
+            Some(Setback::Unanswered) => true,
+            // Heartbeats that are always late could otherwise cancel every question.
+            Some(Setback::Unreachable) => may_be_on_lan,
+            _ => false,
+        };
+        if custody == Custody::Ready && was_passed_over {
             search.set_setback(peer, Setback::Late);
         }
         let Some(attempt) = search.attempt.filter(|_| search.candidate() == Some(peer)) else {
