@@ -100,10 +100,10 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
         _ => format!("between {}", names(lans)),
     };
     format!(
-        "Add a {} ({name}){} {details}{}, and otherwise like {model}.",
+        "Add a {} ({name}){} {details}, and otherwise like {model}{}.",
         item.noun(),
         clause(" in", &part.domains),
-        clause(", independent of", &part.independent_of)
+        clause(". It must not share a failure of", &part.independent_of)
     )
 }
 

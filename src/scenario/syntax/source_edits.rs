@@ -124,7 +124,17 @@ fn write_overrides(parent: &mut Item, changed: &Table) {
             }
             (Some(Item::Value(value)), _) => replace(value, to_value(node)),
             _ => {
-                table.insert(key, if has_header { to_item(node) } else { to_value(node).into() });
+                // The order of the parts matters, and a header could land before an inline table.
+                let follows_inline =
+                    table.iter().last().is_some_and(|(_, item)| item.is_inline_table());
+                table.insert(
+                    key,
+                    if has_header && !follows_inline {
+                        to_item(node)
+                    } else {
+                        to_value(node).into()
+                    },
+                );
                 has_new_key = true;
             }
         }

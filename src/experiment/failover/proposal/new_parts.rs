@@ -120,10 +120,14 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
         domains_of(scenario, Part::Server(model)),
         !stands_in(scenario, Part::Server(model), place),
     );
+    // A server that stands in the place already, even as a standby, shows which trunks reach it.
+    let mut all = (0..scenario.servers.len()).map(ServerId::from);
+    let neighbour =
+        all.find(|&server| is_elsewhere && stands_in(scenario, Part::Server(server), place));
     for (index, trunk) in scenario.trunks.iter().enumerate() {
         let id = Part::Trunk(index.into());
         let stays_behind = is_elsewhere && !home.is_empty() && stands_in(scenario, id, &home);
-        let is_near = trunk.is_used_by(model) && !stays_behind
+        let is_near = trunk.is_used_by(neighbour.unwrap_or(model)) && !stays_behind
             || is_elsewhere && stands_in(scenario, id, place);
         if trunk.servers.is_none()
             || is_near && site.permits(&format!("trunks.{}.servers", trunk.name))
@@ -169,6 +173,22 @@ pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
         }
     }
     parts
+}
+
+/// Returns the bridge from the first client to the new `server`, if its LAN has none yet.
+pub(super) fn link_to(scenario: &Scenario, server: &NewPart) -> Option<NewPart> {
+    let lans = vec![scenario.terminals.first()?.lan.to_string(), server.lans[0].clone()];
+    let mut joined = scenario.bridges.iter().flat_map(|bridge| &bridge.joins);
+    if scenario.bridges.is_empty()
+        || lans[0] == lans[1]
+        || joined.any(|lan| lan.to_string() == lans[1])
+    {
+        return None;
+    }
+    Some(NewPart {
+        lans,
+        ..unwired(scenario, Item::Bridge, Part::Bridge(0_usize.into()), server.domains.clone())
+    })
 }
 
 /// Returns the new server that `edit` adds, if it has no trunk in `scenario` although its model has.

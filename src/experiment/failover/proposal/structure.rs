@@ -120,21 +120,20 @@ impl Search<'_, '_> {
             actions::larger_disks(&structure.loaded.scenario).map(|action| vec![action]),
         );
         orders.extend(
-            new_parts::bridges(site, &failed)
-                .iter()
-                .chain(&trunks)
-                .chain(&servers)
-                .map(|part| vec![buy(part)]),
+            new_parts::bridges(site, &failed).iter().chain(&trunks).map(|part| vec![buy(part)]),
         );
         // A new server may have no working trunk, and a new trunk no working server.
         let has_failed_trunk = failed.iter().any(|part| matches!(part, Part::Trunk(_)));
-        for server in
-            servers.iter().filter(|server| has_failed_trunk || server.connections.is_empty())
-        {
-            let beside = trunks
-                .iter()
-                .filter(|trunk| server.domains.is_empty() || trunk.domains == server.domains);
-            orders.extend(beside.map(|trunk| vec![buy(server), buy(trunk)]));
+        for server in &servers {
+            let link = new_parts::link_to(&structure.loaded.scenario, server);
+            let order: Vec<_> = link.iter().chain([server]).map(buy).collect();
+            let may_need_trunk = has_failed_trunk || server.connections.is_empty();
+            for trunk in trunks.iter().filter(|_| may_need_trunk) {
+                if server.domains.is_empty() || trunk.domains == server.domains {
+                    orders.push([&order[..], &[buy(trunk)]].concat());
+                }
+            }
+            orders.push(order);
         }
         let mut purchases: Vec<_> =
             orders.iter().filter_map(|order| self.extended(structure, order)).collect();

@@ -216,6 +216,17 @@ fn standby_and_shared_trunk_stand_in_for_a_kept_failover() {
 }
 
 #[test]
+fn empty_room_gets_the_bridge_that_it_lacks() {
+    let dir = one_server(
+        "lan = 'east'\n[lans]\neast = {}\nwest = {}\ncampus = {}\n[bridges.link]\njoins = ['east', 'campus']\n\
+         [terminals.pc]\nlan = 'campus'\n[failure-domains]\ncellar.parts = ['fax', 'east']\nattic.parts = ['west']\n",
+    );
+    let (proposal, file) = propose(&dir, "--replications 10 --part cellar");
+    assert_eq!(file["bridges"]["new-attic-bridge"]["joins"], json!(["campus", "west"]));
+    assert_eq!(proposal["verdict"], "met");
+}
+
+#[test]
 fn no_server_stands_in_a_carrier() {
     let dir = one_server(
         "[trunks.sip]\nchannels = 8\n[failure-domains]\ncarrier.parts = ['sip']\nroom.parts = ['fax']",
