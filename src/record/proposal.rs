@@ -192,12 +192,12 @@ pub(crate) struct NewPart {
     pub(crate) size: u32,
 }
 
-/// Something that has a price.
+/// Something that has a price. New parts are added in this order, because each may need the one before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Item {
+    Bridge,
     Server,
     Trunk,
-    Bridge,
     Disk,
     Line,
     Channel,
