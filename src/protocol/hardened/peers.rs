@@ -27,6 +27,7 @@ use crate::units::Span;
 
 /// A cut-off peer that may work alone soon sends the faxes that it shares with this server, so that
 /// a takeover gains little. It is probed this many times less often, which leaves callers the lines.
+/// Under `at-most-once`, faxes wait for the verdict, so the probes are not delayed.
 const CUT_OFF_PROBE_BACKOFF: u64 = 3;
 
 /// This server's view of one peer.
@@ -361,10 +362,12 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.was_cut_off |= current == Reachability::Pstn;
         let is_dead = current == Reachability::Dead;
         peer.probe_pending &= is_dead;
-        let works_alone = self.is_replicating() && self.settings.accept_one_copy;
-        let backoff = check_after * if works_alone { CUT_OFF_PROBE_BACKOFF - 1 } else { 0 };
+        let backs_off = self.is_replicating()
+            && self.settings.accept_one_copy
+            && self.settings.delivery == Delivery::AtLeastOnce;
+        let backoff = check_after * if backs_off { CUT_OFF_PROBE_BACKOFF - 1 } else { 0 };
         if current == previous && !is_dead {
-            if works_alone {
+            if backs_off {
                 let span = check_after + backoff;
                 self.out.put(Output::Arm { timer: Timer::Silence(id), span });
             }

@@ -282,6 +282,24 @@ impl<O: Outbox> StepContext<'_, O> {
         ownership.is_some_and(|ownership| ownership.has_witness_vote(peers, self.settings))
             && self.blocking_holders(id).is_empty()
             && self.awaited_arbiter(id).is_none()
+            && !self.result_awaits_probe(id)
+    }
+
+    /// Returns whether a result is known only here, and no call has yet shown that this server is cut
+    /// off or the last survivor. Silence alone does not commit a result, so its intent stays open.
+    pub(super) fn result_awaits_probe(&self, id: JobId) -> bool {
+        let peers = &self.server.peers;
+        let is_silent = |peer: &PeerState| matches!(peer.reachability, Reachability::Silent(_));
+        let has_verdict = !peers.iter().all(|peer| is_silent(peer) || peer.is_dead())
+            || peers.iter().all(PeerState::is_dead);
+        if has_verdict {
+            return false;
+        }
+        let Some(replica) = self.server.replicas.get(id) else { return false };
+        let Some(ownership) = replica.ownership() else { return false };
+        matches!(replica.phase(), Phase::Ended(_))
+            && ownership.outdated_holders().next().is_some()
+            && !ownership.members.iter().any(|member| member.has_voted_for(ownership.changed_at))
     }
 
     /// Returns the ownership of fax `id` if that is accepted, and must never be sent twice.

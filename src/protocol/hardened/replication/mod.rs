@@ -248,6 +248,12 @@ impl<O: Outbox> StepContext<'_, O> {
                 replica.awaits_verdict(peer)
             }
             Role::Owner(_) if self.awaited_arbiter(replica.id).is_some() => true,
+            Role::Owner(ownership)
+                if self.result_awaits_probe(replica.id)
+                    && ownership.live_mirror(&self.server.peers).is_none() =>
+            {
+                !is_dead
+            }
             Role::Owner(ownership) => {
                 let Some(member) = ownership.members.iter().find(|member| member.id == peer) else {
                     return false;

@@ -99,6 +99,11 @@ fn cut_off_owner_asks_a_third_server_if_its_mirror_seems_dead() {
     }
 }
 
+#[test]
+fn death_of_a_cut_off_owner_is_noticed_before_its_faxes_are_due() {
+    assert_meets("cut-off-data-centre-dies", "", &["delivered == 20", "doubled == 0"]);
+}
+
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
 #[test]
 fn declined_offers_keep_no_caller_out() {
