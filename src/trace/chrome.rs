@@ -29,12 +29,12 @@ pub(crate) fn write(
 ) -> Result<u64, TraceError> {
     let scenario = run.scenario;
     let write_error = WriteErrorSlot::default();
-    let mut writer = EventWriter { scenario, job, out, count: 0, write_error: &write_error };
+    let mut writer =
+        EventWriter { scenario, job, out, separator: "", count: 0, write_error: &write_error };
     let header_result = writer.out.write_all(b"[\n").and_then(|()| writer.write_metadata());
     header_result.map_err(TraceError::Write)?;
     run.observe(&mut TraceObserver::new(scenario, &mut writer), &write_error)?;
-    // Every event is followed by a comma, so an empty object must end the array.
-    let footer_result = writer.out.write_all(b"{}]\n").and_then(|()| writer.out.flush());
+    let footer_result = writer.out.write_all(b"\n]\n").and_then(|()| writer.out.flush());
     footer_result.map_err(TraceError::Write)?;
     Ok(writer.count)
 }
@@ -45,6 +45,8 @@ struct EventWriter<'r, W> {
     /// The selected job, or `None` to write all jobs.
     job: Option<JobId>,
     out: W,
+    /// The text that precedes the next event.
+    separator: &'static str,
     /// The number of calls and messages written.
     count: u64,
     write_error: &'r WriteErrorSlot,
@@ -72,7 +74,8 @@ fn micros(at: Time) -> f64 {
 
 impl<W: Write> EventWriter<'_, W> {
     fn write_event(&mut self, event: &Json) -> io::Result<()> {
-        writeln!(self.out, "{event},")
+        let separator = std::mem::replace(&mut self.separator, ",\n");
+        write!(self.out, "{separator}{event}")
     }
 
     /// Writes the metadata events that name processes and tracks.

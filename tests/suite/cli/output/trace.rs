@@ -257,6 +257,7 @@ fn chrome_format_has_calls_per_line_and_messages() {
     let text = dir.faxsim("trace office.toml --format chrome").expect_success();
     let events: serde_json::Value = serde_json::from_str(&text).unwrap();
     let events = events.as_array().unwrap();
+    assert!(events.iter().all(|event| event["ph"].is_string()), "Perfetto needs a phase: {text}");
     // In the Chrome trace format, phase `X` is a span and `i` an instant. Times are in
     // microseconds. Here a process (`pid`) is a server or other machine, and a call's thread
     // (`tid`) stands for its line.
