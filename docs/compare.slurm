@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs a study as a Slurm array job. Each task runs one shard, and all tasks share one output folder.
-# An interrupted task is requeued and resumes where it stopped.
+# Slurm requeues a task after preemption or a node's failure, and the task resumes where it stopped.
+# It does not requeue one that reaches its time limit: submit the array again, which keeps the finished runs.
 #
 #     sbatch --array=0-7 compare.slurm office.toml study --replications 1000
 #     sbatch --dependency=singleton --job-name=faxsim --wrap "faxsim merge study"

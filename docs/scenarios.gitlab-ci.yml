@@ -8,10 +8,11 @@ variables:
 scenarios:
   image: rust:1.95
   timeout: 30 minutes
-  # faxsim is built once per commit and cached.
+  # faxsim is built once per commit and cached, even if a test fails.
   cache:
     key: faxsim-$FAXSIM_COMMIT
     paths: [bin]
+    when: always
   before_script:
     - test -x bin/faxsim || cargo install --locked --git "$FAXSIM_REPOSITORY" --rev "$FAXSIM_COMMIT" --root . faxsim
   script:
