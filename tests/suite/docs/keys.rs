@@ -31,6 +31,11 @@ fn keywords_filter_the_list() {
 }
 
 #[test]
+fn key_that_refuses_the_usual_example_shows_its_range() {
+    assert_eq!(list_rows(&["keys", "loss-burst"])[0][3], r#"a duration from "40 ms" to "500 ms""#);
+}
+
+#[test]
 fn published_reference_lists_every_key_and_metric() {
     let as_code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };
     let escape = |text: &str| {

@@ -154,7 +154,11 @@ impl<Q: Quantity> ValueParser for QuantityParser<Q> {
     }
 
     fn expected(&self) -> String {
-        format!("{} such as \"{}\"", Q::WHAT, Q::EXAMPLE)
+        if Q::EXAMPLE.parse::<Q>().is_ok_and(|example| self.range.contains(&example)) {
+            format!("{} such as \"{}\"", Q::WHAT, Q::EXAMPLE)
+        } else {
+            format!("{} from \"{}\" to \"{}\"", Q::WHAT, self.range.start(), self.range.end())
+        }
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Q, ScenarioError> {
