@@ -215,6 +215,8 @@ mod test_runner;
 #[cfg(feature = "cli")]
 mod trace;
 pub mod units;
+#[cfg(feature = "cli")]
+mod user_files;
 pub mod verify;
 pub mod what_if;
 

@@ -279,7 +279,7 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
     Ok(out.flush()?)
 }
 
-pub(crate) const DIFFERENCES_HEADER: &str = "variation,rules,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
+const DIFFERENCES_HEADER: &str = "variation,rules,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
 
 /// Writes the paired differences between variations as CSV.
 pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {

@@ -25,6 +25,15 @@ impl StoreError {
         Self::Write { path: path.to_owned(), error: Box::new(error) }
     }
 
+    /// The refusal to replace the user's file at `path`.
+    pub(super) fn in_the_way(path: &Path) -> Self {
+        Self::unusable(format_args!(
+            "{} is not as faxsim wrote it, so it will not be overwritten; move it, or choose \
+             another folder",
+            path.display()
+        ))
+    }
+
     pub(super) fn unusable(message: impl Display) -> Self {
         Self::Unusable(message.to_string())
     }

@@ -23,6 +23,7 @@ use crate::experiment::design::WorkUnit;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
+use crate::user_files::Signature;
 
 /// Minimum time between syncs of the journal to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
@@ -43,10 +44,11 @@ const METRICS_PREFIX: &str = "metrics,";
 /// Model revision 5 wrote this after the revision if any metric has a window.
 const WINDOWS_LABEL: &str = "all-counts,";
 
-/// A journal file that is open for reading.
+pub(super) const SIGNATURE: Signature = Signature::Log(is_first_line);
+
+/// A journal file whose header has been read.
 struct JournalFile {
     path: PathBuf,
-    reader: BufReader<File>,
     header: JournalHeader,
     /// For each metric of the study, its index among the file's metrics.
     metric_columns: Vec<usize>,
@@ -70,6 +72,9 @@ pub(crate) struct Journal {
     rows_per_unit: usize,
     files: Vec<JournalFile>,
     units: BTreeMap<WorkUnit, LinePosition>,
+    /// The file that was read last, with its index. Only one is kept open, because a study may have
+    /// more shards than a process may have open files.
+    reader: Option<(usize, BufReader<File>)>,
     writer: Option<JournalWriter>,
 }
 
@@ -95,6 +100,7 @@ impl Journal {
             rows_per_unit: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
             units: BTreeMap::new(),
+            reader: None,
             writer: None,
         };
         for path in journal_paths(folder)? {
@@ -172,13 +178,7 @@ impl Journal {
             let message = format_args!("{} does not have these metrics", path.display());
             return Err(StoreError::unusable(message));
         };
-        let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
-        self.files.push(JournalFile {
-            path: path.to_owned(),
-            reader: BufReader::new(file),
-            header,
-            metric_columns,
-        });
+        self.files.push(JournalFile { path: path.to_owned(), header, metric_columns });
         Ok(self.files.len() - 1)
     }
 
@@ -260,7 +260,14 @@ impl Journal {
     }
 
     fn read_line_at(&mut self, position: LinePosition) -> Result<String, StoreError> {
-        let JournalFile { path, reader, .. } = &mut self.files[position.file];
+        let path = &self.files[position.file].path;
+        let reader = match self.reader.take() {
+            Some((file, reader)) if file == position.file => reader,
+            _ => {
+                BufReader::new(File::open(path).map_err(|error| StoreError::reading(path, error))?)
+            }
+        };
+        let (_, reader) = self.reader.insert((position.file, reader));
         let mut text = String::new();
         let read_result =
             reader.seek(SeekFrom::Start(position.offset)).and_then(|_| reader.read_line(&mut text));
@@ -497,12 +504,17 @@ fn is_journal(path: &Path) -> bool {
     numbers.is_some_and(|(number, count)| is_number(number) && is_number(count))
 }
 
-/// Returns whether `text` can be the start of a journal file, which may end anywhere.
-pub(super) fn is_journal_start(text: &str) -> bool {
-    let is_number = |cell: &str| cell.bytes().all(|byte| byte.is_ascii_digit());
-    is_header_line(text)
-        || REVISION_PREFIX.starts_with(text)
-        || text.split(',').take(2).all(is_number)
+/// Returns whether `line`, which may be cut short anywhere, can be the first of a journal file.
+fn is_first_line(line: &str) -> bool {
+    if let Some(rest) = line.strip_prefix(REVISION_PREFIX) {
+        let rest = rest.trim_start_matches(|ch: char| ch.is_ascii_digit() || ch == ',');
+        let rest = rest.strip_prefix(WINDOWS_LABEL).unwrap_or(rest);
+        return rest.starts_with(METRICS_PREFIX) || METRICS_PREFIX.starts_with(rest);
+    }
+    let mut values = line.trim_end().split(',').filter(|cell| !cell.is_empty());
+    let is_run = line.starts_with(|ch: char| ch.is_ascii_digit())
+        && values.all(|cell| cell.parse::<f64>().is_ok());
+    is_run || line.starts_with(METRICS_PREFIX) || REVISION_PREFIX.starts_with(line)
 }
 
 /// Formats a journal line: the variation (from 1), the replication, then the values by batch,

@@ -10,7 +10,7 @@ use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::study::{StudyMetric, StudyPlan};
 use crate::report::csv::text_cell;
 
-pub(super) const HEADER: &str = "variation,rules,server,line_utilisation,faxes";
+const HEADER: &str = "variation,rules,server,line_utilisation,faxes";
 
 const METRICS: [&str; 4] = [".lines_busy.share", ".sent", ".received", ".carried_share"];
 

@@ -3,6 +3,7 @@
 //! no dates or paths, so it is the same on every machine. The results of the runs are in separate
 //! CSV files, the journals.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
@@ -26,9 +27,7 @@ use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
 use crate::systems;
-
-/// The name prefix of temporary files, which are renamed once they are complete.
-pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
+use crate::user_files::{hashes, staging};
 
 pub(crate) const MANIFEST_FILE: &str = "study.json";
 
@@ -88,6 +87,11 @@ pub(crate) struct StudyManifest {
     pub(crate) file_changes: Vec<FileChanges>,
     #[serde(default, skip_serializing_if = "Focus::is_default")]
     pub(crate) focus: Focus,
+    /// The hash of the text alone, for each scenario file whose fingerprint also covers logs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    text_hashes: Vec<String>,
+    #[serde(flatten)]
+    other_keys: BTreeMap<String, serde_json::Value>,
 }
 
 /// A program that was given with `--node`.
@@ -176,12 +180,15 @@ impl StudyManifest {
             further_files: Vec::new(),
             file_changes: Vec::new(),
             focus: Focus::default(),
+            text_hashes: Vec::from_iter(text_hash(loaded)),
+            other_keys: BTreeMap::new(),
         }
     }
 
     /// Adds a file to those that the study compares.
     pub(crate) fn add_file(&mut self, loaded: &LoadedScenario, changes: FileChanges) {
         self.further_files.push((changes.file.clone(), fingerprint(loaded, "")));
+        self.text_hashes.extend(text_hash(loaded));
         self.warnings.extend(changes.traffic_warning());
         self.file_changes.push(changes);
     }
@@ -216,13 +223,24 @@ impl StudyManifest {
         self.variations.len()
     }
 
-    /// Returns whether `text` may be the unedited scenario of the study. If it replays logs, which
-    /// are part of the fingerprint but not of the folder, an edit cannot be detected.
-    pub(super) fn could_be_scenario(&self, name: &str, text: &str) -> bool {
+    /// Returns a key of the file that no release writes. An earlier one wrote `commit`.
+    pub(super) fn unknown_key(&self) -> Option<&String> {
+        self.other_keys.keys().find(|key| *key != "commit")
+    }
+
+    /// Returns whether `text` may be the study's unedited scenario `name`. It differs from the text
+    /// that is to replace it, which has the `new_fingerprint`.
+    pub(super) fn could_be_scenario(&self, name: &str, text: &str, new_fingerprint: &str) -> bool {
         let Some((_, hash)) = self.files().find(|(known, _)| *known == name) else { return false };
         let has_fingerprint = |text: &str| blake3::hash(text.as_bytes()).to_hex()[..] == *hash;
+        // Earlier releases hashed a scenario only together with its logs, which the folder lacks.
+        let is_unverifiable =
+            self.text_hashes.is_empty() && replays_logs(text) && hash != new_fingerprint;
         // Git may have converted the line endings.
-        has_fingerprint(text) || has_fingerprint(&text.replace("\r\n", "\n")) || replays_logs(text)
+        has_fingerprint(text)
+            || has_fingerprint(&text.replace("\r\n", "\n"))
+            || self.text_hashes.contains(&hashes::of_text(text))
+            || is_unverifiable
     }
 
     pub(super) fn metric_names(&self) -> Vec<String> {
@@ -329,6 +347,21 @@ impl StudyManifest {
         Ok(())
     }
 
+    /// Writes the copies of the scenarios that `folder` lacks.
+    pub(crate) fn restore_copies(
+        &self,
+        folder: &Path,
+        scenario_texts: &[String],
+    ) -> Result<(), StoreError> {
+        for ((name, _), text) in self.files().zip(scenario_texts) {
+            let path = folder.join(name);
+            if path.symlink_metadata().is_err() {
+                write_atomically(&path, |out| out.write_all(text.as_bytes()))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the first difference from `other` in policies, variations or batches, any of which
     /// prevents reuse of its runs. The replication count may differ, because it does not affect
     /// individual runs. [`Self::resume_from`] checks the scenario and the metrics separately.
@@ -421,11 +454,8 @@ fn replays_logs(text: &str) -> bool {
     traffic.any(|source| source.get("log").or(source.get("xferfaxlog")).is_some())
 }
 
-/// Returns whether `folder` is on a read-only file system or denies write permission.
-pub(crate) fn is_read_only(folder: &Path) -> bool {
-    let file = tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
-    let kinds = [ErrorKind::ReadOnlyFilesystem, ErrorKind::PermissionDenied];
-    file.is_err_and(|error| kinds.contains(&error.kind()))
+fn text_hash(loaded: &LoadedScenario) -> Option<String> {
+    replays_logs(loaded.text()).then(|| hashes::of_text(loaded.text()))
 }
 
 /// Writes a file atomically, replacing any existing one.
@@ -433,29 +463,9 @@ pub(crate) fn write_atomically<E: std::error::Error + Send + 'static>(
     path: &Path,
     write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
 ) -> Result<(), StoreError> {
-    let mut file = temporary_file_for(path)?;
+    let mut file = staging::file_for(path).map_err(|error| StoreError::writing(path, error))?;
     write(&mut file).map_err(|error| StoreError::writing(path, error))?;
-    publish(file, path)
-}
-
-/// Creates a file that [`publish`] can move to `path`.
-pub(crate) fn temporary_file_for(path: &Path) -> Result<NamedTempFile, StoreError> {
-    let folder = path.parent().unwrap_or(path);
-    let file = tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
-    file.map_err(|error| StoreError::writing(path, error))
-}
-
-pub(crate) fn publish(file: NamedTempFile, path: &Path) -> Result<(), StoreError> {
-    // Temporary files are readable only by their owner, so set the usual permissions.
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::PermissionsExt as _;
-        let permissions = fs::Permissions::from_mode(0o644);
-        file.as_file()
-            .set_permissions(permissions)
-            .map_err(|error| StoreError::writing(path, error))?;
-    }
-    file.persist(path).map_err(|error| StoreError::writing(path, error.error)).map(drop)
+    staging::publish(file.path(), path).map_err(|error| StoreError::writing(path, error))
 }
 
 /// Formats the number of replications per variation, such as "10 to 22 replications".

@@ -6,7 +6,8 @@
 //! - `revisions` checks that all runs come from one revision of the simulation model.
 //! - `run_log` has the runs of a search that cannot list them in advance.
 //! - `results` writes the tables and the report.
-//! - `ownership` decides which files may be overwritten or removed.
+//! - `ownership` lists the files that belong to a study.
+//! - `result_files` replaces results, and records their hashes.
 
 mod error;
 pub(crate) mod fingerprint;
@@ -16,6 +17,7 @@ pub(crate) mod manifest;
 pub(crate) mod ownership;
 pub(crate) mod pooling;
 pub(crate) mod proposed_file;
+pub(crate) mod result_files;
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod run_log;

@@ -1,8 +1,7 @@
 //! Marks a proposed scenario file with a checksum. People go on working in that file, so it may be
 //! replaced only while nobody has edited it.
 
-use std::fs;
-use std::path::Path;
+use crate::user_files::hashes::with_checksum;
 
 const MARK: &str = "# Proposed by faxsim failover";
 
@@ -17,16 +16,5 @@ pub(crate) fn marked(text: &str, is_confirmed: bool) -> String {
     let body: String = text.split_inclusive('\n').filter(|line| !line.starts_with(MARK)).collect();
     let state = if is_confirmed { "" } else { ", but unconfirmed: the search was interrupted" };
     let text = format!("{}{line_end}{line_end}{MARK}{state}. Checksum", body.trim_end());
-    format!("{text} {}{line_end}", checksum(&text))
-}
-
-/// Returns whether `path` is a proposed file as it was written.
-pub(crate) fn is_unedited(path: &Path) -> bool {
-    let text = fs::read_to_string(path).unwrap_or_default();
-    text.trim_end().rsplit_once(' ').is_some_and(|(before, stated)| checksum(before) == stated)
-}
-
-/// Git may convert the line endings.
-fn checksum(text: &str) -> String {
-    format!("{:.12}", blake3::hash(text.replace("\r\n", "\n").as_bytes()).to_hex())
+    with_checksum(&text) + line_end
 }

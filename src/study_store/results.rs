@@ -1,15 +1,14 @@
 //! Writes the result files of a finished study (a comparison of policies over many runs). The
 //! output is byte-identical however the runs were divided among processes.
 
-use std::io::{self, Write as _};
+use std::io;
 use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
 use super::load_balance;
-use super::manifest::{is_read_only, write_atomically};
-use super::ownership::check_replaceable;
-use super::ownership::remove_further_parts;
+use super::ownership::{FIGURE_EXTENSIONS, file_names, further_parts};
+use super::result_files::ResultFiles;
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
 use crate::record::conclusion::FindingsTable;
@@ -22,6 +21,7 @@ use crate::report::figure::study::{
 };
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
+use crate::user_files::staging::is_read_only;
 
 pub(super) const SUMMARY_JSON_FILE: &str = "summary.json";
 
@@ -49,10 +49,9 @@ pub(crate) fn write_tables(
     if folder.join(RUNS_FILE).exists() && is_read_only(folder) {
         return Ok(WriteStatus::ReadOnly);
     }
-    check_replaceable(folder, [RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE])?;
+    let mut files = ResultFiles::open(folder)?;
     let mut journal_error = None;
-    let runs_path = folder.join(RUNS_FILE);
-    let write_result = write_atomically(&runs_path, |out| {
+    let write_result = files.stage(RUNS_FILE, &mut |out| {
         let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
         for (variation, count) in replications.iter().enumerate() {
             for replication in 1..=*count {
@@ -69,18 +68,19 @@ pub(crate) fn write_tables(
         rows.finish()
     });
     journal_error.map_or(write_result, Err)?;
-    write_atomically(&folder.join(SUMMARY_FILE), |out| comparison::csv(plan, findings, out))?;
+    files.stage(SUMMARY_FILE, &mut |out| comparison::csv(plan, findings, out))?;
     let json = json::study::render(journal.revision(), study, warnings);
-    write_atomically(&folder.join(SUMMARY_JSON_FILE), |out| out.write_all(json.as_bytes()))?;
+    files.stage_bytes(SUMMARY_JSON_FILE, json.as_bytes())?;
+    let mut status = WriteStatus::Written;
     if plan.variations.len() > 1 {
-        if check_replaceable(folder, [DIFFERENCES_FILE]).is_err() {
-            return Ok(WriteStatus::WithoutDifferences);
+        if files.is_replaceable(DIFFERENCES_FILE) {
+            files.stage(DIFFERENCES_FILE, &mut |out| comparison::differences_csv(study, out))?;
+        } else {
+            status = WriteStatus::WithoutDifferences;
         }
-        write_atomically(&folder.join(DIFFERENCES_FILE), |out| {
-            comparison::differences_csv(study, out)
-        })?;
     }
-    Ok(WriteStatus::Written)
+    files.publish()?;
+    Ok(status)
 }
 
 /// The maximum number of replications whose individual values the report plots.
@@ -97,11 +97,16 @@ pub(crate) struct ReportContext<'a> {
 
 /// Returns whether the files `names` of an optional `figure` may be written, and adds a warning if
 /// not. Earlier releases did not use these names, so users may have taken them for their own files.
-fn has_free_names(folder: &Path, names: &[&str], figure: &str, warnings: &mut Vec<String>) -> bool {
-    let taken = names.iter().find(|name| check_replaceable(folder, [name]).is_err());
+fn has_free_names(
+    files: &ResultFiles<'_>,
+    names: &[&str],
+    figure: &str,
+    warnings: &mut Vec<String>,
+) -> bool {
+    let taken = names.iter().find(|name| !files.is_replaceable(name));
     warnings.extend(taken.map(|name| {
         format!(
-            "This page has no {figure}, because the folder has a {name} that faxsim did not write."
+            "This page has no {figure}, because the folder has a {name} that faxsim did not write, or that was edited."
         )
     }));
     taken.is_none()
@@ -125,14 +130,14 @@ fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
 }
 
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
-/// `before_figure` is called with the path and SVG text of each chart before it is written.
+/// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
 pub(crate) fn write_report<E: From<StoreError>>(
     folder: &Path,
     study: &RankedStudy<'_>,
     (journal, replications): (&mut Journal, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
-    before_figure: &dyn Fn(&Path, &str) -> Result<(), E>,
+    stage_conversion: impl Fn(&mut ResultFiles<'_>, &str, &str) -> Result<(), E>,
 ) -> Result<(), E> {
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
@@ -148,13 +153,14 @@ pub(crate) fn write_report<E: From<StoreError>>(
         details.runs.push((member, runs));
     }
     let (variations, mut warnings) = (shown_variations(study), context.warnings.to_vec());
+    let mut files = ResultFiles::open(folder)?;
     let load_files = [LOAD_FILE, &format!("{}.svg", crate::report::page::load_balance::NAME)];
     details.loads = load_balance::read(folder, plan, journal, replications, &variations)
-        .filter(|_| has_free_names(folder, &load_files, "chart of load balance", &mut warnings))
+        .filter(|_| has_free_names(&files, &load_files, "chart of load balance", &mut warnings))
         .unwrap_or_default();
     let mut sites = Vec::new();
     if let Some(design) = context.design
-        && has_free_names(folder, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
+        && has_free_names(&files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
     {
         for variation in variations {
             sites.push((
@@ -173,23 +179,18 @@ pub(crate) fn write_report<E: From<StoreError>>(
         warnings: &warnings,
         provenance: &context.provenance,
     };
-    let mut files = Vec::from_iter(sites.last().map(|(_, diagram)| diagram.file()));
-    files.push((FILE.to_owned(), page.render()));
-    check_replaceable(folder, figures.iter().map(|figure| format!("{}.svg", figure.name)))?;
-    check_replaceable(folder, files.iter().map(|(name, _)| name))?;
-    remove_further_parts(folder)?;
     if !details.loads.is_empty() {
-        write_atomically(&folder.join(LOAD_FILE), |out| {
-            load_balance::write_csv(plan, &details.loads, out)
-        })?;
+        files.stage(LOAD_FILE, &mut |out| load_balance::write_csv(plan, &details.loads, out))?;
     }
     for figure in &figures {
-        let path = folder.join(format!("{}.svg", figure.name));
-        before_figure(&path, &figure.svg)?;
-        write_atomically(&path, |out| out.write_all(figure.svg.as_bytes()))?;
+        stage_conversion(&mut files, &figure.name, &figure.svg)?;
+        files.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;
     }
-    for (name, text) in files {
-        write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
+    if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
+        files.stage_bytes(&name, svg.as_bytes())?;
     }
-    Ok(())
+    files.stage_bytes(FILE, page.render().as_bytes())?;
+    // Charts of another size may have needed more parts.
+    files.remove(file_names(&further_parts(folder), &FIGURE_EXTENSIONS))?;
+    Ok(files.publish()?)
 }

@@ -14,6 +14,7 @@ use serde_json::value::{RawValue, to_raw_value};
 use super::StoreError;
 use crate::experiment::capacity::RunSpec;
 use crate::record::revision::REVISION;
+use crate::user_files::Signature;
 
 pub(crate) const FILE: &str = "plan-runs.jsonl";
 /// The runs behind the proposal of a failure analysis.
@@ -21,13 +22,15 @@ pub(crate) const DESIGN_FILE: &str = "design-runs.jsonl";
 /// The header of model revision 5, which names no revision.
 const REVISION_5_HEADER: &str = r#"{"program":"faxsim","format":"plan runs 1"}"#;
 
+pub(super) const SIGNATURE: Signature = Signature::Log(is_log_start);
+
 /// Returns the line that precedes the first run of the current model.
 fn header() -> String {
     format!(r#"{},"revision":{REVISION}}}"#, REVISION_5_HEADER.trim_end_matches('}'))
 }
 
 /// Returns whether `text` is the start of a log.
-pub(super) fn is_log_start(text: &str) -> bool {
+fn is_log_start(text: &str) -> bool {
     text.is_empty() || text.starts_with(REVISION_5_HEADER.trim_end_matches('}'))
 }
 

@@ -9,10 +9,11 @@ use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::{ScenarioArguments, file_name, help_footer};
-use crate::report::diagram::{self, Diagram};
+use crate::report::diagram::Diagram;
 use crate::report::headline::pluralise;
 use crate::report::lists;
 use crate::scenario::{Scenario, estimate_calls};
+use crate::user_files::{Signature, hashes};
 
 const EXAMPLES: &str = "  faxsim explain office.toml
   faxsim explain office.toml --diagram site.svg
@@ -74,8 +75,8 @@ fn write_diagram(scenario: &Scenario, path: &Path) -> Result<(), Failure> {
             "--diagram {path}: the diagram is SVG; end its name with .svg"
         )));
     }
-    let mut file = OutputFile::create(path, "a site diagram", &diagram::is_diagram)?;
-    file.append(Diagram::of_site(scenario).svg.as_bytes())?;
+    let mut file = OutputFile::create(path, "site diagram", Signature::DIAGRAM)?;
+    file.append(hashes::xml_with_checksum(&Diagram::of_site(scenario).svg).as_bytes())?;
     file.publish()?;
     screen::print(&format!("Wrote {}. Open it in a browser.\n", path.display()))
 }

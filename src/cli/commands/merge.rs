@@ -22,6 +22,7 @@ use crate::report::{comparison, format};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
+use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::pooling::StoredFindings;
 use crate::study_store::results::ReportContext;
 use crate::study_store::{revisions, run_log};
@@ -87,6 +88,9 @@ impl Merge {
         spelling::adopt_from_study(&manifest, folder);
         let plan =
             manifest.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
+        let outputs =
+            if self.report { output::report_outputs(chart_options) } else { Outputs::Tables };
+        ownership::check_results(folder, &manifest, outputs)?;
         let mut journal = Journal::read(folder, &plan, &manifest.default_journal_metrics())?;
         // If the journal files (the per-run results) do not all record the same revision of the
         // simulation model, some runs may have to be repeated to find out which revision wrote

@@ -7,7 +7,7 @@
 //! files with their hashes.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::io::{self, ErrorKind, Write as _};
 use std::path::{self, Path, PathBuf};
 
 use tempfile::TempDir;
@@ -15,7 +15,9 @@ use tempfile::TempDir;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::{interrupts, runner};
 use crate::report::origin::{self, Command, Origin};
-use crate::study_store::manifest::{StudyManifest, TEMP_PREFIX};
+use crate::study_store::manifest::StudyManifest;
+use crate::user_files::staging::{self, TEMP_PREFIX};
+use crate::user_files::{self, Signature, hashes};
 
 /// A directory that even a freshly mounted volume may contain.
 const LOST_AND_FOUND: &str = "lost+found";
@@ -97,7 +99,7 @@ impl<'c> StagedFolder<'c> {
         let folder = self.staged_path();
         let Some(mut origin) = read_origin(&folder) else { return Ok(()) };
         for name in &origin.files {
-            let hash = hash_of(&folder.join(name));
+            let hash = hashes::of_file(&folder.join(name));
             let hash = hash.map_err(|error| Failure::writing(&self.final_path(name), error))?;
             origin.hashes.insert(name.clone(), hash);
         }
@@ -130,7 +132,7 @@ impl<'c> StagedFolder<'c> {
             .map_err(|error| Failure::writing(&unfinished_origin_path, error))?;
         let replace = |source: &Path, name: &str| {
             let target = destination.join(name);
-            fs::rename(source, &target).map_err(|error| Failure::writing(&target, error))
+            staging::publish(source, &target).map_err(|error| Failure::writing(&target, error))
         };
         replace(&unfinished_origin_path, origin::FILE)?;
         for name in &new_files {
@@ -155,21 +157,6 @@ pub(in crate::cli) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
 fn read_origin(folder: &Path) -> Option<Origin> {
     let text = fs::read_to_string(folder.join(origin::FILE)).ok()?;
     Origin::from_json(&text)
-}
-
-/// Returns a short hash of the file at `path`. It ignores carriage returns, which Git may add.
-fn hash_of(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher) = (File::open(path)?, blake3::Hasher::new());
-    let mut buffer = vec![0; 1 << 16];
-    loop {
-        let length = file.read(&mut buffer)?;
-        if length == 0 {
-            return Ok(hasher.finalize().to_hex()[..16].to_owned());
-        }
-        for piece in buffer[..length].split(|&byte| byte == b'\r') {
-            hasher.update(piece);
-        }
-    }
 }
 
 /// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
@@ -206,9 +193,8 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
     }
     let is_changed = |name: &&String| {
         let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(*name));
-        recorded.is_some_and(|recorded| {
-            hash_of(&destination.join(name)).is_ok_and(|it| it != *recorded)
-        })
+        let recorded = recorded.map_or(&[][..], std::slice::from_ref);
+        !user_files::is_replaceable(&destination.join(name), recorded, Signature::in_report(name))
     };
     if let Some(changed) = names.iter().find(is_changed) {
         return refuse(&format!(

@@ -1,59 +1,117 @@
 //! A single output file that the user names. It appears only when it is complete, and replaces only
-//! an earlier file of the same kind.
+//! an unedited file of the same kind.
 
-use std::fs::File;
-use std::io::{ErrorKind, Read as _, Write as _};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Seek as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::interrupts;
-use crate::study_store::manifest::{publish, temporary_file_for};
+use crate::scenario::is_device;
+use crate::user_files::{self, Signature, staging};
 
-/// The number of bytes at the start of a file by which it is recognised.
-const HEAD_LENGTH: u64 = 8_192;
+/// The longest chain of symbolic links that is followed, as on Linux.
+const MAX_LINKS: usize = 40;
 
 pub(in crate::cli) struct OutputFile {
     path: PathBuf,
+    kind: &'static str,
+    signature: Signature,
     staged: NamedTempFile,
+    /// The file to rename `staged` to. Without one, its contents are copied to `path`.
+    target: Option<PathBuf>,
 }
 
 impl OutputFile {
-    /// Fails if `path` exists, unless it is empty or `is_same_kind` accepts its start. `kind` names
-    /// the contents in that message.
-    pub(in crate::cli) fn create(
+    /// Fails if `path` has contents without the `signature`. `kind` names the expected ones in that
+    /// message, as in "site diagram".
+    pub(in crate::cli) fn check(
         path: &Path,
         kind: &str,
-        is_same_kind: &dyn Fn(&str) -> bool,
-    ) -> Result<Self, Failure> {
-        let is_replaceable = match path.symlink_metadata() {
-            Ok(metadata) if metadata.is_file() => {
-                let mut head = Vec::new();
-                let read =
-                    File::open(path).and_then(|it| it.take(HEAD_LENGTH).read_to_end(&mut head));
-                read.is_ok() && (head.is_empty() || is_same_kind(&String::from_utf8_lossy(&head)))
-            }
-            Ok(_) => false,
-            Err(error) if error.kind() == ErrorKind::NotFound => true,
-            Err(error) => return Err(Failure::writing(path, error)),
-        };
-        if !is_replaceable {
-            let path = path.display();
-            return Err(usage(format_args!(
-                "{path} exists and is not {kind} from faxsim; move it, or choose another name"
-            )));
+        signature: Signature,
+    ) -> Result<(), Failure> {
+        // Pipes and devices have no contents to lose, and reading them would block.
+        let file = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        if !path.exists() || is_stream(path) || user_files::is_replaceable(&file, &[], signature) {
+            return Ok(());
         }
-        let staged = temporary_file_for(path)?;
+        Err(usage(format_args!(
+            "{} exists and is not an unedited {kind} from faxsim; move it, or choose another name",
+            path.display()
+        )))
+    }
+
+    /// Starts the file, unless [`Self::check`] fails.
+    pub(in crate::cli) fn create(
+        path: &Path,
+        kind: &'static str,
+        signature: Signature,
+    ) -> Result<Self, Failure> {
+        Self::check(path, kind, signature)?;
+        Self::after_check(path, kind, signature)
+    }
+
+    /// Starts a file that has passed [`Self::check`] before the command printed anything.
+    pub(in crate::cli) fn after_check(
+        path: &Path,
+        kind: &'static str,
+        signature: Signature,
+    ) -> Result<Self, Failure> {
+        // A file may be writable although its folder is not.
+        let target = follow_links(path)
+            .filter(|file| !(file.exists() && file.parent().is_some_and(staging::is_read_only)));
+        let staged = target.as_deref().map_or_else(NamedTempFile::new, staging::file_for);
+        let staged = staged.map_err(|error| Failure::writing(path, error))?;
         interrupts::remove_on_exit(staged.path());
-        Ok(Self { path: path.to_owned(), staged })
+        Ok(Self { path: path.to_owned(), kind, signature, staged, target })
     }
 
     pub(in crate::cli) fn append(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.staged.write_all(bytes).map_err(|error| Failure::writing(&self.path, error))
     }
 
-    pub(in crate::cli) fn publish(self) -> Result<(), Failure> {
-        Ok(publish(self.staged, &self.path)?)
+    pub(in crate::cli) fn publish(mut self) -> Result<(), Failure> {
+        // The user may have edited the file during the runs. A descriptor may hold what the command
+        // itself has printed.
+        if follow_links(&self.path).is_some() {
+            Self::check(&self.path, self.kind, self.signature)?;
+        }
+        self.deliver().map_err(|error| Failure::writing(&self.path, error))
     }
+
+    fn deliver(&mut self) -> io::Result<()> {
+        if let Some(target) = &self.target {
+            match staging::publish(self.staged.path(), target) {
+                // The file is a mount point, as in a container.
+                Err(error) if error.kind() == ErrorKind::ResourceBusy => {}
+                result => return result,
+            }
+        }
+        self.staged.rewind()?;
+        io::copy(&mut self.staged, &mut File::create(&self.path)?).map(drop)
+    }
+}
+
+fn is_stream(path: &Path) -> bool {
+    is_device(path) || path.metadata().is_ok_and(|entry| !entry.is_file() && !entry.is_dir())
+}
+
+/// Returns the file that `path` leads to, which need not exist. Returns `None` for a pipe, a device
+/// or an open descriptor such as `/dev/stdout`.
+fn follow_links(path: &Path) -> Option<PathBuf> {
+    if is_stream(path) {
+        return None;
+    }
+    let mut path = path.to_owned();
+    for _ in 0..MAX_LINKS {
+        if path.starts_with("/dev/fd") || path.starts_with("/proc/self/fd") {
+            return None;
+        }
+        let Ok(link) = fs::read_link(&path) else { break };
+        path.pop();
+        path.push(link);
+    }
+    Some(path)
 }

@@ -14,6 +14,7 @@ use crate::report::csv::{CAUSE_COLUMNS, JOB_COLUMNS, text_cell};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Settlement, TraceEvent};
 use crate::units::Time;
+use crate::user_files::Signature;
 
 /// The columns that identify a run, as in `runs.csv`.
 const RUN_COLUMNS: [&str; 3] = ["variation", "rules", "replication"];
@@ -23,8 +24,7 @@ const RUNS_PER_THREAD: usize = 8;
 
 /// Prepares to write the records to `path`.
 pub(in crate::cli) fn create(path: &Path) -> Result<OutputFile, Failure> {
-    let header = [&RUN_COLUMNS[..], &JOB_COLUMNS].concat().join(",");
-    OutputFile::create(path, "a table of fax records", &|head| head.starts_with(&header))
+    OutputFile::create(path, "table of fax records", Signature::FAX_RECORDS)
 }
 
 /// Writes the faxes of all `replications` of each variation.

@@ -34,12 +34,13 @@ use crate::scenario::LoadedScenario;
 use crate::scenario::limits::REPLICATIONS;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::journal::{Journal, read_headers};
-use crate::study_store::manifest::{StudyManifest, is_read_only};
-use crate::study_store::ownership;
+use crate::study_store::manifest::StudyManifest;
+use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::pooling::StoredFindings;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::run_log::{self, RunLog};
 use crate::study_store::shard::Shard;
+use crate::user_files::staging::is_read_only;
 
 /// Options for running a study and storing its results.
 #[derive(Debug, Args)]
@@ -58,14 +59,15 @@ pub(super) struct StudyArguments {
 
 impl StudyArguments {
     /// Opens the directory for a study's runs: the `report` folder, or else `--out`, or else a
-    /// temporary directory.
+    /// temporary directory. Fails if a user's file is in the way of the `outputs`.
     pub(super) fn open_dir(
         &self,
         report: Option<&Path>,
         manifest: StudyManifest,
         scenarios: &[&LoadedScenario],
+        outputs: Outputs,
     ) -> Result<StudyDir, Failure> {
-        StudyDir::new(report.or(self.out.as_deref()), manifest, scenarios, self.force)
+        StudyDir::new(report.or(self.out.as_deref()), manifest, scenarios, outputs, self.force)
     }
 
     /// Returns the rules for the cases of the study that [`Self::open_dir`] would open. That method
@@ -86,6 +88,7 @@ impl StudyArguments {
         let refusal = match StudyManifest::read(folder)? {
             Some(study) if self.force => {
                 ownership::check_journals(folder)?;
+                ownership::check_manifest(folder, &study)?;
                 ownership::remove_study(folder, &study)?;
                 let path = folder.join(crate::study_store::manifest::MANIFEST_FILE);
                 fs::remove_file(&path).map_err(|error| Failure::writing(&path, error))?;
@@ -158,6 +161,7 @@ impl StudyDir {
         folder: Option<&Path>,
         mut manifest: StudyManifest,
         scenarios: &[&LoadedScenario],
+        outputs: Outputs,
         force: bool,
     ) -> Result<Self, Failure> {
         let Some(folder) = folder else {
@@ -209,7 +213,9 @@ impl StudyDir {
         let texts: Vec<_> = scenarios.iter().map(|scenario| scenario.text().to_owned()).collect();
         let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
         if let Some(existing) = &existing {
+            ownership::check_results(folder, &manifest, outputs)?;
             if writes_manifest {
+                ownership::check_manifest(folder, existing)?;
                 ownership::check_scenario_copies(folder, existing, &manifest, &texts)?;
             }
             if is_replaced {
@@ -222,6 +228,8 @@ impl StudyDir {
             } else {
                 manifest.write(folder, &texts)?;
             }
+        } else if !is_read_only_study {
+            manifest.restore_copies(folder, &texts)?;
         }
         Ok(Self::Persistent(folder.to_owned(), assumed_metrics, pending))
     }

@@ -4,14 +4,14 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use super::figure_format::FigureFormat;
 use super::figure_options::FigureOptions;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::record::ranking::RankedStudy;
 use crate::report::figure::study::DIFFERENCES_FILE;
 use crate::study_store::journal::Journal;
-use crate::study_store::manifest::write_atomically;
-use crate::study_store::ownership::check_replaceable;
+use crate::study_store::ownership::Outputs;
 use crate::study_store::results::{self, ReportContext, WriteStatus};
 
 /// Writes the result tables, with a note if any cannot be. `replications` has the number of each
@@ -28,11 +28,18 @@ pub(in crate::cli) fn write_tables(
         WriteStatus::Written => return Ok(()),
         WriteStatus::ReadOnly => "is read-only; its files are unchanged".to_owned(),
         WriteStatus::WithoutDifferences => {
-            format!("has a {DIFFERENCES_FILE} that faxsim did not write; it is unchanged")
+            format!(
+                "has a {DIFFERENCES_FILE} that faxsim did not write, or that was edited; it is unchanged"
+            )
         }
     };
     let _ = writeln!(io::stderr(), "note: {} {note}", folder.display());
     Ok(())
+}
+
+/// Returns what [`write_tables`] and [`write_report`] write with these `options`.
+pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
+    Outputs::Report(options.format.map(FigureFormat::extension))
 }
 
 /// Writes the report, and each figure in the requested format next to its SVG. `runs` holds the journal
@@ -45,12 +52,9 @@ pub(in crate::cli) fn write_report(
     FigureOptions { size, format }: FigureOptions,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, study, runs, context, size, &|path, svg| {
+    results::write_report(folder, study, runs, context, size, |files, name, svg| {
         if let Some(format) = format {
-            let path = path.with_extension(format.extension());
-            check_replaceable(folder, path.file_name())?;
-            let converted = format.convert(svg)?;
-            write_atomically(&path, |out| out.write_all(&converted))?;
+            files.stage_bytes(&format!("{name}.{}", format.extension()), &format.convert(svg)?)?;
         }
         Ok(())
     })

@@ -24,11 +24,6 @@ use crate::scenario::Scenario;
 /// The name of a report's diagram, without the extension.
 pub(crate) const NAME: &str = "site";
 
-/// Returns whether a file that starts with `head` is a diagram.
-pub(crate) fn is_diagram(head: &str) -> bool {
-    head.starts_with("<svg xmlns=") && head.contains(render::ALT_TEXT)
-}
-
 /// A result that is shown as a row in the box of a group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mark {

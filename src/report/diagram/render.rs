@@ -10,7 +10,7 @@ use super::wiring::{Kind, Relation};
 use crate::report::chart::svg::{LegendEntry, standalone_svg};
 use crate::report::format;
 
-pub(super) const ALT_TEXT: &str = "Diagram of the site";
+const ALT_TEXT: &str = "Diagram of the site";
 
 /// The longest title that fits above the wide diagram.
 const TITLE_CHARACTERS: usize = 76;

@@ -12,10 +12,11 @@ use crate::support::repository;
 const UTILITIES: &str = "ordering";
 
 /// Each top-level module with the lower modules that it may use, from the lowest layer up.
-const LAYERS: [(&str, &[&str]); 27] = [
+const LAYERS: [(&str, &[&str]); 28] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
+    ("user_files", &[]),
     ("engine", &["units"]),
     ("settings", &["units"]),
     ("protocol", &["units", "ids", "settings"]),
@@ -85,7 +86,10 @@ const LAYERS: [(&str, &[&str]); 27] = [
         &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
-    ("study_store", &["units", "ids", "systems", "record", "scenario", "experiment", "report"]),
+    (
+        "study_store",
+        &["units", "ids", "user_files", "systems", "record", "scenario", "experiment", "report"],
+    ),
     (
         "trace",
         &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
@@ -127,6 +131,7 @@ const LAYERS: [(&str, &[&str]); 27] = [
             "trace",
             "test_runner",
             "what_if",
+            "user_files",
         ],
     ),
     ("main", &["cli"]),

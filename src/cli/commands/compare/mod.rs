@@ -15,7 +15,7 @@ use crate::cli::output::busy_signals::BusySignalMetrics;
 use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::scenario_notes;
 use crate::cli::output::{queue_warning, screen};
-use crate::cli::study::figure_options::FigureArguments;
+use crate::cli::study::figure_options::{FigureArguments, FigureOptions};
 use crate::cli::study::{
     StudyArguments, StudyDir, StudyRunner, check_replications, fax_records, output, shard,
     units_between,
@@ -35,6 +35,7 @@ use crate::report::{comparison, format, json};
 use crate::scenario::Scenario;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::manifest::{self, StudyManifest};
+use crate::study_store::ownership::Outputs;
 use crate::study_store::pooling::StoredFindings;
 use crate::study_store::results::ReportContext;
 use crate::study_store::shard::Shard;
@@ -217,8 +218,8 @@ impl Compare {
         let mut study_manifest = self.manifest(&files, plan, stopping.most, warnings);
         study_manifest.focus = focus;
         let scenarios: Vec<_> = files.iter().map(|file| &file.loaded).collect();
-        let study_dir =
-            self.study.open_dir(self.report.as_deref(), study_manifest.clone(), &scenarios)?;
+        let (report, outputs) = (self.report.as_deref(), self.outputs(chart_options));
+        let study_dir = self.study.open_dir(report, study_manifest.clone(), &scenarios, outputs)?;
         let mut runner = StudyRunner::new(&design, &study_dir, self.shard, self.study.jobs)?;
         let fax_file = self.create_fax_file(plan, runner.journal.revision())?;
         if let Some(shard) = self.shard {
@@ -272,6 +273,14 @@ impl Compare {
             return Ok(());
         }
         Err(imprecision_failure(stopping.most))
+    }
+
+    fn outputs(&self, figures: FigureOptions) -> Outputs {
+        match (self.shard, &self.report) {
+            (Some(_), _) => Outputs::Runs,
+            (None, None) => Outputs::Tables,
+            (None, Some(_)) => output::report_outputs(figures),
+        }
     }
 
     fn manifest(

@@ -11,6 +11,7 @@ use crate::record::failover::FailoverFindings;
 use crate::record::failure_changes::FileComparison;
 use crate::report::diagram::Diagram;
 use crate::report::page;
+use crate::study_store::ownership::Outputs;
 
 impl Failover {
     /// Reports each file against the first, and returns the findings of the last. A shard has none.
@@ -42,7 +43,11 @@ impl Failover {
         for ((file, design), folder) in files.iter().zip(&designs).zip(folders).rev() {
             let manifest =
                 self.manifest(file, design, &command, std::mem::take(&mut subfolders))?;
-            dirs.insert(0, self.study.open_dir(folder.as_deref(), manifest, &[&file.loaded])?);
+            let outputs = if dirs.is_empty() { self.outputs() } else { Outputs::Runs };
+            dirs.insert(
+                0,
+                self.study.open_dir(folder.as_deref(), manifest, &[&file.loaded], outputs)?,
+            );
         }
         let studies: Vec<_> = designs.iter().zip(&dirs).collect();
         if let Some(shard) = self.shard {

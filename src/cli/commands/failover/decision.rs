@@ -18,9 +18,9 @@ use crate::record::failover::FailoverFindings;
 use crate::record::proposal::Proposal;
 use crate::scenario::{LoadedScenario, display_policy_name};
 use crate::study_store::fingerprint::fingerprint;
-use crate::study_store::manifest::is_read_only;
 use crate::study_store::proposed_file::name_in_report;
 use crate::study_store::run_log::{self, RunLog};
+use crate::user_files::staging::is_read_only;
 
 impl Failover {
     /// Returns the files that get the proposal. `name` is that of the scenario.

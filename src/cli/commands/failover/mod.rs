@@ -39,6 +39,7 @@ use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
+use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;
 use crate::study_store::shard::Shard;
 use crate::units::Span;
@@ -215,7 +216,8 @@ impl Failover {
         let design = plan_cases(&request, &loaded.scenario, self.first_replications())?;
         let command = self.command_line(&self.options, std::slice::from_ref(file));
         let manifest = self.manifest(file, &design, &command, Vec::new())?;
-        let dir = self.study.open_dir(self.report.as_deref(), manifest, &[loaded])?;
+        let dir =
+            self.study.open_dir(self.report.as_deref(), manifest, &[loaded], self.outputs())?;
         if let Some(shard) = self.shard {
             return self.run_shard(shard, &[(&design, &dir)]).map(|()| None);
         }
@@ -264,6 +266,14 @@ impl Failover {
             }));
         }
         Ok(Some(findings))
+    }
+
+    const fn outputs(&self) -> Outputs {
+        match (self.shard, &self.report) {
+            (Some(_), _) => Outputs::Runs,
+            (None, None) => Outputs::Tables,
+            (None, Some(_)) => Outputs::Report(None),
+        }
     }
 
     /// Returns the number of runs that every failure gets.

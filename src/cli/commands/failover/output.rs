@@ -14,8 +14,8 @@ use crate::record::failure_changes::FileComparison;
 use crate::report::failover::render_method;
 use crate::report::failover::{csv, render_brief, render_text};
 use crate::report::json;
-use crate::study_store::manifest::{is_read_only, write_atomically};
-use crate::study_store::ownership::check_replaceable;
+use crate::study_store::result_files::ResultFiles;
+use crate::user_files::staging::is_read_only;
 
 /// Formats the findings for standard output. `file` is the path of the scenario.
 pub(super) fn render(
@@ -66,20 +66,21 @@ pub(super) fn write_data(
         let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
         return Ok(false);
     }
-    check_replaceable(folder, [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE])?;
-    write_atomically(&folder.join(csv::FAILURES_FILE), |out| csv::failures(findings, out))?;
-    write_atomically(&folder.join(csv::BACKLOG_FILE), |out| csv::backlog(findings, out))?;
+    let mut results = ResultFiles::open(folder)?;
+    results.stage(csv::FAILURES_FILE, &mut |out| csv::failures(findings, out))?;
+    results.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(findings, out))?;
     let json = json::failover::render(findings, decision, comparisons, file);
-    write_atomically(&folder.join(json::failover::FILE), |out| out.write_all(json.as_bytes()))?;
+    results.stage_bytes(json::failover::FILE, json.as_bytes())?;
+    results.publish()?;
     Ok(true)
 }
 
 /// Writes the page and its charts, each given as a name and its contents.
 pub(super) fn write_page(folder: &Path, files: Vec<(String, String)>) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    check_replaceable(folder, files.iter().map(|(name, _)| name))?;
+    let mut results = ResultFiles::open(folder)?;
     for (name, text) in files {
-        write_atomically(&folder.join(name), |out| out.write_all(text.as_bytes()))?;
+        results.stage_bytes(&name, text.as_bytes())?;
     }
-    Ok(())
+    Ok(results.publish()?)
 }

@@ -7,6 +7,7 @@ use crate::cli::output::output_file::OutputFile;
 use crate::record::proposal::Proposal;
 use crate::scenario::LoadedScenario;
 use crate::study_store::proposed_file;
+use crate::user_files::Signature;
 
 pub(super) struct ProposedFile {
     pub(super) path: PathBuf,
@@ -18,7 +19,7 @@ impl ProposedFile {
     /// Fails if `path` cannot be written, so that no search is wasted.
     pub(super) fn new(path: PathBuf, scenario: &Path) -> Result<Self, Failure> {
         let (folder, origin) = (real_folder(&path)?, real_folder(scenario)?);
-        if folder == origin && path.file_name() == scenario.file_name() {
+        if path.exists() && path.canonicalize().ok() == scenario.canonicalize().ok() {
             return Err(usage(format_args!(
                 "{} is the scenario itself; choose another name for the proposal",
                 path.display()
@@ -37,9 +38,7 @@ impl ProposedFile {
     }
 
     fn stage(&self) -> Result<OutputFile, Failure> {
-        OutputFile::create(&self.path, "an unedited proposal", &|_| {
-            proposed_file::is_unedited(&self.path)
-        })
+        OutputFile::create(&self.path, "proposal", Signature::Checksum)
     }
 }
 

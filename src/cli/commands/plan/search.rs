@@ -33,6 +33,7 @@ use crate::report::capacity::{RunClock, days, details, verdict};
 use crate::report::{format, json, page, sizing};
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::study_store::manifest::StudyManifest;
+use crate::study_store::ownership::Outputs;
 use crate::units::Time;
 
 /// A smaller fraction of busy signals would be shown as 0.0 %.
@@ -63,7 +64,7 @@ impl Plan {
         let report = self.start_report(&report_command)?;
         let (plan, command) = (&study.design.plan, self.command_line());
         let manifest = StudyManifest::new(&self.file, loaded, plan, limit.most, None, &command);
-        let dir = self.study.open_dir(None, manifest, &[loaded])?;
+        let dir = self.study.open_dir(None, manifest, &[loaded], Outputs::Runs)?;
         let runner = StudyRunner::new(&study.design, &dir, None, self.study.jobs)?;
         let revision = runner.journal.revision();
         let mut executor = StudyExecutor::new(&study, runner);

@@ -12,6 +12,7 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
@@ -29,6 +30,9 @@ use crate::test_runner::{
     TestError, TestSuite,
 };
 use crate::trace::RunError;
+use crate::user_files::{Signature, hashes};
+
+const JUNIT_KIND: &str = "JUnit report";
 
 const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test scenarios --junit results.xml
@@ -88,7 +92,7 @@ impl Test {
             return Err(Failure::new(Exit::Usage, message));
         }
         if let Some(path) = &self.junit {
-            check_junit_path(path)?;
+            OutputFile::check(path, JUNIT_KIND, Signature::JUNIT)?;
         }
         let (suites, all_check_names) = self.select_suites()?;
         if suites.is_empty() {
@@ -281,26 +285,15 @@ fn write_report(
     })
 }
 
-/// Fails if writing to `path` would overwrite a file that is not XML.
-fn check_junit_path(path: &Path) -> Result<(), Failure> {
-    // Read only regular files: pipes and terminals have no contents to lose, and reading them would
-    // block.
-    let existing = if path.is_file() { fs::read(path).unwrap_or_default() } else { Vec::new() };
-    if existing.is_empty() || existing.starts_with(b"<?xml") {
-        return Ok(());
-    }
-    let message =
-        format_args!("{} exists and is not XML; choose another file for --junit", path.display());
-    Err(Failure::new(Exit::Usage, message))
-}
-
 fn write_junit(path: &Path, checks: &[CheckRecord], durations: &[Duration]) -> Result<(), Failure> {
     let xml =
         junit::xml_with_times(checks, durations).map_err(|error| Failure::writing(path, error))?;
     path.parent()
         .map_or(Ok(()), fs::create_dir_all)
-        .and_then(|()| fs::write(path, xml))
-        .map_err(|error| Failure::writing(path, error))
+        .map_err(|error| Failure::writing(path, error))?;
+    let mut file = OutputFile::after_check(path, JUNIT_KIND, Signature::JUNIT)?;
+    file.append(hashes::xml_with_checksum(&xml).as_bytes())?;
+    file.publish()
 }
 
 /// Returns the exit status for the most severe verdict, in the order of `CheckVerdict`. Invalid

@@ -345,7 +345,7 @@ fn ci_gets_junit_xml_and_annotations() {
     let output = dir.faxsim("test --junit office.toml/results.xml");
     assert_eq!(output.code, 6, "{}", output.stderr);
     let stderr = dir.faxsim("test --junit office.toml").expect_error(2);
-    assert!(stderr.contains("office.toml exists and is not XML"), "{stderr}");
+    assert!(stderr.contains("office.toml exists and is not an unedited JUnit report"), "{stderr}");
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), office);
 }
 

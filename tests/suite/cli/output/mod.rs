@@ -1,5 +1,6 @@
 //! Tests of what the commands print and write.
 
+mod edited_files;
 mod headings;
 mod info_commands;
 mod labels;
@@ -10,4 +11,6 @@ mod recount;
 mod report_outlines;
 mod run;
 mod trace;
+#[cfg(unix)]
+mod unix_files;
 mod user_files;

@@ -32,13 +32,13 @@ const TEMPTING_NAMES: [&str; 12] = [
 ];
 
 /// Returns the contents of the files in `folder`, by name.
-fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
+pub(super) fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
     let read = |name: String| (name.clone(), fs::read(folder.join(name)).unwrap());
     file_names(folder).into_iter().map(read).collect()
 }
 
 #[track_caller]
-fn finish(dir: &TestDir, command: &str) {
+pub(super) fn finish(dir: &TestDir, command: &str) {
     let output = dir.faxsim(command);
     // `plan` and `failover` may miss their targets or be inconclusive.
     assert!([0, 1, 5].contains(&output.code), "{command}: {output:?}");

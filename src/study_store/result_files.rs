@@ -1,0 +1,141 @@
+//! Replaces and removes the results in a study's folder, and keeps the record of their hashes.
+//!
+//! The record is a file of its own, because shards rewrite `study.json` and know nothing of results.
+//! While results are being replaced, it has both their old and their new hashes, so a crash at any
+//! point leaves a folder that the next command accepts.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Write as _};
+use std::path::Path;
+
+use tempfile::{NamedTempFile, TempPath};
+
+use super::StoreError;
+use super::manifest::{MANIFEST_FILE, write_atomically};
+use crate::user_files::{self, Signature, hashes, staging};
+
+const HASHES_FILE: &str = "result-hashes.json";
+
+/// The results of a study. Others who open them wait until this is dropped.
+pub(crate) struct ResultFiles<'f> {
+    folder: &'f Path,
+    /// The hashes that each result may have. Results of earlier releases are not listed.
+    hashes: BTreeMap<String, Vec<String>>,
+    staged: Vec<(String, TempPath)>,
+    _lock: Option<File>,
+}
+
+impl<'f> ResultFiles<'f> {
+    pub(crate) fn open(folder: &'f Path) -> Result<Self, StoreError> {
+        let (lock, path) = (lock(folder), folder.join(HASHES_FILE));
+        let mut hashes: BTreeMap<String, _> = match fs::read(&path) {
+            Ok(bytes) => {
+                serde_json::from_slice(&bytes).map_err(|_| StoreError::in_the_way(&path))?
+            }
+            Err(error) if error.kind() == ErrorKind::NotFound => BTreeMap::new(),
+            Err(error) => return Err(StoreError::reading(&path, error)),
+        };
+        // The folder may come from someone else, and must not name files outside itself.
+        hashes.retain(|name, _| {
+            Path::new(name).file_name() == Some(name.as_ref()) && folder.join(name).exists()
+        });
+        Ok(Self { folder, hashes, staged: Vec::new(), _lock: lock })
+    }
+
+    pub(super) fn recorded_names(&self) -> impl Iterator<Item = &String> {
+        self.hashes.keys()
+    }
+
+    pub(super) fn is_replaceable(&self, name: &str) -> bool {
+        let recorded = self.hashes.get(name).map_or(&[][..], Vec::as_slice);
+        user_files::is_replaceable(&self.folder.join(name), recorded, Signature::in_study(name))
+    }
+
+    pub(super) fn check(&self, name: &str) -> Result<(), StoreError> {
+        if self.is_replaceable(name) {
+            return Ok(());
+        }
+        Err(StoreError::in_the_way(&self.folder.join(name)))
+    }
+
+    /// Prepares the result `name` for [`Self::publish`]. Fails if a user's file has that name.
+    pub(crate) fn stage(
+        &mut self,
+        name: &str,
+        write: &mut dyn FnMut(&mut NamedTempFile) -> csv::Result<()>,
+    ) -> Result<(), StoreError> {
+        self.check(name)?;
+        let path = self.folder.join(name);
+        let mut file =
+            staging::file_for(&path).map_err(|error| StoreError::writing(&path, error))?;
+        write(&mut file).map_err(|error| StoreError::writing(&path, error))?;
+        self.staged.push((name.to_owned(), file.into_temp_path()));
+        Ok(())
+    }
+
+    pub(crate) fn stage_bytes(&mut self, name: &str, bytes: &[u8]) -> Result<(), StoreError> {
+        self.stage(name, &mut |out| Ok(out.write_all(bytes)?))
+    }
+
+    /// Moves the staged results into place.
+    pub(crate) fn publish(mut self) -> Result<(), StoreError> {
+        let mut old_or_new = self.hashes.clone();
+        for (name, staged) in &self.staged {
+            let path = self.folder.join(name);
+            let new = hashes::of_file(staged).map_err(|error| StoreError::writing(&path, error))?;
+            let accepted = old_or_new.entry(name.clone()).or_default();
+            if accepted.is_empty() {
+                accepted.extend(hashes::of_file(&path).ok());
+            }
+            accepted.push(new.clone());
+            self.hashes.insert(name.clone(), vec![new]);
+        }
+        self.save(&old_or_new)?;
+        for (name, staged) in &self.staged {
+            let path = self.folder.join(name);
+            staging::publish(staged, &path).map_err(|error| StoreError::writing(&path, error))?;
+        }
+        self.save(&self.hashes)
+    }
+
+    /// Removes those of `names` that are unedited results, unless a staged file is to replace them.
+    pub(super) fn remove(&mut self, mut names: Vec<String>) -> Result<(), StoreError> {
+        for (staged, _) in &self.staged {
+            names.retain(|name| name != staged);
+        }
+        // Decide on all files first, because a PNG figure may be recognised by its SVG file.
+        names.retain(|name| self.is_replaceable(name));
+        for name in names {
+            remove_if_present(&self.folder.join(&name))?;
+            self.hashes.remove(&name);
+        }
+        self.save(&self.hashes)
+    }
+
+    fn save(&self, hashes: &BTreeMap<String, Vec<String>>) -> Result<(), StoreError> {
+        let path = self.folder.join(HASHES_FILE);
+        if hashes.is_empty() {
+            return remove_if_present(&path);
+        }
+        let text = serde_json::to_string_pretty(hashes).expect("strings are serializable") + "\n";
+        write_atomically(&path, |out| out.write_all(text.as_bytes()))
+    }
+}
+
+/// Waits for other processes that work on the results, where the file system supports locks.
+fn lock(folder: &Path) -> Option<File> {
+    // A lock on Windows would also block the readers of the manifest.
+    if cfg!(windows) {
+        return None;
+    }
+    let file = File::open(folder.join(MANIFEST_FILE)).ok()?;
+    file.lock().is_ok().then_some(file)
+}
+
+pub(super) fn remove_if_present(path: &Path) -> Result<(), StoreError> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(StoreError::writing(path, error)),
+        _ => Ok(()),
+    }
+}

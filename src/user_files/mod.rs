@@ -1,0 +1,32 @@
+//! The rule that protects users' files: faxsim replaces or removes only its own unedited output.
+//!
+//! - `hashes` detects edits, by a hash in a folder's manifest or a checksum in the file itself.
+//! - `signature` recognises the files that have neither.
+//! - `staging` replaces a file in one step.
+
+pub(crate) mod hashes;
+mod signature;
+pub(crate) mod staging;
+
+use std::path::Path;
+
+pub(crate) use signature::Signature;
+#[cfg(feature = "pictures")]
+pub(crate) use signature::{PNG_DPI, SVG_UNITS_PER_INCH};
+
+/// Returns whether the user loses nothing if `path` is replaced or removed. A file with contents must
+/// have one of the hashes that a manifest has `recorded` for it, or else, if there are none, the
+/// `signature`.
+pub(crate) fn is_replaceable(path: &Path, recorded: &[String], signature: Signature) -> bool {
+    // A path that cannot be examined cannot be written either, and that error says why.
+    let Ok(metadata) = path.symlink_metadata() else { return true };
+    if !metadata.is_file() {
+        false
+    } else if metadata.len() == 0 {
+        true
+    } else if recorded.is_empty() {
+        signature.matches(path).unwrap_or(false)
+    } else {
+        hashes::of_file(path).is_ok_and(|hash| recorded.contains(&hash))
+    }
+}

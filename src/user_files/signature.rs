@@ -1,0 +1,218 @@
+//! Recognises faxsim's files by their contents, where no manifest has their hashes. The headers are
+//! spelled out, because they must go on matching the files of every release.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, BufRead as _, BufReader, Read as _};
+use std::path::Path;
+
+use serde::de::IgnoredAny;
+
+use super::hashes::{XML_MARK, has_valid_checksum};
+
+/// The resolution of PNG figures.
+pub(crate) const PNG_DPI: f32 = 300.0;
+pub(crate) const SVG_UNITS_PER_INCH: f32 = 96.0;
+const MILLIMETRES_PER_INCH: f32 = 25.4;
+
+const SVG_START: &str = r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox=""#;
+
+/// What the contents of a kind of file must look like. Lists of names are separated by commas.
+#[derive(Clone, Copy)]
+pub(crate) enum Signature {
+    /// CSV with the columns of `header`, then with all or none of those that a later release has
+    /// `added`, and then with one for each varied key.
+    Table {
+        header: &'static str,
+        added: &'static str,
+    },
+    /// A JSON object with the `required` keys, and no others but the `optional` ones.
+    Object {
+        required: &'static str,
+        optional: &'static str,
+    },
+    /// XML or HTML with this `start` and `end`, and with one of the `marks`. A valid checksum takes
+    /// the place of the end.
+    Markup {
+        start: &'static str,
+        marks: &'static [&'static str],
+        end: &'static str,
+    },
+    /// Text that ends with its checksum.
+    Checksum,
+    /// A log that grows as runs finish. The function judges its first line, which may be cut short.
+    Log(fn(&str) -> bool),
+    Pdf,
+    Png,
+    /// Any contents, for a file that only its name in a manifest identifies.
+    Any,
+}
+
+impl Signature {
+    pub(crate) const FAX_RECORDS: Self = Self::table(
+        "variation,rules,replication,job,direction,terminal,server,pages,arrived_s,ended_s,outcome,\
+         dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
+    );
+    pub(crate) const JUNIT: Self = Self::Markup {
+        start: "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"faxsim test\" ",
+        marks: &["<testsuite "],
+        end: "</testsuites>",
+    };
+    pub(crate) const DIAGRAM: Self =
+        Self::Markup { start: SVG_START, marks: &["Diagram of the site"], end: "</svg></svg>" };
+    const CHART: Self = Self::Markup {
+        start: SVG_START,
+        marks: &["<style>.figure text{", "<style>:root{color-scheme:light dark;--bg:"],
+        end: "</svg>",
+    };
+    const PAGE: Self = Self::Markup {
+        start: "<!DOCTYPE html><html lang=\"en\"><head>",
+        marks: &[r#"<meta name="generator" content="faxsim">"#],
+        end: "</body></html>",
+    };
+
+    const fn table(header: &'static str) -> Self {
+        Self::Table { header, added: "" }
+    }
+
+    /// Returns the signature of the result `name` in a study's folder.
+    pub(crate) fn in_study(name: &str) -> Self {
+        match name.rsplit_once('.').unwrap_or_default() {
+            ("runs", "csv") => Self::table("variation,rules,replication,metric,value"),
+            ("summary", "csv") => Self::table(
+                "variation,rules,metric,unit,replications,mean,mean_low,mean_high,baseline,\
+                 difference,difference_low,difference_high,verdict,correlation,exact",
+            ),
+            ("differences", "csv") => Self::table(
+                "variation,rules,metric,unit,baseline_variation,difference,difference_low,\
+                 difference_high,verdict",
+            ),
+            ("load-balance", "csv") => Self::table("variation,rules,server,line_utilisation,faxes"),
+            ("failures", "csv") => Self::table(
+                "rules,part,single_point,missed,missed_low,missed_high,late,late_low,late_high,lost,\
+                 lost_low,lost_high,duplicated,duplicated_low,duplicated_high,unfinished,\
+                 unfinished_low,unfinished_high,downtime_s,peak_backlog,recovery_s,verdict,\
+                 outage_from_s",
+            ),
+            ("backlog", "csv") => Self::table("part,from_s,backlog"),
+            ("summary", "json") => Self::Object {
+                required: "baseline,level,comparisons,found",
+                optional: "revision,variation_differences,warnings",
+            },
+            ("failover", "json") => Self::Object {
+                required: "revision,verdict,outage_s,outages_s,end_s,replications,runs,rules,\
+                           single_points,failures,baseline",
+                optional: "assumed_redundant,policies,year,proposal,comparisons,warnings",
+            },
+            (_, "html") => Self::PAGE,
+            (_, "svg") => Self::CHART,
+            (_, "pdf") => Self::Pdf,
+            (_, "png") => Self::Png,
+            _ => Self::Checksum,
+        }
+    }
+
+    /// Returns the signature of a file that an `origin.json` lists as `name`.
+    pub(crate) fn in_report(name: &str) -> Self {
+        match name.rsplit_once('.').unwrap_or_default() {
+            ("metrics", "csv") => Self::table("name,value,unit"),
+            ("takeovers", "csv") => Self::table("asker,helper,cause,way,count"),
+            ("jobs", "csv") => Self::Table {
+                header: "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials",
+                added: "due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
+            },
+            ("servers", "csv") => Self::Table {
+                header: "server,lines,storage,sent,received,pages,not_answered,asked,unhelped,\
+                         handed_over,helped,lines_busy.mean,lines_busy.max,lines_busy.variance,\
+                         lines_busy.none,lines_busy.all,carried_share,waiting.mean,lines_busy.share,\
+                         storage.mean,storage.max,storage.share,running,storage.short,\
+                         storage.time_to_short,imaging_busy",
+                added: "calls.made,calls.busy,calls.busy.busiest_hour,calls.incoming.made,\
+                        calls.incoming.busy,calls.incoming.busy.busiest_hour,calls.engaged",
+            },
+            ("index", "html") => Self::PAGE,
+            // The first releases gave each kind of chart a style of its own.
+            (_, "svg") => Self::Markup { start: SVG_START, marks: &["<style>"], end: "</svg>" },
+            _ => Self::Any,
+        }
+    }
+
+    pub(super) fn matches(self, path: &Path) -> io::Result<bool> {
+        Ok(match self {
+            Self::Table { header, added } => is_table(path, header, added)?,
+            Self::Object { required, optional } => is_object(path, required, optional)?,
+            Self::Markup { start, marks, end } => {
+                let text = fs::read_to_string(path)?.replace('\r', "");
+                let is_whole = if text.contains(XML_MARK) {
+                    has_valid_checksum(&text)
+                } else {
+                    text.trim_end().ends_with(end)
+                };
+                is_whole && text.starts_with(start) && marks.iter().any(|mark| text.contains(mark))
+            }
+            Self::Checksum => has_valid_checksum(&fs::read_to_string(path)?),
+            Self::Log(is_first_line) => {
+                let mut line = String::new();
+                BufReader::new(File::open(path)?).read_line(&mut line)?;
+                is_first_line(&line)
+            }
+            Self::Pdf => String::from_utf8_lossy(&fs::read(path)?).contains("(svg2pdf)"),
+            Self::Png => is_converted_figure(path)?,
+            Self::Any => true,
+        })
+    }
+}
+
+/// Fails if the rows differ in length.
+fn is_table(path: &Path, header: &str, added: &str) -> csv::Result<bool> {
+    let mut reader = csv::Reader::from_path(path)?;
+    let headings = reader.headers()?.clone();
+    let headings: Vec<_> = headings.iter().collect();
+    let header: Vec<_> = header.split(',').collect();
+    let added: Vec<_> = added.split_terminator(',').collect();
+    let Some(further) = headings.strip_prefix(&header[..]) else { return Ok(false) };
+    let varied_keys = further.strip_prefix(&added[..]).unwrap_or(further);
+    let mut row = csv::StringRecord::new();
+    while reader.read_record(&mut row)? {
+        if !varied_keys.iter().all(|key| varies(&row[0], key)) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Returns whether the name of a `variation`, such as `load=2, fax.lines=4`, sets `key`.
+fn varies(variation: &str, key: &str) -> bool {
+    let mut assignments = variation.split(", ").filter_map(|part| part.split_once('='));
+    assignments.any(|(varied, _)| varied == key)
+}
+
+fn is_object(path: &Path, required: &str, optional: &str) -> io::Result<bool> {
+    let mut object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
+    for key in optional.split(',') {
+        object.remove(key);
+    }
+    Ok(required.split(',').all(|key| object.remove(key).is_some()) && object.is_empty())
+}
+
+/// Returns whether the PNG file at `path` was made by `--figure-format png`. Such a file names no
+/// program. It has no chunk between header and pixels, and the width of its SVG file at
+/// [`PNG_DPI`]. A PNG file that was saved from the report's page has the same name.
+fn is_converted_figure(path: &Path) -> io::Result<bool> {
+    let mut start = [0; 41];
+    File::open(path)?.read_exact(&mut start)?;
+    let width = u32::from_be_bytes([start[16], start[17], start[18], start[19]]);
+    let svg = fs::read_to_string(path.with_extension("svg"))?;
+    // The SVG's width is rounded to whole units before it is scaled.
+    let has_width =
+        width_in_inches(&svg).is_some_and(|inches| (inches * PNG_DPI - width as f32).abs() < 4.0);
+    Ok(start.starts_with(b"\x89PNG") && start.ends_with(b"IDAT") && has_width)
+}
+
+fn width_in_inches(svg: &str) -> Option<f32> {
+    let (width, _) = svg.split_once(" width=\"")?.1.split_once('"')?;
+    match width.strip_suffix("mm") {
+        Some(millimetres) => Some(millimetres.parse::<f32>().ok()? / MILLIMETRES_PER_INCH),
+        None => Some(width.parse::<f32>().ok()? / SVG_UNITS_PER_INCH),
+    }
+}

@@ -1,0 +1,57 @@
+//! Writes a file under a temporary name and then renames it, so that it is never half-written. It
+//! gets the permissions that the umask allows, but none that the file it replaces lacks.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind};
+use std::path::Path;
+
+use tempfile::NamedTempFile;
+
+/// The name prefix of temporary files and folders.
+pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
+
+/// Creates the temporary file that is to become `path`.
+pub(crate) fn file_for(path: &Path) -> io::Result<NamedTempFile> {
+    let file = file_in(path.parent().unwrap_or(path))?;
+    #[cfg(unix)]
+    restrict_access(file.path(), path)?;
+    Ok(file)
+}
+
+fn file_in(folder: &Path) -> io::Result<NamedTempFile> {
+    // `tempfile_in` would make the file private, whatever the umask.
+    tempfile::Builder::new().prefix(TEMP_PREFIX).make_in(folder, |path| File::create_new(path))
+}
+
+/// Moves the complete file `staged` to `path`.
+pub(crate) fn publish(staged: &Path, path: &Path) -> io::Result<()> {
+    #[cfg(unix)]
+    restrict_access(staged, path)?;
+    fs::rename(staged, path)
+}
+
+/// Denies access to `staged` to those who have none to the `replaced` file, if that exists.
+#[cfg(unix)]
+fn restrict_access(staged: &Path, replaced: &Path) -> io::Result<()> {
+    use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+    const GROUP: u32 = 0o070;
+    const OTHERS: u32 = 0o007;
+
+    let Ok(old) = replaced.metadata() else { return Ok(()) };
+    let new = staged.metadata()?;
+    let mut mode = new.mode() & old.mode();
+    if new.gid() != old.gid() && chown(staged, None, Some(old.gid())).is_err() {
+        // The members of the new group were among the others.
+        mode &= !GROUP | ((mode & OTHERS) << 3);
+    }
+    if mode == new.mode() {
+        return Ok(());
+    }
+    fs::set_permissions(staged, fs::Permissions::from_mode(mode))
+}
+
+/// Returns whether `folder` is on a read-only file system or denies write permission.
+pub(crate) fn is_read_only(folder: &Path) -> bool {
+    let kinds = [ErrorKind::ReadOnlyFilesystem, ErrorKind::PermissionDenied];
+    file_in(folder).is_err_and(|error| kinds.contains(&error.kind()))
+}
