@@ -528,7 +528,12 @@ impl<O: Outbox> StepContext<'_, O> {
             let request = match member.release {
                 Some(release) => Some(Request::Release(release)),
                 None if ownership.search.asked_peer() == peer => {
-                    Some(Request::Update(Errand::store(size)))
+                    let is_sent = ownership.search.transfer().is_some();
+                    Some(Request::Update(if is_sent {
+                        Errand::StoreOverdue
+                    } else {
+                        Errand::store(size)
+                    }))
                 }
                 None if is_behind || peer == arbiter || blocking.contains(&member.id) => {
                     Some(Request::Update(Errand::Note))
@@ -555,7 +560,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 continue;
             }
             let is_update =
-                matches!(request, Some((Request::Update(Errand::Note | Errand::Store(_)), _)));
+                matches!(request, Some((Request::Update(errand), _)) if errand != Errand::Keep);
             if std::mem::replace(&mut member.sent, request) != request {
                 member.unanswered = is_update.then_some(record.version);
                 requests.extend(request.map(|(request, _)| (member.id, request)));

@@ -77,21 +77,40 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(ownership) = replica.ownership() else { return };
         let has_copy =
             ownership.live_mirror(&self.server.peers).is_some_and(|it| it.voted.is_some());
-        let is_submission = self.server.jobs.get(id).is_some_and(Job::is_fresh_submission);
-        let may_refuse = is_submission
-            && self.relay_link(id).is_none()
-            && !(ownership.is_inherited && replica.record.progress.is_accepted)
-            && self.has_found_no_space(ownership);
         if has_copy
             || replica.phase().is_over()
             || self.can_accept_one_copy(replica, ownership)
             || self.has_mutant(Mutant::AcceptedBeforeMirrored)
         {
             self.accept_replicated(id);
-        } else if may_refuse && self.has_new_setback && self.out.choose(2) == 0 {
-            self.on_sender_gone(id);
-            self.out.put(Output::Refuse(id));
+        } else if self.has_new_setback && self.may_refuse(replica) && self.out.choose(2) == 0 {
+            self.refuse_submission(id);
         }
+    }
+
+    /// Returns whether `replica` is a submission for whose copy no peer had the space.
+    fn may_refuse(&self, replica: &Replica) -> bool {
+        let Some(ownership) = replica.ownership() else { return false };
+        replica.has_waiting_sender
+            && self.server.jobs.get(replica.id).is_some_and(Job::is_fresh_submission)
+            && self.relay_link(replica.id).is_none()
+            && !(ownership.is_inherited && replica.record.progress.is_accepted)
+            && self.has_found_no_space(ownership)
+    }
+
+    fn refuse_submission(&mut self, id: JobId) {
+        self.on_sender_gone(id);
+        self.out.put(Output::Refuse(id));
+    }
+
+    /// Refuses a stuck submission while a peer's copy is queued, and returns whether there was one.
+    /// The space that a random refusal frees mostly goes straight back to the same client.
+    pub(super) fn make_space_for_copy(&mut self) -> bool {
+        let stuck = self.server.replicas.iter().find(|replica| self.may_refuse(replica));
+        let Some(id) = stuck.map(|replica| replica.id) else { return false };
+        self.refuse_submission(id);
+        self.reconcile(id);
+        true
     }
 
     fn accept_replicated(&mut self, id: JobId) {

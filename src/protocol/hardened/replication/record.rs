@@ -117,6 +117,8 @@ pub(crate) enum Errand {
     Store(Octets),
     /// No other peer can take the copy, so a drain need not wait for that.
     Keep,
+    /// Like `Store`, for a copy that has been sent and may be queued for disk space.
+    StoreOverdue,
 }
 
 impl Errand {
@@ -245,7 +247,7 @@ impl fmt::Debug for RecordMessage {
             format!("{what}, {}.{}", it.term.number, it.version)
         };
         match self {
-            Self::Update { record, errand: Errand::Store(_), .. } => {
+            Self::Update { record, errand: Errand::Store(_) | Errand::StoreOverdue, .. } => {
                 write!(f, "Store: {}", state(record))
             }
             Self::Update { record, errand, .. } => write!(f, "{errand:?}: {}", state(record)),
@@ -296,7 +298,7 @@ impl RecordMessage {
     /// Describes the message as the predicate of a sentence whose subject is the sender.
     pub(crate) fn describe(&self, receiver: &str, job: u32) -> String {
         match self {
-            Self::Update { errand: Errand::Store(_), .. } => {
+            Self::Update { errand: Errand::Store(_) | Errand::StoreOverdue, .. } => {
                 format!("asks {receiver} to store a second copy of job {job}")
             }
             Self::Update { errand: Errand::Keep, .. } => {

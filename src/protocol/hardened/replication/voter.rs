@@ -79,6 +79,12 @@ impl<O: Outbox> StepContext<'_, O> {
                 replica.requested_space = size;
                 return self.consider_copy(peer, id);
             }
+            (Errand::StoreOverdue, Role::Voter { .. }) if !replica.has_document => {
+                if !self.is_receiving_copy(peer, id) && self.make_space_for_copy() {
+                    return self.send_vote_with(peer, id, Custody::Receiving);
+                }
+                return self.consider_copy(peer, id);
+            }
             (Errand::Keep, Role::Voter { may_stop }) => *may_stop = true,
             _ => {}
         }
