@@ -82,7 +82,7 @@ impl Outages {
                 history.state = PartState::Down;
             }
         }
-        if (history.state, state) == (PartState::Paused, PartState::Down) {
+        if state == PartState::Down && history.state != PartState::Slow {
             history.state = state;
         }
         history.active_causes += 1;
