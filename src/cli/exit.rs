@@ -155,6 +155,10 @@ impl Failure {
         Self::new(Exit::Unwritable, message)
     }
 
+    pub(super) const fn exit(&self) -> Exit {
+        self.exit
+    }
+
     /// Returns whether the only problem is that the reader of standard output closed the pipe.
     pub fn is_broken_pipe(&self) -> bool {
         // Only a broken pipe produces a failure with the success status.

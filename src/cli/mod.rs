@@ -129,6 +129,7 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
     if arguments.len() == 1 && output::window::is_sole_console_process() {
         return output::window::run_prompt();
     }
+    runner::install_panic_hook();
     let result = match parse(arguments) {
         Ok((cli, matches)) => {
             let command = || policy_option::run(cli.command, &matches);

@@ -13,11 +13,13 @@ use super::exit::{Exit, Failure};
 use super::interrupts;
 pub(super) use super::interrupts::is_interrupted;
 use crate::experiment::in_order;
+use crate::external;
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
 use crate::report::format;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress};
+use crate::systems::{crash, step_log};
 use crate::trace::{RunDriver, RunError, ScenarioRun};
 use crate::units::Time;
 
@@ -145,17 +147,21 @@ pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
     results.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
 }
 
-/// Runs `work` with panic messages suppressed, for callers that catch panics and report them as
-/// invariant violations. A panic that `work` does not catch is still printed.
-pub(super) fn with_silent_panics<T>(work: impl FnOnce() -> T) -> T {
-    let previous_hook = panic::take_hook();
-    panic::set_hook(Box::new(|_| {}));
-    let result = panic::catch_unwind(panic::AssertUnwindSafe(work));
-    panic::set_hook(previous_hook);
-    result.unwrap_or_else(|payload| {
-        let text = payload.downcast_ref::<String>().map(String::as_str);
-        panic!("{}", text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("unknown cause"))
-    })
+/// Silences the panics that a checker reports as violations, and blames a node's program for those
+/// that it has caused. Only the first call has an effect.
+pub(super) fn install_panic_hook() {
+    static INSTALLED: Once = Once::new();
+    INSTALLED.call_once(|| {
+        let default_hook = panic::take_hook();
+        panic::set_hook(Box::new(move |panic| {
+            if !crash::is_caught() {
+                external::blame_last_reply(panic.payload_as_str().unwrap_or_default());
+                default_hook(panic);
+            } else if let Some(location) = panic.location() {
+                step_log::add_line(format!("panics at {location}."));
+            }
+        }));
+    });
 }
 
 /// A progress bar that counts finished items. Shown on standard error if that is a terminal.

@@ -44,13 +44,27 @@ pub(super) enum Problem {
     },
     #[error("was changed while it was in use; run the command again")]
     Changed,
-    #[error(
-        "is in a loop: it has repeated a dial, probe, transfer or diagnosis {0} times without \
-         waiting for anything"
-    )]
-    Loop(u32),
     #[error("asked for something impossible, in this reply or an earlier one: {0}")]
     Impossible(String),
+}
+
+/// The end of a process in a step, which a new process repeats.
+pub(super) struct Exception {
+    pub(super) status: String,
+    /// What the process wrote in that step.
+    pub(super) stderr: String,
+}
+
+impl Exception {
+    /// Returns one line. Runtimes indent a stack trace, and name the exception before or after it.
+    pub(super) fn summary(&self) -> String {
+        let mut unindented =
+            self.stderr.lines().filter(|line| line.starts_with(char::is_alphabetic));
+        let names_error =
+            |line: &&str| ["Error", "Exception", "panic"].iter().any(|word| line.contains(word));
+        let line = unindented.clone().rfind(names_error).or(unindented.next_back());
+        format!("the node ended with {}", printable(line.unwrap_or(&self.status)))
+    }
 }
 
 /// The failure of a program, with what is needed to reproduce it.
@@ -95,10 +109,9 @@ impl fmt::Display for NodeError {
                 write!(f, "\n  {label:9} {}", printable(text.trim_end()))?;
             }
         }
-        let lines: Vec<_> = stderr.trim_end().lines().collect();
         let mut label = "stderr";
-        for line in &lines[lines.len().saturating_sub(MAX_STDERR_LINES)..] {
-            write!(f, "\n  {:9} {}", std::mem::take(&mut label), printable(line))?;
+        for line in last_lines(stderr) {
+            write!(f, "\n  {:9} {line}", std::mem::take(&mut label))?;
         }
         Ok(())
     }
@@ -106,8 +119,14 @@ impl fmt::Display for NodeError {
 
 impl std::error::Error for NodeError {}
 
+/// Returns the end of a program's standard error, ready to print.
+pub(super) fn last_lines(stderr: &str) -> impl Iterator<Item = String> {
+    let lines = stderr.trim_end().lines();
+    lines.clone().skip(lines.count().saturating_sub(MAX_STDERR_LINES)).map(printable)
+}
+
 /// Shortens a program's text, and replaces the control characters that a terminal would obey.
-fn printable(text: &str) -> String {
+pub(super) fn printable(text: &str) -> String {
     let mut chars = text.chars().map(|char| if char.is_control() { ' ' } else { char });
     let start: String = chars.by_ref().take(MAX_QUOTED_CHARS).collect();
     if chars.next().is_some() { start + " ..." } else { start }

@@ -61,16 +61,36 @@ pub(crate) fn are_registered() -> bool {
     PROGRAMS.get().is_some()
 }
 
+fn programs() -> impl Iterator<Item = &'static Program> {
+    PROGRAMS.get().into_iter().flatten().copied()
+}
+
+/// Returns the name of the policy if exactly one program is registered.
+pub(crate) fn only_policy() -> Option<&'static str> {
+    programs().next().filter(|_| programs().count() == 1).map(Program::name)
+}
+
+/// Returns the names of the policies on which no result depends.
+pub(crate) fn unused_policies() -> impl Iterator<Item = &'static str> {
+    programs().filter(|program| !program.identity().is_used()).map(Program::name)
+}
+
+/// Completes the search for hidden state in the requests so far. A verdict is worthless before that.
+pub(crate) fn audit() -> Result<(), NodeError> {
+    programs().try_for_each(Program::audit)
+}
+
 /// Completes the search for hidden state, and ends all processes.
 pub(crate) fn finish() -> Result<(), NodeError> {
-    let results: Vec<_> = PROGRAMS.get().into_iter().flatten().map(|it| it.finish()).collect();
+    let result = audit();
+    programs().for_each(Program::close);
     supervision::end_all_gently();
-    results.into_iter().collect()
+    result
 }
 
 fn build_policy(name: &'static str, values: &Json) -> Result<Rules, String> {
-    let mut programs = PROGRAMS.get().into_iter().flatten();
-    let program = *programs.find(|it| it.name() == name).expect("an entry has its program");
+    let program =
+        programs().find(|program| program.name() == name).expect("an entry has its program");
     let defaults = Settings::defaults(program);
     let settings = defaults.with_values(values)?;
     let identity = Some(program.identity());

@@ -1,35 +1,31 @@
 //! The node of a protocol that another program implements. It holds that program's state for one
 //! server, and the server's spooler if the program leaves ordinary fax handling to faxsim.
 
-use std::cell::Cell;
+use std::fmt;
 use std::sync::Arc;
 
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value as Json};
 
-use super::error::Problem;
+use super::error::{Exception, Problem, last_lines, printable};
+use super::process::with_id;
 use super::program::{Exchange, Program};
 use super::supervision::fail;
 use super::wire::{
-    Action, FaxInfo, Holdings, InvalidReply, JsonText, NodeInfo, NodeInput, Reply, Request,
-    ServerInfo, StepReply,
+    Action, Holdings, InvalidReply, JsonText, NodeInfo, NodeInput, PropertyQuery, Reply, Request,
+    ServerInfo, SpoolerInfo, StepReply,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
-    Assumptions, CallEnd, ClusterLayout, FaxSpooler, Input, Invariant, NodeState, NodeView, Outbox,
-    Protocol, ServerSetup,
+    Assumptions, ClusterLayout, FaxSpooler, Input, Invariant, NodeState, NodeView, Outbox,
+    PropertyKind, Protocol, ServerSetup,
 };
+use crate::systems::crash;
+use crate::systems::step_log::{self, Detail};
 use crate::units::Span;
 
 /// The most random choices in one step.
 const MAX_CHOICES: usize = 1_000;
-/// The most consecutive steps that follow a diagnosis, or a failed dial, probe or transfer. These
-/// may take no time, so a node that always answers them with another would stop the clock.
-const MAX_IMMEDIATE_STEPS: u32 = 100_000;
-
-thread_local! {
-    static IMMEDIATE_STEPS: Cell<u32> = const { Cell::new(0) };
-}
 
 /// A program with the values of its settings.
 #[derive(Clone)]
@@ -80,7 +76,7 @@ fn check_kind(value: &Json, default: &Json) -> Result<(), String> {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct ExternalNode {
     /// The server's fixed setup.
     server: JsonText,
@@ -91,10 +87,18 @@ pub(super) struct ExternalNode {
     holdings: Holdings,
 }
 
+/// Event logs show this.
+impl fmt::Debug for ExternalNode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&printable(self.state.as_str()))
+    }
+}
+
 impl Protocol for ExternalNode {
     type Settings = Settings;
 
     fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        settings.program.identity().mark_as_used();
         let declaration = settings.program.declaration();
         let node = |setup: &ServerSetup| Self {
             server: JsonText::new(&ServerInfo::from(setup)),
@@ -107,20 +111,12 @@ impl Protocol for ExternalNode {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-        let is_immediate = matches!(
-            input,
-            Input::Diagnosed { .. }
-                | Input::CallEnded { end: CallEnd::NotDialled, .. }
-                | Input::PeerCalled { end: CallEnd::NotDialled, .. }
-                | Input::TransferEnded { whole: false, .. }
-        );
-        IMMEDIATE_STEPS.set(if is_immediate { IMMEDIATE_STEPS.get() + 1 } else { 0 });
         let blocked_job = self.spooler.as_mut().and_then(|spooler| spooler.step(input, out));
-        if let Some(input) = NodeInput::from_input(input, self.spooler.is_some()) {
-            self.step_program(settings, &input, out);
+        if let Some(node_input) = NodeInput::from_input(input, self.spooler.is_some()) {
+            self.step_program(settings, &node_input, input.job(), out);
         }
         if let Some(JobId(job)) = blocked_job {
-            self.step_program(settings, &NodeInput::FaxBlocked { job }, out);
+            self.step_program(settings, &NodeInput::FaxBlocked { job }, blocked_job, out);
         }
     }
 
@@ -136,13 +132,36 @@ impl Protocol for ExternalNode {
     }
 
     fn invariants(settings: &Settings) -> Vec<Invariant<Self>> {
+        let declaration = settings.program.declaration();
         let mut invariants = Vec::new();
-        for name in &settings.program.declaration().invariants {
-            let settings = settings.clone();
-            invariants
-                .push(Invariant::new(name, move |nodes| check_invariant(&settings, name, nodes)));
+        for (kind, names) in [
+            (PropertyKind::Always, &declaration.invariants),
+            (PropertyKind::Eventually, &declaration.eventually),
+            (PropertyKind::Sometimes, &declaration.sometimes),
+        ] {
+            for name in names {
+                let settings = settings.clone();
+                let check = move |nodes: &[NodeState<'_, Self>]| {
+                    check_property(&settings, kind, name, nodes)
+                };
+                invariants.push(match kind {
+                    PropertyKind::Always => Invariant::new(name, check),
+                    PropertyKind::Eventually => Invariant::eventually(name, check),
+                    PropertyKind::Sometimes => {
+                        Invariant::sometimes(name, move |nodes| check(nodes).is_ok())
+                    }
+                });
+            }
         }
         invariants
+    }
+
+    fn message_names(settings: &Settings) -> Vec<&'static str> {
+        settings.program.declaration().messages.iter().map(String::as_str).collect()
+    }
+
+    fn timer_names(settings: &Settings) -> Vec<&'static str> {
+        settings.program.declaration().timers.iter().map(String::as_str).collect()
     }
 
     fn next_for_line(&self) -> Option<(u8, JobId)> {
@@ -164,25 +183,39 @@ impl Protocol for ExternalNode {
 
 impl ExternalNode {
     /// Gives `input` to the program if it has asked for that type, and emits the outputs.
-    fn step_program(&mut self, settings: &Settings, input: &NodeInput, out: &mut impl Outbox) {
+    fn step_program(
+        &mut self,
+        settings: &Settings,
+        input: &NodeInput,
+        job: Option<JobId>,
+        out: &mut impl Outbox,
+    ) {
         let input = JsonText::new(input);
         let input_type = input.type_name();
         if !settings.program.declaration().wants(input_type) {
             return;
         }
-        let (faxes, mut choices) = (self.faxes(), Vec::new());
+        let (spooler, mut choices) = (self.spooler_info(settings, job), Vec::new());
         loop {
             let request = Request::Step {
                 server: &self.server,
                 settings: &settings.values,
                 state: &self.state,
-                faxes: faxes.as_deref(),
+                spooler: &spooler,
                 input: &input,
                 choices: &choices,
             };
             let exchange = settings.program.ask(&request, input_type);
             match &exchange.reply {
-                Reply::Step(reply) => return self.apply(reply, &exchange, out),
+                Reply::Step(reply) => {
+                    if step_log::wants(Detail::StandardError) {
+                        log_stderr(
+                            settings.program.echo(&exchange.request).1.lines().map(printable),
+                        );
+                    }
+                    return self.apply(reply, &exchange, out);
+                }
+                Reply::Crashed(exception) => raise(exception, &exchange),
                 Reply::Choose(count) if choices.len() < MAX_CHOICES => {
                     choices.push(out.choose(*count));
                 }
@@ -194,9 +227,6 @@ impl ExternalNode {
     fn apply(&mut self, reply: &StepReply, exchange: &Arc<Exchange>, out: &mut impl Outbox) {
         if let Some(server) = reply.highest_server.filter(|id| id.index() >= self.server_count) {
             fail(exchange.error(InvalidReply::UnknownServer(server.0, self.server_count).into()));
-        }
-        if IMMEDIATE_STEPS.get() > MAX_IMMEDIATE_STEPS {
-            fail(exchange.error(Problem::Loop(MAX_IMMEDIATE_STEPS)));
         }
         self.state = reply.state.clone();
         self.holdings = reply.holdings.clone();
@@ -214,23 +244,50 @@ impl ExternalNode {
         }
     }
 
-    fn faxes(&self) -> Option<Vec<FaxInfo>> {
-        Some(self.spooler.as_ref()?.faxes().map(FaxInfo::from).collect())
+    fn spooler_info(&self, settings: &Settings, job: Option<JobId>) -> SpoolerInfo {
+        let Some(spooler) = &self.spooler else { return SpoolerInfo::default() };
+        SpoolerInfo::new(spooler, settings.program.declaration().max_faxes.as_ref(), job)
     }
 }
 
-fn check_invariant(
+fn log_stderr(lines: impl Iterator<Item = String>) {
+    for line in lines {
+        step_log::add_line(format!("stderr: {line}"));
+    }
+}
+
+/// Ends the step as a panic would, or ends faxsim if no checker is waiting for that.
+fn raise(exception: &Exception, exchange: &Exchange) -> ! {
+    if !crash::is_caught() {
+        let mut error = exchange.error(Problem::Ended(exception.status.clone()));
+        error.0.reply = None;
+        fail(error);
+    }
+    step_log::add_line(format!("request: {}", printable(with_id(&exchange.request, 1).trim_end())));
+    log_stderr(last_lines(&exception.stderr));
+    crash::raise(exception.summary())
+}
+
+fn check_property(
     settings: &Settings,
+    kind: PropertyKind,
     name: &str,
     nodes: &[NodeState<'_, ExternalNode>],
 ) -> Result<(), String> {
     let mut described = Vec::with_capacity(nodes.len());
     for &NodeState { id, node, is_up } in nodes {
-        described.push(NodeInfo { id: id.0, up: is_up, state: &node.state, faxes: node.faxes() });
+        let spooler = node.spooler_info(settings, None);
+        described.push(NodeInfo { id: id.0, up: is_up, state: &node.state, spooler });
     }
-    let request = Request::Invariant { name, settings: &settings.values, nodes: &described };
+    let query = PropertyQuery { name, settings: &settings.values, nodes: &described };
+    let request = match kind {
+        PropertyKind::Always => Request::Invariant(query),
+        PropertyKind::Eventually => Request::Eventually(query),
+        PropertyKind::Sometimes => Request::Sometimes(query),
+    };
     match &settings.program.ask(&request, name).reply {
         Reply::Violations(violations) if !violations.is_empty() => Err(violations.join("; ")),
+        Reply::Reached(false) => Err(String::new()),
         _ => Ok(()),
     }
 }

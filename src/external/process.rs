@@ -1,7 +1,8 @@
 //! One process of a node's program, which answers one line with one line.
 
 use std::collections::VecDeque;
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::fs::File;
+use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _, Write as _};
 use std::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
 use std::thread;
@@ -20,7 +21,18 @@ const EXIT_TIME: Duration = Duration::from_secs(1);
 /// How long the last of standard error may take to arrive.
 const STDERR_DELAY: Duration = Duration::from_millis(100);
 
+/// How much of a process's standard error is kept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum StderrCapture {
+    /// Its end, which may lag behind the replies.
+    Tail,
+    /// Exactly what each request has caused, for [`Process::take_stderr`].
+    EachRequest,
+}
+
 pub(super) struct Process {
+    /// A write to a file, unlike one to a pipe, is visible as soon as the reply is.
+    stderr_file: Option<File>,
     stdin: ChildStdin,
     stdout: BufReader<ChildStdout>,
     status: Arc<ProcessStatus>,
@@ -39,36 +51,51 @@ pub(super) struct ProcessStatus {
 
 impl Process {
     /// Starts a process. `words` are the program and its arguments, and `node` names it in errors.
-    pub(super) fn start(node: &str, words: &[String]) -> Result<Self, NodeError> {
+    pub(super) fn start(
+        node: &str,
+        words: &[String],
+        capture: StderrCapture,
+    ) -> Result<Self, NodeError> {
+        Self::spawn(node, words, capture).map_err(|error| {
+            let (node, problem) = (node.to_owned(), Problem::CannotStart(error));
+            let stderr = String::new();
+            NodeError(Box::new(Report { node, problem, request: None, reply: None, stderr }))
+        })
+    }
+
+    fn spawn(node: &str, words: &[String], capture: StderrCapture) -> io::Result<Self> {
+        let stderr_file =
+            (capture == StderrCapture::EachRequest).then(tempfile::tempfile).transpose()?;
+        let stderr = match &stderr_file {
+            Some(file) => file.try_clone()?.into(),
+            None => Stdio::piped(),
+        };
         let mut command = Command::new(&words[0]);
-        command
-            .args(&words[1..])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
+        command.args(&words[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(stderr);
         let mut pipes = None;
-        let spawned = supervision::spawn(&mut command, |mut child| {
+        let status = supervision::spawn(&mut command, |mut child| {
             pipes = child.stdin.take().zip(child.stdout.take());
-            let stderr = keep_end_of(child.stderr.take().expect("standard error is piped"));
+            let stderr = child.stderr.take().map(keep_end_of).unwrap_or_default();
             ProcessStatus {
                 node: node.to_owned(),
                 child: child.into(),
                 stderr,
                 pending: None.into(),
             }
-        });
-        let status = spawned.map_err(|error| {
-            let (node, problem) = (node.to_owned(), Problem::CannotStart(error));
-            NodeError(Box::new(Report {
-                node,
-                problem,
-                request: None,
-                reply: None,
-                stderr: String::new(),
-            }))
         })?;
         let (stdin, stdout) = pipes.expect("input and output are piped");
-        Ok(Self { stdin, stdout: BufReader::new(stdout), status, request_count: 0 })
+        Ok(Self { stderr_file, stdin, stdout: BufReader::new(stdout), status, request_count: 0 })
+    }
+
+    /// Returns what the process has written to its standard error since the last call.
+    pub(super) fn take_stderr(&mut self) -> String {
+        let mut bytes = Vec::new();
+        if let Some(file) = &mut self.stderr_file {
+            // The process shares the position in the file.
+            let _ = file.rewind().and_then(|()| file.read_to_end(&mut bytes));
+            let _ = file.set_len(0).and_then(|()| file.rewind());
+        }
+        String::from_utf8_lossy(&bytes).into_owned()
     }
 
     pub(super) const fn status(&self) -> &Arc<ProcessStatus> {
@@ -147,7 +174,11 @@ impl ProcessStatus {
         request: &str,
         reply: Option<String>,
     ) -> NodeError {
-        thread::sleep(STDERR_DELAY);
+        // The thread that reads standard error lets go of it at the end.
+        let deadline = Instant::now() + STDERR_DELAY;
+        while Arc::strong_count(&self.stderr) > 1 && Instant::now() < deadline {
+            thread::sleep(Duration::from_millis(1));
+        }
         let stderr = String::from_utf8_lossy(lock(&self.stderr).make_contiguous()).into_owned();
         let (node, request) = (self.node.clone(), Some(request.to_owned()));
         NodeError(Box::new(Report { node, problem, request, reply, stderr }))

@@ -9,12 +9,12 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use serde_json::Value as Json;
 
 use super::audit::Audit;
-use super::error::{NodeError, Problem};
+use super::error::{Exception, NodeError, Problem};
 use super::fingerprint::fingerprint;
-use super::process::{Process, ProcessStatus, with_id};
+use super::process::{Process, ProcessStatus, StderrCapture, with_id};
 use super::supervision::{fail, lock};
 use super::wire::{Declaration, InvalidReply, Reply, Request, VERSION};
-use crate::systems::ProgramIdentity;
+use crate::systems::{ProgramIdentity, crash};
 
 /// The cache is emptied when its requests and replies exceed this size.
 const MAX_CACHE_BYTES: usize = 64 << 20;
@@ -93,6 +93,8 @@ pub(super) struct Program {
     declaration: Declaration,
     identity: ProgramIdentity,
     idle_processes: Mutex<Vec<Process>>,
+    /// Repeats requests to show their standard error.
+    echo_process: Mutex<Option<Process>>,
     cache: RwLock<Cache>,
     audit: Mutex<Audit>,
 }
@@ -119,10 +121,11 @@ struct Launched {
 }
 
 impl Launcher {
-    fn launch(&self) -> Result<Launched, NodeError> {
-        let mut process = Process::start(&self.label, &self.command.words)?;
+    fn launch(&self, capture: StderrCapture) -> Result<Launched, NodeError> {
+        let mut process = Process::start(&self.label, &self.command.words, capture)?;
         let request = Request::Hello { version: VERSION }.to_text();
         let reply = process.exchange(&request)?;
+        process.take_stderr();
         let fingerprint = fingerprint(&self.command.words, &reply.to_string());
         Ok(Launched { process, request, reply, fingerprint })
     }
@@ -143,14 +146,15 @@ impl Program {
     /// because policies refer to it.
     pub(super) fn start(name: String, command: CommandLine) -> Result<&'static Self, NodeError> {
         let launcher = Launcher { label: format!("`{name}` ({})", command.text), command };
-        let first = launcher.launch()?;
+        let first = launcher.launch(StderrCapture::Tail)?;
         let declaration = Declaration::parse(&first.reply).map_err(|it| first.error(it.into()))?;
         let command = launcher.command.text.clone();
         Ok(Box::leak(Box::new(Self {
             name,
             launcher,
             declaration,
-            identity: ProgramIdentity { command, fingerprint: first.fingerprint },
+            identity: ProgramIdentity::new(command, first.fingerprint),
+            echo_process: Mutex::default(),
             idle_processes: Mutex::new(vec![first.process]),
             cache: RwLock::default(),
             audit: Mutex::default(),
@@ -180,7 +184,7 @@ impl Program {
         drop(cache);
         let exchange = self.ask_process(request, text).unwrap_or_else(|error| fail(error));
         let mut audit = lock(&self.audit);
-        if audit.record(request_type, &exchange) {
+        if !matches!(exchange.reply, Reply::Crashed(_)) && audit.record(request_type, &exchange) {
             audit.repeat_batch(|| self.start_process()).unwrap_or_else(|error| fail(error));
         }
         drop(audit);
@@ -195,7 +199,19 @@ impl Program {
     ) -> Result<Arc<Exchange>, NodeError> {
         let idle_process = lock(&self.idle_processes).pop();
         let mut process = idle_process.map_or_else(|| self.start_process(), Ok)?;
-        let json = process.exchange(&text)?;
+        let json = match process.exchange(&text) {
+            Err(error) if crash::is_caught() && matches!(request, Request::Step { .. }) => {
+                let reply = Reply::Crashed(self.reproduce(&text, error)?);
+                let process = Arc::clone(process.status());
+                return Ok(Arc::new(Exchange {
+                    request: text,
+                    reply_text: String::new(),
+                    reply,
+                    process,
+                }));
+            }
+            result => result?,
+        };
         let (reply_text, status) = (json.to_string(), Arc::clone(process.status()));
         lock(&self.idle_processes).push(process);
         match Reply::parse(request, json, &self.declaration) {
@@ -206,8 +222,34 @@ impl Program {
         }
     }
 
+    /// Returns the exception behind `error`, if `request` also ends another process.
+    fn reproduce(&self, request: &Arc<str>, error: NodeError) -> Result<Exception, NodeError> {
+        let Problem::Ended(status) = &error.0.problem else { return Err(error) };
+        match self.echo(request) {
+            (Err(_), stderr) => Ok(Exception { status: status.clone(), stderr }),
+            (Ok(_), _) => Err(error),
+        }
+    }
+
+    /// Repeats `request` past the cache. Returns the reply, and the standard error that it causes.
+    pub(super) fn echo(&self, request: &Arc<str>) -> (Result<Json, NodeError>, String) {
+        let idle_process = lock(&self.echo_process).take();
+        let mut process = match idle_process {
+            Some(process) => process,
+            None => {
+                self.launcher
+                    .launch(StderrCapture::EachRequest)
+                    .unwrap_or_else(|error| fail(error))
+                    .process
+            }
+        };
+        let (reply, stderr) = (process.exchange(request), process.take_stderr());
+        *lock(&self.echo_process) = reply.is_ok().then_some(process);
+        (reply, stderr)
+    }
+
     fn start_process(&self) -> Result<Process, NodeError> {
-        let launched = self.launcher.launch()?;
+        let launched = self.launcher.launch(StderrCapture::Tail)?;
         if launched.fingerprint == self.identity.fingerprint {
             return Ok(launched.process);
         }
@@ -220,10 +262,16 @@ impl Program {
         Err(launched.error(problem))
     }
 
-    /// Repeats the last requests, and closes the input of all processes.
-    pub(super) fn finish(&self) -> Result<(), NodeError> {
+    /// Completes the search for hidden state in the requests so far.
+    pub(super) fn audit(&self) -> Result<(), NodeError> {
+        lock(&self.audit).repeat_all(|| self.start_process())
+    }
+
+    /// Closes the input of all processes.
+    pub(super) fn close(&self) {
         lock(&self.idle_processes).clear();
-        std::mem::take(&mut *lock(&self.audit)).repeat_batch(|| self.start_process())
+        *lock(&self.echo_process) = None;
+        *lock(&self.audit) = Audit::default();
     }
 }
 

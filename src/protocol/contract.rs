@@ -50,9 +50,20 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         Assumptions::default()
     }
 
-    /// Returns the protocol's own invariants. The exhaustive search, the fuzzer and replays check
-    /// them after every event, together with the built-in ones.
+    /// Returns the protocol's own invariants. The exhaustive search, the fuzzer, replays and
+    /// `faxsim test` check them.
     fn invariants(_: &Self::Settings) -> Vec<Invariant<Self>> {
+        Vec::new()
+    }
+
+    /// Returns the names of the protocol's own messages, as `Debug` prints them without their fields.
+    /// The checkers list those that were never sent.
+    fn message_names(_: &Self::Settings) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// Like [`Protocol::message_names`], for timers that never fired.
+    fn timer_names(_: &Self::Settings) -> Vec<&'static str> {
         Vec::new()
     }
 

@@ -187,11 +187,7 @@ impl FaxSpooler {
     /// Returns the number of jobs, and the number waiting for a line.
     pub fn view(&self) -> NodeView {
         let waiting_for_line = self.spooler.waiting_for_line.len();
-        NodeView {
-            jobs: self.spooler.faxes.iter().count(),
-            waiting_for_line,
-            ..NodeView::default()
-        }
+        NodeView { jobs: self.spooler.faxes.len(), waiting_for_line, ..NodeView::default() }
     }
 
     fn is_in_phase(&self, job: JobId, phase: FaxPhase) -> bool {

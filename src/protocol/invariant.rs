@@ -24,33 +24,75 @@ impl<'a, P> NodeState<'a, P> {
 
 type Check<P> = dyn Fn(&[NodeState<'_, P>]) -> Result<(), String> + Send + Sync;
 
-/// A condition on the nodes of protocol `P` that must hold after every event. See
+/// When a condition must hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PropertyKind {
+    Always,
+    Eventually,
+    Sometimes,
+}
+
+/// A condition on the nodes of protocol `P` that must hold [always](Self::new),
+/// [eventually](Self::eventually) or [sometimes](Self::sometimes). See
 /// [`Protocol::invariants`](super::Protocol::invariants).
 pub struct Invariant<P> {
+    kind: PropertyKind,
     name: &'static str,
     check: Box<Check<P>>,
 }
 
 impl<P: 'static> Invariant<P> {
-    /// Creates an invariant. `name` says what should hold, such as "at most one server has the
+    /// Creates an invariant that must hold after every event.
+    ///
+    /// `name` says what should hold, such as "at most one server has the
     /// token". `check` gets all nodes in order, and describes a violation in its error. If that text
     /// mentions `job N`, reports show the events of that job.
     pub fn new(
         name: &'static str,
         check: impl Fn(&[NodeState<'_, P>]) -> Result<(), String> + Send + Sync + 'static,
     ) -> Self {
-        Self { name, check: Box::new(check) }
+        Self { kind: PropertyKind::Always, name, check: Box::new(check) }
+    }
+
+    /// Like [`Self::new`], for a condition that must hold once faults have ended and the system has
+    /// settled, such as "every lease is returned". A server that is down then has failed permanently.
+    pub fn eventually(
+        name: &'static str,
+        check: impl Fn(&[NodeState<'_, P>]) -> Result<(), String> + Send + Sync + 'static,
+    ) -> Self {
+        Self { kind: PropertyKind::Eventually, ..Self::new(name, check) }
+    }
+
+    /// Describes a situation that some run must reach, such as "a fax is handed over". Without one, a
+    /// protocol that never does anything passes.
+    pub fn sometimes(
+        name: &'static str,
+        is_reached: impl Fn(&[NodeState<'_, P>]) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let reached = Self::new(
+            name,
+            move |nodes| {
+                if is_reached(nodes) { Ok(()) } else { Err(String::new()) }
+            },
+        );
+        Self { kind: PropertyKind::Sometimes, ..reached }
     }
 
     /// Converts this to an invariant of a protocol `W` whose nodes contain those of `P`.
     pub fn for_wrapper<W: 'static>(self, inner: fn(&W) -> &P) -> Invariant<W> {
-        Invariant::new(self.name, move |wrappers| {
+        let kind = self.kind;
+        let converted = Invariant::new(self.name, move |wrappers| {
             let mut nodes = Vec::with_capacity(wrappers.len());
             for wrapper in wrappers {
                 nodes.push(NodeState::new(wrapper.id, inner(wrapper.node), wrapper.is_up));
             }
             self.check(&nodes)
-        })
+        });
+        Invariant { kind, ..converted }
+    }
+
+    pub(crate) const fn kind(&self) -> PropertyKind {
+        self.kind
     }
 
     pub(crate) const fn name(&self) -> &'static str {

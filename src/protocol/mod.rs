@@ -52,6 +52,7 @@ pub use expression::Expression;
 pub(crate) use expression::ExpressionError;
 pub use fax_spooler::{FaxSpooler, FaxStatus, FaxSummary};
 pub use hardened::{HardenedSettings, Mutant};
+pub(crate) use invariant::PropertyKind;
 pub use invariant::{Invariant, NodeState};
 pub(crate) use load_sharing::QueueOffers;
 pub use load_sharing::{LoadSharing, Negotiation, PeersTried, RenderedBy};

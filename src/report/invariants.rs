@@ -26,7 +26,7 @@ const INVARIANT_NAMES: [(&str, &str); 23] = [
     ("no fax waits beside an idle line", "no fax waits beside an idle line"),
     ("no client waits at the wrong server", "no client waits at the wrong server"),
     ("the same plan gives the same run", "runs are deterministic"),
-    ("nothing panics", "no panics"),
+    ("nothing panics", "no panic, exception or endless loop"),
     ("the run stays within the limits", "the run stays within the limits"),
 ];
 

@@ -53,6 +53,7 @@ pub use sections::policy_names::{SelectionSettings, rule_names};
 pub(crate) use sections::policy_names::{
     canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
 };
+pub(crate) use sections::protocol_checks::{FuzzCampaign, ProtocolChecks, SearchBounds};
 pub use sections::queues::QueueSpec;
 pub use sections::root::Scenario;
 pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
@@ -116,6 +117,8 @@ pub struct LoadedScenario {
     /// Notes for the user from reading the replayed logs, such as the places of bad rows.
     pub(crate) log_notes: Vec<String>,
     pub(crate) design: DesignOptions,
+    /// One for each expectation.
+    pub(crate) protocol_checks: Vec<ProtocolChecks>,
 }
 
 impl LoadedScenario {
@@ -193,11 +196,16 @@ impl LoadedScenario {
         self.source.line(&claim_node.location)
     }
 
-    /// Returns the one-based line number of the `messages` key in the `[[expect]]` table with the
-    /// zero-based index `expectation`.
-    pub(crate) fn line_of_messages(&self, expectation: usize) -> Option<usize> {
-        let messages = self.root.tables("expect").nth(expectation)?.get("messages")?;
-        self.source.line(&messages.location)
+    /// Returns the one-based line number of `key` in the `[[expect]]` table with the zero-based index
+    /// `expectation`.
+    pub(crate) fn line_in_expectation(&self, expectation: usize, key: &str) -> Option<usize> {
+        let node = self.root.tables("expect").nth(expectation)?.get(key)?;
+        self.source.line(&node.location)
+    }
+
+    /// Returns whether the file or an override chooses the policy.
+    pub(crate) fn names_policy(&self) -> bool {
+        self.root.get("rules").is_some()
     }
 }
 
@@ -252,6 +260,7 @@ pub fn parse(
     let reader = build_reader(&source, &expanded, groups, &logs)?;
     let scenario = RootTable::read(&expanded, &reader)?;
     let design = DesignOptions::from_root(&root, &reader)?;
+    let protocol_checks = ProtocolChecks::from_root(&expanded, &reader)?;
     Ok(LoadedScenario {
         scenario,
         source,
@@ -260,6 +269,7 @@ pub fn parse(
         page_notes,
         log_notes: logs.notes(),
         design,
+        protocol_checks,
     })
 }
 

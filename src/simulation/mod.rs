@@ -305,13 +305,13 @@ const EVENTS_PER_AUDIT: u64 = 16 * EVENTS_PER_PROGRESS_CHECK;
 impl<'s, O: Observer> Simulation<'s, O> {
     /// Creates a simulation of `scenario` at time zero.
     pub fn new(scenario: &'s Scenario, observer: O) -> Self {
-        Self::start(scenario, &policy_rules(scenario), None, observer)
+        Self::start(scenario, &scenario.policy(), None, observer)
     }
 
     /// Like [`Self::new`], but the run also collects metrics.
     fn measured(scenario: &'s Scenario, observer: O) -> Self {
         let collector = Box::new(MetricsCollector::new(scenario));
-        Self::start(scenario, &policy_rules(scenario), Some(collector), observer)
+        Self::start(scenario, &scenario.policy(), Some(collector), observer)
     }
 
     fn start(
@@ -369,6 +369,11 @@ impl<'s, O: Observer> Simulation<'s, O> {
         let has_advanced = self.core_mut().step(end);
         keep_limit_error(self.state.limits.check());
         has_advanced
+    }
+
+    /// Lets no fax arrive and no fault begin after `end`, so that the run can come to rest.
+    pub(crate) const fn end_traffic_and_faults_at(&mut self, end: Time) {
+        (self.state.traffic_until, self.state.faults_until) = (end, end);
     }
 
     /// Returns whether the run has stopped at a limit.
@@ -663,10 +668,6 @@ impl Core<'_, '_> {
     }
 }
 
-fn policy_rules(scenario: &Scenario) -> Rules {
-    scenario.rules_of(scenario.rules).expect("the policy was validated")
-}
-
 /// Builds the servers with their nodes, and the scheduler of their heartbeats.
 fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, HeartbeatScheduler) {
     let peers = PeerTopology::new(scenario);
@@ -687,7 +688,7 @@ fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, Hea
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
 /// the ideal pool, where one dispatcher controls all servers.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
-    let rules = policy_rules(scenario);
+    let rules = scenario.policy();
     let setups = servers::site::node_setups(scenario, &rules, &PeerTopology::new(scenario));
     build_nodes(scenario, &rules, &setups).swap_remove(server.index())
 }

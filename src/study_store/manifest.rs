@@ -107,6 +107,7 @@ impl NodeEntry {
     /// Returns the entry for the policy `name`, if a program currently implements it.
     fn current(name: &str) -> Option<Self> {
         let program = systems::entries().find(|it| it.name() == name)?.default_rules().program()?;
+        program.mark_as_used();
         let (command, fingerprint) = (program.command.clone(), program.fingerprint.clone());
         Some(Self { name: name.to_owned(), command, fingerprint })
     }

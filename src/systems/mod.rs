@@ -10,9 +10,11 @@
 //! has no access to a clock, a random number generator or document sizes. This module must not
 //! depend on the network model.
 
+pub(crate) mod crash;
 mod node;
 mod registered;
 mod registry;
+pub(crate) mod step_log;
 
 pub use crate::protocol::DispatcherAction;
 pub use crate::protocol::shared_queue::SharedQueueSettings;
@@ -24,7 +26,7 @@ pub(crate) use registry::{generic_entries, register_programs};
 
 use crate::ids::ServerId;
 use crate::protocol::{
-    self, Assumptions, HardenedSettings, Mutant, hardened, ideal_pool, shared_queue,
+    self, Assumptions, HardenedSettings, Mutant, PropertyKind, hardened, ideal_pool, shared_queue,
 };
 
 #[doc(hidden)]
@@ -141,12 +143,24 @@ impl Rules {
         }
     }
 
-    /// Returns the names of the invariants that the protocol adds to the built-in ones.
-    pub(crate) fn own_invariants(&self) -> &'static [&'static str] {
+    /// Returns whether the protocol is not built in.
+    pub(crate) const fn is_custom(&self) -> bool {
+        matches!(self, Self::Registered(_))
+    }
+
+    /// Returns the names of the protocol's own invariants of one `kind`.
+    pub(crate) fn own_properties(&self, kind: PropertyKind) -> Vec<&'static str> {
         match self {
-            Self::Registered(protocol) => protocol.invariant_names(),
-            _ => &[],
+            Self::Registered(protocol) => protocol.property_names(kind).collect(),
+            _ => Vec::new(),
         }
+    }
+
+    /// Returns the names of the protocol's own invariants that a run can violate.
+    pub(crate) fn own_invariants(&self) -> Vec<&'static str> {
+        [PropertyKind::Always, PropertyKind::Eventually]
+            .map(|kind| self.own_properties(kind))
+            .concat()
     }
 
     /// Returns the program that implements the protocol, unless it is written in Rust.

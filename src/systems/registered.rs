@@ -6,12 +6,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Mutex;
+use std::sync::atomic::{self, AtomicBool};
 
 use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::node::DynNode;
-use crate::protocol::{Assumptions, ClusterLayout, Invariant, NodeState, Protocol};
+use crate::protocol::{Assumptions, ClusterLayout, Invariant, NodeState, PropertyKind, Protocol};
 
 /// A [registered](super::Entry) protocol with its settings. Values are interned for the lifetime of
 /// the process.
@@ -22,7 +23,9 @@ struct InternedProtocol {
     key: InternKey,
     settings: Json,
     assumptions: Assumptions,
-    invariant_names: Vec<&'static str>,
+    properties: Vec<(PropertyKind, &'static str)>,
+    message_names: Vec<&'static str>,
+    timer_names: Vec<&'static str>,
     /// The program that implements the protocol, unless it is written in Rust.
     program: Option<&'static ProgramIdentity>,
     protocol: Box<dyn AnyProtocol>,
@@ -35,6 +38,22 @@ pub(crate) struct ProgramIdentity {
     pub(crate) command: String,
     /// A hash of the program's arguments, files and declarations.
     pub(crate) fingerprint: String,
+    is_used: AtomicBool,
+}
+
+impl ProgramIdentity {
+    pub(crate) const fn new(command: String, fingerprint: String) -> Self {
+        Self { command, fingerprint, is_used: AtomicBool::new(false) }
+    }
+
+    /// Notes that a result of the command depends on the program, if only through saved runs.
+    pub(crate) fn mark_as_used(&self) {
+        self.is_used.store(true, atomic::Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_used(&self) -> bool {
+        self.is_used.load(atomic::Ordering::Relaxed)
+    }
 }
 
 /// A violation of one of a protocol's own invariants.
@@ -42,6 +61,11 @@ pub(crate) struct BrokenInvariant {
     pub(crate) name: &'static str,
     pub(crate) description: String,
 }
+
+/// Selects properties by name.
+type Selection<'s> = &'s dyn Fn(&'static str) -> bool;
+/// The names of properties, each with the reason if it does not hold.
+type PropertyResults = Vec<(&'static str, Result<(), String>)>;
 
 /// The protocol's name, its settings as JSON text, and the type of its nodes.
 type InternKey = (&'static str, String, TypeId);
@@ -71,7 +95,10 @@ impl RegisteredProtocol {
         *interned.entry(key).or_insert_with_key(|key| {
             let assumptions = P::assumptions(&settings);
             let invariants = P::invariants(&settings);
-            let invariant_names = invariants.iter().map(Invariant::name).collect();
+            let properties =
+                invariants.iter().map(|invariant| (invariant.kind(), invariant.name())).collect();
+            let (message_names, timer_names) =
+                (P::message_names(&settings), P::timer_names(&settings));
             let defaults = defaults.clone();
             let protocol =
                 Box::new(ConfiguredProtocol::<P> { name, settings, defaults, invariants, program });
@@ -79,7 +106,9 @@ impl RegisteredProtocol {
                 key: key.clone(),
                 settings: json,
                 assumptions,
-                invariant_names,
+                properties,
+                message_names,
+                timer_names,
                 program,
                 protocol,
             })))
@@ -100,23 +129,54 @@ impl RegisteredProtocol {
         self.0.assumptions
     }
 
-    pub(super) fn invariant_names(self) -> &'static [&'static str] {
-        &self.0.invariant_names
+    pub(crate) fn property_names(self, kind: PropertyKind) -> impl Iterator<Item = &'static str> {
+        self.0.properties.iter().filter(move |property| property.0 == kind).map(|&(_, name)| name)
+    }
+
+    pub(crate) fn message_names(self) -> &'static [&'static str] {
+        &self.0.message_names
+    }
+
+    pub(crate) fn timer_names(self) -> &'static [&'static str] {
+        &self.0.timer_names
     }
 
     pub(super) const fn program(self) -> Option<&'static ProgramIdentity> {
         self.0.program
     }
 
-    /// Checks the protocol's own invariants on all its `nodes`.
+    /// Checks the protocol's own invariants of one `kind` on all its `nodes`.
     pub(crate) fn check_invariants<'n>(
         self,
-        mut nodes: impl Iterator<Item = NodeState<'n, DynNode>>,
+        kind: PropertyKind,
+        nodes: impl Iterator<Item = NodeState<'n, DynNode>>,
     ) -> Result<(), BrokenInvariant> {
-        if self.0.invariant_names.is_empty() {
-            return Ok(());
+        for (name, result) in self.evaluate(kind, nodes, &|_| true) {
+            result.map_err(|description| BrokenInvariant { name, description })?;
         }
-        self.0.protocol.check_invariants(&mut nodes)
+        Ok(())
+    }
+
+    /// Returns the selected situations that the `nodes` are in.
+    pub(crate) fn situations_of<'n>(
+        self,
+        nodes: impl Iterator<Item = NodeState<'n, DynNode>>,
+        is_selected: Selection<'_>,
+    ) -> Vec<&'static str> {
+        let results = self.evaluate(PropertyKind::Sometimes, nodes, is_selected).into_iter();
+        results.filter(|(_, result)| result.is_ok()).map(|(name, _)| name).collect()
+    }
+
+    fn evaluate<'n>(
+        self,
+        kind: PropertyKind,
+        mut nodes: impl Iterator<Item = NodeState<'n, DynNode>>,
+        is_selected: Selection<'_>,
+    ) -> PropertyResults {
+        if !self.property_names(kind).any(is_selected) {
+            return Vec::new();
+        }
+        self.0.protocol.evaluate(kind, &mut nodes, is_selected)
     }
 
     /// Returns the protocol with all durations in its settings made equal, for the model checker,
@@ -176,10 +236,12 @@ trait AnyProtocol: Send + Sync {
     /// Returns the protocol with all durations in its settings made equal.
     fn without_timing(&self) -> RegisteredProtocol;
     fn with_default_settings(&self) -> RegisteredProtocol;
-    fn check_invariants(
+    fn evaluate(
         &self,
+        kind: PropertyKind,
         nodes: &mut dyn Iterator<Item = NodeState<'_, DynNode>>,
-    ) -> Result<(), BrokenInvariant>;
+        is_selected: Selection<'_>,
+    ) -> PropertyResults;
 }
 
 struct ConfiguredProtocol<P: Protocol> {
@@ -216,21 +278,29 @@ impl<P: Protocol<Settings: Serialize>> AnyProtocol for ConfiguredProtocol<P> {
         self.with_settings(self.defaults.clone())
     }
 
-    fn check_invariants(
+    fn evaluate(
         &self,
+        kind: PropertyKind,
         nodes: &mut dyn Iterator<Item = NodeState<'_, DynNode>>,
-    ) -> Result<(), BrokenInvariant> {
+        is_selected: Selection<'_>,
+    ) -> PropertyResults {
         let mut states = Vec::new();
         for NodeState { id, node, is_up } in nodes {
             let node = node.downcast().expect("the nodes belong to this protocol");
             states.push(NodeState::new(id, node, is_up));
         }
+        let mut results = Vec::new();
         for invariant in &self.invariants {
-            let name = invariant.name();
-            invariant
-                .check(&states)
-                .map_err(|description| BrokenInvariant { name, description })?;
+            if invariant.kind() == kind && is_selected(invariant.name()) {
+                let result = invariant.check(&states);
+                // A later invariant may rely on this one.
+                let is_violated = result.is_err() && kind != PropertyKind::Sometimes;
+                results.push((invariant.name(), result));
+                if is_violated {
+                    break;
+                }
+            }
         }
-        Ok(())
+        results
     }
 }

@@ -7,7 +7,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use super::Host;
-use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile};
+use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, is_log};
+use super::protocol_cases::ProtocolCase;
+use super::runs::runs_of;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{
@@ -20,7 +22,7 @@ pub(crate) struct TestSuite {
     pub(super) file: String,
     pub(crate) path: PathBuf,
     /// The `--set` options from the command line.
-    overrides: Vec<String>,
+    pub(super) overrides: Vec<String>,
     /// The parsed scenario; `None` if the file is missing or invalid.
     pub(super) loaded: Option<LoadedScenario>,
     /// Modified copies of the scenario that expectations require.
@@ -80,6 +82,7 @@ pub(super) enum CaseKind {
     /// The run's messages, each written as a one-letter code as in the patent, match the `.letters`
     /// file.
     Letters,
+    Protocol(ProtocolCase),
 }
 
 impl TestSuite {
@@ -109,11 +112,17 @@ impl TestSuite {
             variants: Vec::new(),
             cases: Vec::new(),
         };
+        if is_log(&suite.path) {
+            let case = ProtocolCase::SavedLog(suite.path.clone());
+            suite.add_case("stays fixed", None, CaseKind::Protocol(case));
+            return suite;
+        }
         match host.load(&suite.path, &Overrides { seed: None, set: overrides.to_vec() }) {
             Ok(loaded) => {
                 let expectations = loaded.scenario.expect.iter().enumerate();
                 for (index, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
                     suite.add_expectation(host, index, expectation, &loaded, full);
+                    suite.add_saved_logs(&loaded, index);
                 }
                 suite.loaded = Some(loaded);
             }
@@ -135,6 +144,7 @@ impl TestSuite {
                 suite.add_case(extension, None, kind);
             }
         }
+        suite.add_own_invariants();
         if suite.cases.is_empty() && scenario_file.is_named {
             suite.add_case("scenario", None, CaseKind::NoChecks);
         }
@@ -186,7 +196,7 @@ impl TestSuite {
                     .map_or(String::new(), |count| format!(", in each of {count} runs"));
                 let messages = expectation.messages.join(", then ");
                 let name = format!("a fax with {messages}{runs_text}{overrides_text}{policy_text}");
-                self.add_case(&name, loaded.line_of_messages(index), kind);
+                self.add_case(&name, loaded.line_in_expectation(index, "messages"), kind);
             }
             // `that` holds the claims, and `claim` is an index into it.
             for (claim, assertion) in expectation.that.iter().enumerate() {
@@ -215,12 +225,13 @@ impl TestSuite {
                     kind,
                 );
             }
+            self.add_protocol_checks(host, (loaded, index), &overrides);
         }
     }
 
     /// Returns the index of the variant for `overrides` and `full`, loading it if it is new; `None`
     /// for the unmodified scenario.
-    fn ensure_variant(
+    pub(super) fn ensure_variant(
         &mut self,
         host: &dyn Host,
         overrides: &[String],
@@ -243,7 +254,7 @@ impl TestSuite {
         Ok(Some(self.variants.len() - 1))
     }
 
-    fn add_case(&mut self, name: &str, line: Option<usize>, kind: CaseKind) {
+    pub(super) fn add_case(&mut self, name: &str, line: Option<usize>, kind: CaseKind) {
         self.cases.push(TestCase { name: name.to_owned(), line, kind });
     }
 
@@ -257,12 +268,8 @@ impl TestSuite {
 
     /// Returns the scenario of each check that needs a run.
     pub(crate) fn scenarios_to_run(&self) -> Vec<&Scenario> {
-        let scenario_of = |case: &TestCase| match case.kind {
-            CaseKind::Invalid(_) | CaseKind::NoChecks => None,
-            CaseKind::Claim(spec) | CaseKind::Messages(spec) => Some(self.scenario(spec.variant)),
-            CaseKind::Golden | CaseKind::Story | CaseKind::Letters => Some(self.scenario(None)),
-        };
-        self.cases.iter().filter_map(scenario_of).collect()
+        let runs = self.cases.iter().filter_map(|case| runs_of(&case.kind));
+        runs.map(|(variant, _)| self.scenario(variant)).collect()
     }
 
     /// Returns the `--set` options that reproduce `variant` from the file.
@@ -285,24 +292,49 @@ impl TestSuite {
 /// failed last time). `None` disables either condition. `failed` is ignored for a file if it names
 /// a check that the file no longer has. Drops suites that have no checks left. Returns the names of
 /// all checks before filtering.
+///
+/// A protocol's own invariants are still checked in the runs that remain. A situation that must be
+/// reached sometimes needs all checks of its policy, so only its own name selects it, not its file's.
 pub(crate) fn filter_checks(
     suites: &mut Vec<TestSuite>,
     filter: Option<&str>,
     failed: Option<&BTreeSet<String>>,
 ) -> BTreeSet<String> {
     let names: BTreeSet<_> = suites.iter().flat_map(TestSuite::names).collect_by_insertion();
-    for TestSuite { file, loaded, cases, .. } in suites.iter_mut() {
+    let mut selections = Vec::new();
+    let mut needed_policies = Vec::new();
+    for TestSuite { file, loaded, cases, .. } in suites.iter() {
         // If a check that failed no longer exists under that name, the file has changed, so run all
         // of its checks.
         let is_stale_name = |name: &String| belongs_to_file(file, name) && !names.contains(name);
         let failed = failed.filter(|failed| !failed.iter().any(is_stale_name));
-        cases.retain(|case| {
+        for case in cases {
             let name = full_name(file, &case.name);
-            // The checks of a file that cannot be loaded are unknown, so `filter` must not exclude
-            // that file.
-            (loaded.is_none() || filter.is_none_or(|it| name.contains(it)))
-                && failed.is_none_or(|failed| failed.contains(&name))
+            let has_failed = failed.is_none_or(|failed| failed.contains(&name));
+            let mut is_match = filter.is_none_or(|text| name.contains(text));
+            match case.kind {
+                // The checks of a file that cannot be loaded are unknown, so `filter` must not
+                // exclude that file.
+                CaseKind::Invalid(_) if loaded.is_none() => is_match = true,
+                CaseKind::Protocol(ProtocolCase::Sometimes { policy, .. }) => {
+                    is_match &= filter.is_none_or(|text| !file.contains(text));
+                    needed_policies.extend((is_match && has_failed).then_some(policy));
+                }
+                _ => {}
+            }
+            selections.push(is_match && has_failed);
+        }
+    }
+    let mut selections = selections.into_iter();
+    for suite in suites.iter_mut() {
+        let mut cases = std::mem::take(&mut suite.cases);
+        cases.retain(|case| {
+            let policy = suite.observed_policy(&case.kind);
+            selections.next() == Some(true)
+                || policy.is_some_and(|policy| needed_policies.contains(&policy.name()))
         });
+        suite.cases = cases;
+        suite.add_own_invariants();
     }
     suites.retain(|suite| !suite.cases.is_empty());
     names

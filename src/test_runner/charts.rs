@@ -9,6 +9,7 @@ use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::{Host, TestError};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
+use crate::systems::crash;
 use crate::trace::{ScenarioRun, chart_image};
 
 /// Maximum number of charts in a report.
@@ -37,8 +38,11 @@ pub(crate) fn failure_charts(
             _ if check.verdict != CheckVerdict::Failed || charts.len() == MAX_CHARTS => None,
             Some((variant, seed, job)) => FailedRun { host, suite, variant, seed }.chart(job)?,
             None if is_golden_check && charted_files.insert(&check.file) => {
-                chart_image::draw_svg(&ScenarioRun::new(suite.scenario(None), host), None)?
-                    .into_complete_text()
+                let run = ScenarioRun::new(suite.scenario(None), host);
+                match crash::catch(|| chart_image::draw_svg(&run, None)) {
+                    Ok(chart) => chart?.into_complete_text(),
+                    Err(_) => None,
+                }
             }
             None => None,
         };

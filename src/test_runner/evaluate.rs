@@ -5,9 +5,10 @@ use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestCase, TestSuite};
 use super::culprit::FailedRun;
-use super::golden;
-use super::runs::{RunOutput, RunOutputs, seeds};
+use super::protocol_checks::ProtocolChecker;
+use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
 use super::{Host, TestError};
+use super::{golden, violations};
 use crate::ids::JobId;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
@@ -47,6 +48,11 @@ impl CaseResult {
         Self::new(CheckVerdict::Passed, summary.into(), String::new())
     }
 
+    pub(super) fn with_advice(verdict: CheckVerdict, summary: String, advice: &str) -> Self {
+        let report = format!("seen      {summary}\nfix       {advice}\n");
+        Self::new(verdict, summary, report)
+    }
+
     /// Creates the result for a file that is missing or invalid.
     pub(super) fn invalid_file(report: impl Into<String>) -> Self {
         let report = report.into();
@@ -66,12 +72,26 @@ pub(crate) fn run_checks(
 ) -> Result<(Vec<CheckRecord>, Vec<Duration>, CulpritFaxes), TestError> {
     let mut runs = RunOutputs::execute(host, suites)?;
     let (mut checks, mut durations, mut culprits) = (Vec::new(), Vec::new(), Vec::new());
-    let mut agreements = Vec::new();
+    let (mut agreements, mut protocol_checker) = (Vec::new(), ProtocolChecker::new(host));
     for (suite_index, suite) in suites.iter().enumerate() {
         for TestCase { name, line, kind } in &suite.cases {
             let run_time = runs.take_wall_time(suite_index, kind);
             let start = Instant::now();
+            let (variant, seeds) = runs_of(kind).unwrap_or_default();
+            let own_runs: Vec<_> = seeds
+                .into_iter()
+                .map(|seed| (seed, runs.get(suite_index, variant, seed)))
+                .collect();
             let result = match *kind {
+                CaseKind::Protocol(ref case) => {
+                    match protocol_checker.check(suite, case, &own_runs) {
+                        Err(TestError::Input(problem)) => {
+                            CaseResult::invalid_file(problem.to_string())
+                        }
+                        result => result?,
+                    }
+                }
+                _ if let Some(failure) = find_crash(suite, variant, &own_runs)? => failure,
                 CaseKind::Invalid(ref problem) => invalid_scenario_result(suite, problem),
                 CaseKind::NoChecks => no_checks_result(suite),
                 CaseKind::Claim(spec) => check_claim(host, suite, spec, &|seed| {
@@ -107,6 +127,20 @@ pub(crate) fn run_checks(
     }
     tolerate_expected_misses(&mut checks, &agreements);
     Ok((checks, durations, culprits))
+}
+
+/// Returns the failure for the first of `runs` in which the protocol has crashed.
+fn find_crash(
+    suite: &TestSuite,
+    variant: Option<usize>,
+    runs: &[(Option<u64>, &RunOutput)],
+) -> Result<Option<CaseResult>, TestError> {
+    match runs.iter().find(|(_, output)| output.has_crashed) {
+        Some((seed, RunOutput { checked: Some(checked), .. })) => {
+            violations::in_scenario(suite, variant, *seed, &checked.trial.result)
+        }
+        _ => Ok(None),
+    }
 }
 
 /// Corrects for multiple comparisons. By chance, an exact value from theory falls outside the 99 %
@@ -170,7 +204,7 @@ fn check_claim<'r>(
 ) -> Result<CaseResult, TestError> {
     let expectation = &suite.scenario(None).expect[spec.expectation];
     let claim = &expectation.that[spec.claim];
-    let runs: Vec<_> = seeds(spec).into_iter().map(output_for_seed).collect();
+    let runs: Vec<_> = seeds(spec.replications).into_iter().map(output_for_seed).collect();
     let mut values: Vec<_> =
         runs.iter().filter_map(|output| Some((output.seed, output.value(spec)?))).collect();
     if suite.scenario(spec.variant).is_scripted()
@@ -271,7 +305,7 @@ fn check_messages<'r>(
     output_for_seed: &dyn Fn(Option<u64>) -> &'r RunOutput,
 ) -> Result<CaseResult, TestError> {
     let expected = &suite.scenario(None).expect[spec.expectation].messages;
-    let seeds = seeds(spec);
+    let seeds = seeds(spec.replications);
     let lacks_full_match = |seed: &&Option<u64>| {
         output_for_seed(**seed)
             .longest_match(spec)

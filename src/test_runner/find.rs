@@ -5,9 +5,10 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::TestError;
+use super::{TestError, TestSuite};
 use crate::ordering::StableSort as _;
 use crate::report::origin;
+use crate::scenario::ActionLog;
 use crate::study_store::manifest::MANIFEST_FILE;
 
 /// The file extension of the main kind of golden record, which holds a run's messages, outcomes and
@@ -18,6 +19,45 @@ pub(crate) const STORY_EXTENSION: &str = "story";
 /// The file extension of golden records that hold a message sequence. Each message is written as a
 /// one-letter code, as in the patent.
 pub(crate) const LETTERS_EXTENSION: &str = "letters";
+
+pub(super) fn is_log(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("log"))
+}
+
+/// Returns the logs in `folder` and its subfolders, sorted. One that cannot be read stands for its
+/// logs, so that their check reports the error.
+pub(super) fn logs_in(folder: &Path) -> Vec<PathBuf> {
+    let Ok(entries) = fs::read_dir(folder) else { return vec![folder.to_owned()] };
+    let mut logs = Vec::new();
+    for entry in entries.flatten().filter(|entry| !is_hidden(entry)) {
+        if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            logs.extend(logs_in(&entry.path()));
+        } else if is_log(&entry.path()) {
+            logs.push(entry.path());
+        }
+    }
+    logs.sort_unstable();
+    logs
+}
+
+/// Returns the counterexamples in the folders among `paths` that none of the `suites` checks.
+pub(crate) fn unchecked_logs(paths: &[PathBuf], suites: &[TestSuite]) -> Vec<PathBuf> {
+    let checked: Vec<_> =
+        suites.iter().flat_map(TestSuite::saved_logs).flat_map(fs::canonicalize).collect();
+    let mut unchecked = Vec::new();
+    for log in paths.iter().filter(|path| path.is_dir()).flat_map(|folder| logs_in(folder)) {
+        if !log.canonicalize().is_ok_and(|path| checked.contains(&path))
+            && ActionLog::load(&log).is_ok()
+        {
+            unchecked.push(log);
+        }
+    }
+    unchecked
+}
+
+fn is_hidden(entry: &fs::DirEntry) -> bool {
+    entry.file_name().to_string_lossy().starts_with('.')
+}
 
 /// A scenario file to test. It may be missing, if only its golden record was found.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +108,7 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
     let mut scenarios = Vec::new();
     for entry in entries {
         let (path, display_path) = (entry.path(), display_path.join(entry.file_name()));
-        if entry.file_name().to_string_lossy().starts_with('.') {
+        if is_hidden(&entry) {
             continue;
         }
         if entry.file_type()?.is_dir() {

@@ -20,7 +20,7 @@ use crate::report::format;
 use crate::report::story::in_earlier_wording;
 use crate::trace::{self, ScenarioRun};
 use crate::units::Time;
-use crate::verify::golden::{Divergence, RecordedRun, StoredRecord, Transcript};
+use crate::verify::golden::{Divergence, MessageNaming, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
 
 /// The number of story lines shown before a difference.
@@ -43,8 +43,11 @@ pub(super) fn check_golden_file(
     bless: bool,
 ) -> Result<CaseResult, TestError> {
     let path = suite.path.with_extension(GOLDEN_EXTENSION);
-    let actual = output.golden.as_ref().expect("the golden record was requested for this run");
     let expected = read(&path).and_then(|text| StoredRecord::parse(&text));
+    let has_names = matches!(&expected, Ok(StoredRecord::Version2(stored)) if stored.naming == MessageNaming::Names);
+    let actual =
+        output.named_golden.as_ref().filter(|_| bless || has_names).or(output.golden.as_ref());
+    let actual = actual.expect("the golden record was requested for this run");
     if bless {
         let name = suite.path.file_name().unwrap_or_default().to_string_lossy();
         return match expected {

@@ -1,5 +1,5 @@
 //! Checks scenarios against their expectations (`[[expect]]` tables) and their golden records
-//! (stored outputs of earlier runs).
+//! (stored outputs of earlier runs), and protocols against their invariants.
 //!
 //! [`find_scenarios`] finds the files, each [`TestSuite`] lists the checks of one file,
 //! [`filter_checks`] filters them, and [`run_checks`] executes them. The caller's [`Host`] loads
@@ -12,9 +12,14 @@ mod diff;
 mod evaluate;
 mod find;
 mod golden;
+mod protocol_cases;
+mod protocol_checks;
 mod runs;
+mod saved_logs;
+mod violations;
 
 use std::io;
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
@@ -23,7 +28,10 @@ use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
 pub(crate) use evaluate::{CulpritFax, run_checks};
-pub(crate) use find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, find_scenarios};
+pub(crate) use find::{
+    GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, find_scenarios, unchecked_logs,
+};
+pub(crate) use protocol_cases::add_situations;
 pub(crate) use runs::RunOutput;
 
 /// The services that the test runner needs from its caller.
@@ -38,6 +46,15 @@ pub(crate) trait Host: RunDriver {
         count: usize,
         run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
     ) -> Result<Vec<RunOutput>, RunError>;
+
+    /// Returns the number of threads for a search or a fuzzing campaign.
+    fn threads(&self) -> NonZeroUsize;
+
+    /// Shows that a long task is running, until the result is dropped. That tells whether to continue.
+    fn start_task(&self, description: String) -> Box<dyn Fn() -> bool>;
+
+    /// Saves a counterexample, given its name and text. Returns its path, unless that has failed.
+    fn save_log(&self, log: &(String, String)) -> Option<PathBuf>;
 }
 
 /// An error that prevents the checks from running. A check that fails is not an error.
@@ -51,6 +68,16 @@ pub(crate) enum TestError {
     Read { path: PathBuf, error: io::Error },
     /// A golden record cannot be written.
     Write { path: PathBuf, error: io::Error },
+    /// A file that one check needs is invalid. The other checks go on.
+    Input(ScenarioError),
+    /// The policy of this name is not deterministic, so no result about it holds.
+    HiddenState(&'static str),
+}
+
+impl From<ScenarioError> for TestError {
+    fn from(error: ScenarioError) -> Self {
+        Self::Input(error)
+    }
 }
 
 impl From<RunError> for TestError {

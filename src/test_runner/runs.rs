@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestSuite};
+use super::protocol_cases::ProtocolCase;
 use super::{Host, TestError};
 use crate::ordering::CollectByInsertion as _;
 use crate::record::metrics;
@@ -14,10 +15,13 @@ use crate::report::story::{self, StoryLine};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress, TraceEvent};
 use crate::statistics::estimate::Observation;
+use crate::systems::crash;
 use crate::trace::listener::TraceObserver;
 use crate::trace::story::Narrator;
 use crate::units::Time;
-use crate::verify::golden::{RecordedRun, TranscriptRecorder};
+use crate::verify::fuzz::scenario_trial::{self, ScenarioTrial, Scope};
+use crate::verify::golden::{MessageNaming, RecordedRun, TranscriptRecorder};
+use crate::verify::invariants::Violation;
 use crate::verify::sequence::{BestMatch, SequenceMatcher};
 use crate::verify::{expect, letters};
 
@@ -42,11 +46,33 @@ struct RequiredOutputs {
     story: bool,
     /// Whether to record each message, identified by its one-letter code.
     letters: bool,
+    /// The invariants to check, if any.
+    scope: Option<Scope>,
+}
+
+impl RequiredOutputs {
+    fn add(&mut self, kind: &CaseKind) {
+        match *kind {
+            CaseKind::Golden => self.golden = true,
+            CaseKind::Story => self.story = true,
+            CaseKind::Letters => self.letters = true,
+            CaseKind::Messages(spec) => _ = self.sequence_expectations.insert(spec.expectation),
+            CaseKind::Claim(spec) => _ = self.claims.insert((spec.expectation, spec.claim)),
+            CaseKind::Protocol(ProtocolCase::Invariants { scope, .. }) => {
+                self.scope = self.scope.max(Some(scope));
+            }
+            CaseKind::Invalid(_) | CaseKind::NoChecks | CaseKind::Protocol(_) => {}
+        }
+    }
 }
 
 /// The recorded outputs of a run. Only the metrics that claims refer to are kept, because there may
 /// be very many runs.
+#[derive(Default)]
 pub(crate) struct RunOutput {
+    /// Whether the protocol has crashed. There is then no other output than `checked`.
+    pub(super) has_crashed: bool,
+    pub(super) checked: Option<Box<ScenarioTrial>>,
     pub(super) seed: u64,
     /// Whether any fax was submitted.
     pub(super) has_jobs: bool,
@@ -62,6 +88,8 @@ pub(crate) struct RunOutput {
     wall_time: Duration,
     /// The data for the golden record, if requested.
     pub(super) golden: Option<RecordedRun>,
+    /// The same with whole names for its messages, if the protocol is a custom one.
+    pub(super) named_golden: Option<RecordedRun>,
     /// The lines of the story with their times, if requested.
     pub(super) story: Option<Vec<(Time, String)>>,
     /// The messages, one per line and each identified by its one-letter code, if requested.
@@ -94,31 +122,9 @@ impl RunOutputs {
         let mut required: BTreeMap<RunKey, RequiredOutputs> = BTreeMap::new();
         for (index, suite) in suites.iter().enumerate() {
             for case in &suite.cases {
-                match case.kind {
-                    CaseKind::Invalid(_) | CaseKind::NoChecks => {}
-                    CaseKind::Golden => {
-                        required.entry((index, None, None)).or_default().golden = true;
-                    }
-                    CaseKind::Story => {
-                        required.entry((index, None, None)).or_default().story = true;
-                    }
-                    CaseKind::Letters => {
-                        required.entry((index, None, None)).or_default().letters = true;
-                    }
-                    CaseKind::Messages(spec) => {
-                        for seed in seeds(spec) {
-                            let outputs_of_run =
-                                required.entry((index, spec.variant, seed)).or_default();
-                            outputs_of_run.sequence_expectations.insert(spec.expectation);
-                        }
-                    }
-                    CaseKind::Claim(spec) => {
-                        for seed in seeds(spec) {
-                            let outputs_of_run =
-                                required.entry((index, spec.variant, seed)).or_default();
-                            outputs_of_run.claims.insert((spec.expectation, spec.claim));
-                        }
-                    }
+                let Some((variant, seeds)) = runs_of(&case.kind) else { continue };
+                for seed in seeds {
+                    required.entry((index, variant, seed)).or_default().add(&case.kind);
                 }
             }
         }
@@ -174,16 +180,21 @@ impl RunOutputs {
 
 /// Returns the seeds of the runs that a check needs: 1 to `n` for `n` replications, or else a
 /// single `None`, which stands for the scenario's own seed.
-pub(super) fn seeds(spec: CheckSpec) -> Vec<Option<u64>> {
-    spec.replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
+pub(super) fn seeds(replications: Option<u32>) -> Vec<Option<u64>> {
+    replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
 }
 
 /// Returns the variant and the seeds of the runs that a check needs, if it needs any.
-fn runs_of(kind: &CaseKind) -> Option<(Option<usize>, Vec<Option<u64>>)> {
+pub(super) fn runs_of(kind: &CaseKind) -> Option<(Option<usize>, Vec<Option<u64>>)> {
     match kind {
-        CaseKind::Invalid(_) | CaseKind::NoChecks => None,
+        CaseKind::Protocol(ProtocolCase::Invariants { variant, seeds, .. }) => {
+            Some((*variant, seeds.clone()))
+        }
+        CaseKind::Invalid(_) | CaseKind::NoChecks | CaseKind::Protocol(_) => None,
         CaseKind::Golden | CaseKind::Story | CaseKind::Letters => Some((None, vec![None])),
-        CaseKind::Claim(spec) | CaseKind::Messages(spec) => Some((spec.variant, seeds(*spec))),
+        CaseKind::Claim(spec) | CaseKind::Messages(spec) => {
+            Some((spec.variant, seeds(spec.replications)))
+        }
     }
 }
 
@@ -203,13 +214,38 @@ fn execute_run(
     progress: Progress,
 ) -> Option<RunOutput> {
     let start = Instant::now();
+    let (mut output, crash) = match crash::catch(|| record_run(scenario, required, progress)) {
+        Ok(output) => (output?, None),
+        Err(crash) => (RunOutput { has_crashed: true, ..RunOutput::default() }, Some(crash)),
+    };
+    // The invariants need a run of their own, which sees the nodes and may last longer.
+    if let Some(scope) = required.scope.or(output.has_crashed.then_some(Scope::None)) {
+        let mut checked = scenario_trial::run(scenario, scope, progress)?;
+        if let Some(crash) = crash {
+            checked.trial.result.broken.get_or_insert(Violation::of_crash(&crash));
+        }
+        output.checked = Some(Box::new(checked));
+    }
+    output.wall_time = start.elapsed();
+    Some(output)
+}
+
+fn record_run(
+    scenario: &Scenario,
+    required: &RequiredOutputs,
+    progress: Progress,
+) -> Option<RunOutput> {
     let mut lines = Vec::new();
     let on_sentence = |at, sentence: &StoryLine<'_>| {
         lines.push((at, story::line_with_clock(None, Timestamp::Instant(at), sentence)));
     };
     let story_observer =
         required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));
-    let golden_recorder = required.golden.then(|| TranscriptRecorder::new(scenario));
+    let has_names = required.golden && scenario.policy().is_custom();
+    let golden_recorder = (
+        required.golden.then(|| TranscriptRecorder::new(scenario, MessageNaming::Letters)),
+        has_names.then(|| TranscriptRecorder::new(scenario, MessageNaming::Names)),
+    );
     let message_recorder =
         required.letters.then(|| MessageRecorder { scenario, lines: Vec::new() });
     let sequence_matcher =
@@ -221,7 +257,8 @@ fn execute_run(
     let ((golden_recorder, message_recorder), (story_observer, sequence_matcher)) = observers;
     // Finishing the narrator flushes its buffered sentences into `lines`.
     let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
-    let golden = golden_recorder.map(|golden_recorder| golden_recorder.finish(&results));
+    let golden = golden_recorder.0.map(|recorder| recorder.finish(&results));
+    let named_golden = golden_recorder.1.map(|recorder| recorder.finish(&results));
     let claim_value = |&(expectation, claim): &ClaimKey| {
         // `that` holds the expectation's claims.
         let assertion = &scenario.expect[expectation].that[claim];
@@ -252,10 +289,11 @@ fn execute_run(
             .copied()
             .zip(sequence_matcher.finish())
             .collect_by_insertion(),
-        wall_time: start.elapsed(),
         golden,
+        named_golden,
         story: has_story.then_some(lines),
         letters: message_recorder.map(|message_recorder| message_recorder.lines),
+        ..RunOutput::default()
     })
 }
 

@@ -1,20 +1,25 @@
 //! A trace source that repeats a run of the fuzzer. If that run violated an invariant, the trace
 //! ends with the violation.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use super::listener::TraceObserver;
 use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
+use crate::record::causes::LatencyBreakdown;
+use crate::record::events::Annotation;
 use crate::report::format::Timestamp;
 use crate::report::invariants;
 use crate::report::story::{NetworkEvent, Sentence, StoryLine};
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Simulation};
+use crate::simulation::{Observer, Settlement, Simulation, TraceEvent};
+use crate::systems::crash;
 use crate::units::Time;
 use crate::verify::fuzz::trial::TrialResult;
+use crate::verify::invariants::NO_CRASH;
+
+/// The most events that are shown of the instant of a crash, which may be an endless loop.
+const MAX_EVENTS_AT_CRASH: u32 = 300;
 
 /// A run that the fuzzer has checked against the invariants. It is simulated again for each trace.
 pub(crate) struct CheckedRun<'s> {
@@ -23,6 +28,9 @@ pub(crate) struct CheckedRun<'s> {
     end: Time,
     /// A description of the invariant violated at `end`, if any.
     violation: Option<String>,
+    has_crashed: bool,
+    /// No fax arrives and no fault begins after this time.
+    traffic_end: Time,
 }
 
 impl<'s> CheckedRun<'s> {
@@ -30,17 +38,49 @@ impl<'s> CheckedRun<'s> {
     pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
         let violation =
             trial.broken.as_ref().map(|it| invariants::format_violation(it.law, &it.what));
-        Self { scenario, end: trial.end, violation }
+        let has_crashed = trial.broken.as_ref().is_some_and(|broken| broken.law == NO_CRASH);
+        Self { scenario, end: trial.end, violation, has_crashed, traffic_end: Time::MAX }
+    }
+
+    /// Like [`Self::new`], for a [scenario trial](crate::verify::fuzz::scenario_trial).
+    pub(crate) fn as_written(scenario: &'s Scenario, trial: &TrialResult) -> Self {
+        Self { traffic_end: Time::ZERO + scenario.length, ..Self::new(scenario, trial) }
     }
 
     fn run(&self, observer: &mut dyn Observer, should_continue: &dyn Fn() -> bool) {
-        let simulate = AssertUnwindSafe(|| {
+        let from = if self.has_crashed { self.end } else { Time::MAX };
+        let observer: &mut dyn Observer =
+            &mut EventLimit { observer, from, left: MAX_EVENTS_AT_CRASH };
+        // A run that crashed in the fuzzer crashes again here, and `self.violation` describes that.
+        let _ = crash::catch(|| {
             let mut simulation = Simulation::new(self.scenario, observer);
+            simulation.end_traffic_and_faults_at(self.traffic_end);
             while simulation.advance(self.end) && should_continue() {}
         });
-        // A run that panicked in the fuzzer panics again here. Ignore that panic, because
-        // `self.violation` already describes it.
-        let _ = catch_unwind(simulate);
+    }
+}
+
+/// Passes on a limited number of events `from` a time on.
+struct EventLimit<'o> {
+    observer: &'o mut dyn Observer,
+    from: Time,
+    left: u32,
+}
+
+impl Observer for EventLimit<'_> {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        if self.left > 0 {
+            self.left -= u32::from(now >= self.from);
+            self.observer.see(now, event);
+        }
+    }
+
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        self.observer.annotate(now, annotation);
+    }
+
+    fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
+        self.observer.reckon(now, settlement, breakdown);
     }
 }
 
@@ -89,7 +129,6 @@ impl TraceSource for CheckedRun<'_> {
 mod tests {
     use super::*;
     use crate::scenario::{self, Overrides};
-    use crate::simulation::TraceEvent;
 
     /// Counts events, and panics on the third.
     struct PanickingObserver(u32);
@@ -106,7 +145,8 @@ mod tests {
         let loaded = scenario::parse("template", scenario::template(), &Overrides::default());
         let scenario = loaded.expect("the template is valid").scenario;
         let end = Time::ZERO + scenario.length;
-        let checked_run = CheckedRun { scenario: &scenario, end, violation: None };
+        let checked_run =
+            CheckedRun::new(&scenario, &TrialResult { end, ..TrialResult::default() });
         let mut observer = PanickingObserver(0);
         checked_run.run(&mut observer, &|| true);
         assert_eq!(observer.0, 3);

@@ -9,6 +9,7 @@ pub(crate) mod animation;
 pub(crate) mod chart_image;
 pub(crate) mod checked_run;
 pub(crate) mod chrome;
+pub(crate) mod counterexample;
 mod layout;
 pub(crate) mod listener;
 mod participants;
@@ -26,7 +27,7 @@ use crate::ids::JobId;
 use crate::protocol::Medium;
 use crate::report::format::Timestamp;
 use crate::report::story::StoryLine;
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::Departure;
 use crate::units::{Span, Time};
 use participants::{Participants, node_name};
@@ -39,12 +40,20 @@ use story::Narrator;
 pub(crate) enum TraceError {
     /// The run was cancelled or could not start.
     Run(RunError),
+    /// A log or a generated scenario is invalid.
+    Scenario(ScenarioError),
     /// The writer failed.
     Write(io::Error),
     /// The scenario has more servers than an animation can show.
     TooManyServers { max: usize },
     /// The run has more messages than an animation can show.
     TooManyMessages { count: usize, max: usize },
+}
+
+impl From<ScenarioError> for TraceError {
+    fn from(error: ScenarioError) -> Self {
+        Self::Scenario(error)
+    }
 }
 
 impl From<RunError> for TraceError {

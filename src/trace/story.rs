@@ -7,9 +7,11 @@ use std::io::Write;
 use super::listener::{TraceListener, TraceNotification};
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
+use crate::protocol::Node;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
 use crate::report::story::{self, JobEvent, Sentence, StoryLine};
 use crate::simulation::TraceEvent;
+use crate::systems::step_log::{StepLog, StepNote};
 use crate::units::{Span, Time};
 
 /// How long a sentence is buffered, during which a later one may merge with it or cancel it. For
@@ -55,6 +57,36 @@ pub(crate) fn lines<P: TraceSource>(
     let mut narrator = Narrator::new(job, on_sentence);
     source.narrate(&mut narrator, &WriteErrorSlot::default())?;
     narrator.finish();
+    Ok(lines)
+}
+
+/// Like [`lines`], with what `steps` records inside the nodes. Each such line follows the sentences of
+/// its instant. For a source that replays a recording, `steps` must have run during that recording.
+pub(crate) fn lines_with_steps<P: TraceSource>(
+    source: &P,
+    job: Option<JobId>,
+    steps: StepLog,
+) -> Result<Vec<String>, TraceError> {
+    let (start, mut sentences) = (source.clock_start(), Vec::new());
+    let mut narrator = Narrator::new(job, |at, line: &StoryLine<'_>| {
+        let order = if line.sentence.is_end() { Time::MAX } else { at };
+        sentences.push((order, story::line_with_clock(start, P::position(at), line)));
+    });
+    source.narrate(&mut narrator, &WriteErrorSlot::default())?;
+    if narrator.finish() == 0 && job.is_some() {
+        return Ok(Vec::new());
+    }
+    let (mut sentences, mut lines) = (sentences.into_iter().peekable(), Vec::new());
+    for StepNote { at, server, job: noted_job, text } in steps.finish() {
+        while let Some((_, line)) = sentences.next_if(|(order, _)| *order <= at) {
+            lines.push(line);
+        }
+        if job.is_none() || noted_job.is_none() || noted_job == job {
+            let name = source.scenario().name_of(Node::Server(server));
+            lines.push(story::line_with_clock(start, P::position(at), &format!("{name} {text}")));
+        }
+    }
+    lines.extend(sentences.map(|(_, line)| line));
     Ok(lines)
 }
 

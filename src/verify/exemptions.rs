@@ -102,10 +102,14 @@ impl ExemptionCounts {
         }
     }
 
+    /// Returns the name and count of each exemption that was used.
+    pub(crate) fn used(self) -> impl Iterator<Item = (&'static str, u32)> {
+        TABLE.iter().map(|&(name, _)| name).zip(self.0).filter(|&(_, count)| count > 0)
+    }
+
     /// Says how often each exemption was used. `unit` is what was counted.
     pub(crate) fn describe(self, unit: &str) -> String {
-        let used = TABLE.iter().zip(self.0).filter(|&(_, count)| count > 0);
-        let used: Vec<_> = used.map(|((name, _), count)| format!("{name} {count}")).collect();
+        let used: Vec<_> = self.used().map(|(name, count)| format!("{name} {count}")).collect();
         if used.is_empty() {
             return "No exemption was used.\n".to_owned();
         }

@@ -12,7 +12,7 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 pub(crate) use file::StoredRecord;
-pub(crate) use transcript::{RecordedRun, Transcript, TranscriptRecorder};
+pub(crate) use transcript::{MessageNaming, RecordedRun, Transcript, TranscriptRecorder};
 
 use crate::engine::{Digest, DigestLevel};
 use crate::record::Record;

@@ -43,10 +43,19 @@ impl fmt::Display for ExpectedMessage {
 
 /// Formats a sent message as a line of a sequence.
 pub fn format_line(scenario: &Scenario, departure: &Departure) -> String {
-    let Departure { from, to, way: medium, message, .. } = departure;
+    format_named_line(scenario, departure, &departure.message.letter())
+}
+
+/// Like [`format_line`], with `name` in place of the letter.
+pub(super) fn format_named_line(
+    scenario: &Scenario,
+    departure: &Departure,
+    name: &dyn std::fmt::Display,
+) -> String {
+    let Departure { from, to, way: medium, .. } = departure;
     let [from, to] = [from, to].map(|node| scenario.name_of(*node));
     let medium = if *medium == Medium::Pstn { "pstn" } else { "lan" };
-    format!("{from} {to} {} {medium}", message.letter())
+    format!("{from} {to} {name} {medium}")
 }
 
 /// The line that matches zero or more messages.

@@ -24,6 +24,7 @@ pub(crate) mod ledger;
 pub mod letters;
 pub mod log;
 pub mod mutants;
+pub(crate) mod own_marks;
 mod plurals;
 pub mod replay;
 pub(crate) mod sequence;

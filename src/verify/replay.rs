@@ -12,6 +12,8 @@ use super::world::{Action, World};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
+use crate::systems::step_log;
+use crate::units::{Span, Time};
 use crate::verify::exemptions::{ExemptionCounts, ExemptionUses};
 
 #[doc(hidden)]
@@ -94,6 +96,8 @@ pub struct Replayer {
     world: World,
     use_reductions: bool,
     exemptions: ExemptionUses,
+    /// The number of actions so far, as seconds. Traces use this in place of a clock.
+    step_time: Time,
 }
 
 /// A suggested action may differ from the line by at most one edit per this many characters.
@@ -106,7 +110,9 @@ impl Replayer {
             world: World::new(&start.setting),
             use_reductions: start.tidied,
             exemptions: ExemptionUses::default(),
+            step_time: Time::ZERO,
         };
+        step_log::set_time(None);
         replayer.reduce();
         // The log dictates which faults occur. Resetting the budget here and after each action
         // keeps every kind of fault enabled.
@@ -189,7 +195,10 @@ impl Replayer {
         let on_step = |server, input: &Input, outputs: &[Output]| {
             observer.steps(server, input, outputs);
         };
+        self.step_time = self.step_time + Span::from_secs(1);
+        step_log::set_time(Some(self.step_time));
         self.world.apply_with(action, on_step, |n| cursor.next_choice(n));
+        step_log::set_time(None);
         observer.ends(&self.world);
     }
 

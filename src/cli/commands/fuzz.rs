@@ -11,9 +11,9 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
-use crate::cli::output::{counterexample_files, screen};
+use crate::cli::output::{checker_findings, counterexample_files, screen};
 use crate::cli::{file_name, help_footer, load, option_args, runner};
-use crate::ids::JobId;
+use crate::external;
 use crate::protocol::hardened::AnyMutant;
 use crate::report::format::{self, shell_quote};
 use crate::report::headline::pluralise;
@@ -22,20 +22,14 @@ use crate::report::origin::Command;
 use crate::report::page::campaign as page;
 use crate::report::page::violation::ViolationReport;
 use crate::scenario::{LoadedScenario, Overrides, Scenario};
-use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
-use crate::trace::chart_image::draw_svg;
-use crate::trace::checked_run::CheckedRun;
-use crate::trace::story;
+use crate::trace::counterexample;
 use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
 use crate::verify::fuzz::plan::BaseNetwork;
-use crate::verify::fuzz::shrink::shrink;
-use crate::verify::invariants::{
-    DELIVERED_ONCE, EVERY_JOB_COMPLETES, NO_JOB_LOST, REPORTED_ONCE, Violation,
-};
-use crate::verify::log::format_comment;
+use crate::verify::invariants::Violation;
 use crate::verify::mutants;
+use crate::verify::own_marks::{MarkKind, OwnMarks};
 
 const EXAMPLES: &str = "  faxsim fuzz office.toml
   faxsim fuzz office.toml --policy hardened --runs 100000
@@ -45,8 +39,6 @@ const EXAMPLES: &str = "  faxsim fuzz office.toml
 
 /// Maximum number of additional failing seeds to print for each invariant.
 const MAX_SEEDS_LISTED: usize = 8;
-/// The number of lines shown from the start and from the end of a long story.
-const HEAD_AND_TAIL_LINES: (usize, usize) = (15, 30);
 /// With up to this many servers, the runs in progress at Ctrl-C end soon enough by themselves.
 const MAX_SERVERS_FOR_SHORT_RUNS: usize = 10;
 
@@ -86,6 +78,9 @@ pub(in crate::cli) struct Fuzz {
     /// Folder for counterexamples; with --report they go to the report's folder
     #[arg(long, value_name = "DIR", default_value = "found", conflicts_with = "report")]
     out: PathBuf,
+    /// Print the result as JSON
+    #[arg(long)]
+    json: bool,
     #[command(flatten)]
     report: ReportArguments,
 }
@@ -93,8 +88,7 @@ pub(in crate::cli) struct Fuzz {
 impl Fuzz {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
-        let overrides = Overrides { seed: None, set: self.overrides_with_mutant() };
-        let loaded = load(&self.file, &overrides)?;
+        let (loaded, overrides) = self.load()?;
         if loaded.scenario.servers.len() <= MAX_SERVERS_FOR_SHORT_RUNS {
             // The runs in progress may have found violations, and are worth the wait.
             crate::cli::interrupts::allow_finishing();
@@ -104,9 +98,8 @@ impl Fuzz {
         let name = self.file.display().to_string().replace(path::MAIN_SEPARATOR, "/");
         let network = BaseNetwork::new(&name, &loaded);
         network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
-        let policy = loaded.scenario.rules_of(loaded.scenario.rules);
-        let supports_mutants = policy.is_some_and(|policy| policy.has_setting("mutant"));
-        if !supports_mutants && (self.require_marks || self.mutant.is_some()) {
+        let policy = loaded.scenario.policy();
+        if !policy.has_setting("mutant") && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
                 format::policy_name(loaded.scenario.rules)
@@ -122,20 +115,18 @@ impl Fuzz {
         };
         let command = self.command_line(&loaded);
         let report_writer = self.report.start(&command)?;
-        let (campaign_result, counterexamples) = runner::with_silent_panics(|| {
-            let campaign_result = self.run_campaign(&network, config)?;
-            let violations = campaign_result.by_invariant().into_iter();
-            let counterexamples = violations
-                .map(|(violation, seeds)| self.shrink_failure(&network, violation, &seeds));
-            let counterexamples = counterexamples.collect::<Result<Vec<_>, _>>()?;
-            Ok::<_, Failure>((campaign_result, counterexamples))
-        })?;
+        let (campaign_result, marks) = self.run_campaign(&network, config)?;
+        let mut counterexamples = Vec::new();
+        for (violation, seeds) in campaign_result.by_invariant() {
+            counterexamples.push(self.shrink_failure((&network, &overrides), violation, &seeds)?);
+        }
+        external::audit()?;
         let written_paths: Result<Vec<_>, _> = match (report_writer, self.report.folder()) {
             (Some(report_writer), Some(folder)) => {
                 let write_result = self.write_report(
                     report_writer,
                     &loaded.scenario,
-                    &campaign_result,
+                    (&campaign_result, &marks),
                     &counterexamples,
                 );
                 let paths_of = |counterexample: &ViolationReport| {
@@ -152,17 +143,41 @@ impl Fuzz {
                 .map(|it| counterexample_files::write(&self.out, &it.files))
                 .collect(),
         };
-        let mut path_groups = written_paths.iter().flatten();
-        let texts = counterexamples
-            .iter()
-            .map(|counterexample| format_counterexample(counterexample, path_groups.next()) + "\n");
-        let own_invariants =
-            policy.map(|it| invariants::format_own_invariants(it.own_invariants()));
-        let summary = self.format_summary(&campaign_result) + &own_invariants.unwrap_or_default();
-        screen::print(&(texts.collect::<String>() + &summary))?;
+        let verdict = self.verdict(&campaign_result).and_then(|()| {
+            checker_findings::require_situations(
+                &policy,
+                &marks,
+                "try more --runs, or another network",
+            )
+        });
+        let paths = written_paths.as_deref().unwrap_or_default();
+        let mut text = String::new();
+        if self.json {
+            let start =
+                checker_findings::protocol_json((loaded.scenario.rules, &policy), &marks, &verdict);
+            text = self.format_json(start, &campaign_result, &counterexamples, paths);
+        } else {
+            for (index, counterexample) in counterexamples.iter().enumerate() {
+                text += &(format_counterexample(counterexample, paths.get(index)) + "\n");
+            }
+            text += &self.format_summary(&campaign_result, loaded.scenario.rules);
+            text += &checker_findings::describe_protocol(&policy, &marks);
+        }
+        screen::print(&text)?;
         written_paths?;
         self.report.open_if_requested()?;
-        self.verdict(&campaign_result)
+        verdict
+    }
+
+    /// Returns the scenario and its overrides. If nothing names a policy, a single node is the policy.
+    fn load(&self) -> Result<(LoadedScenario, Vec<String>), Failure> {
+        let mut overrides = Overrides { seed: None, set: self.overrides_with_mutant() };
+        let mut loaded = load(&self.file, &overrides)?;
+        if let Some(node) = external::only_policy().filter(|_| !loaded.names_policy()) {
+            overrides.set.insert(0, format!("rules={node}"));
+            loaded = load(&self.file, &overrides)?;
+        }
+        Ok((loaded, overrides.set))
     }
 
     fn command_line(&self, loaded: &LoadedScenario) -> Command {
@@ -192,7 +207,7 @@ impl Fuzz {
         &self,
         network: &BaseNetwork,
         config: CampaignConfig,
-    ) -> Result<CampaignResult, Failure> {
+    ) -> Result<(CampaignResult, OwnMarks), Failure> {
         let started = Instant::now();
         let time_limit = self.time.map(|span| Duration::from_nanos(span.as_nanos()));
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr());
@@ -204,7 +219,7 @@ impl Fuzz {
         if time_limit.is_none() {
             bar.set_length(config.runs);
         }
-        let campaign_result = campaign::run(network, config, &mut |so_far| {
+        let campaign_result = campaign::run_marked(network, config, &mut |so_far| {
             if !so_far.broken.is_empty() || runner::is_interrupted() {
                 crate::cli::interrupts::allow_finishing();
             }
@@ -229,76 +244,30 @@ impl Fuzz {
     /// `seeds` are the random seeds of all runs that violated it.
     fn shrink_failure(
         &self,
-        network: &BaseNetwork,
+        network: (&BaseNetwork, &[String]),
         violation: &Violation,
         seeds: &[u64],
     ) -> Result<ViolationReport, Failure> {
-        let seed = seeds[0];
-        let original = campaign::run_seed(network, seed)?;
-        // A run's `plan` lists its random actions, such as faxes and faults, and its `trial` is the
-        // result of simulating them.
-        let original_action_count = original.plan.actions.len();
-        // Nondeterminism cannot be reproduced reliably, so such a run is not shrunk.
-        let shrunk = if violation.law == DETERMINISM {
-            original
-        } else {
-            shrink(network, original, &|| !runner::is_interrupted())
-        };
-        let final_violation = shrunk.trial.broken.as_ref().unwrap_or(violation);
-        let other_seeds = match seeds.len() - 1 {
-            0 => String::new(),
-            other_count => {
-                let listed: Vec<_> =
-                    seeds[1..].iter().take(MAX_SEEDS_LISTED).map(ToString::to_string).collect();
-                let ellipsis = if other_count > MAX_SEEDS_LISTED { ", ..." } else { "" };
-                format!(" (and {other_count} more: {}{ellipsis})", listed.join(", "))
-            }
-        };
-        let shrunk_action_count = shrunk.plan.actions.len();
-        let end_time = format::span(shrunk.trial.end.as_secs_f64());
-        let mut details = vec![
-            format!("seed     {seed}{other_seeds}"),
-            format!(
-                "shrunk   from {} to {shrunk_action_count}; last event at {end_time}",
-                pluralise(original_action_count as u64, "action", "actions")
-            ),
-        ];
+        let (seed, others) = (seeds[0], &seeds[1..]);
+        let original = campaign::run_seed(network.0, seed)?;
+        let mut report = counterexample::of_fuzzed_run(network, original, violation, &|| {
+            !runner::is_interrupted()
+        })?;
+        if !others.is_empty() {
+            let listed: Vec<_> =
+                others.iter().take(MAX_SEEDS_LISTED).map(ToString::to_string).collect();
+            let ellipsis = if others.len() > MAX_SEEDS_LISTED { ", ..." } else { "" };
+            let _ = write!(
+                report.told[0],
+                " (and {} more: {}{ellipsis})",
+                others.len(),
+                listed.join(", ")
+            );
+        }
         if runner::is_interrupted() {
-            details.push(format!("finish   {}", self.rerun_command(seed)));
+            report.told.push(format!("finish   {}", self.rerun_command(seed)));
         }
-        let log = shrunk.plan.log(&network.name, &self.overrides_with_mutant());
-        let title = invariants::chart_title(final_violation.law);
-        let scenario = Scenario { title, ..network.apply_plan(&shrunk.plan)? };
-        let run = CheckedRun::new(&scenario, &shrunk.trial);
-        let job = mentioned_job(final_violation);
-        let full_chart = render_chart(&run, None)?;
-        let job_chart = job.map_or(Ok(None), |job| render_chart(&run, Some(job)))?;
-        // Other faxes are often part of the cause, so show them too if there is space.
-        let mut story = story::lines(&run, None, None)?;
-        if job.is_some() && story.len() > HEAD_AND_TAIL_LINES.0 + HEAD_AND_TAIL_LINES.1 {
-            story = story::lines(&run, job, None)?;
-        }
-        let node_comment =
-            scenario.rules_of(scenario.rules).map(|it| counterexample_files::node_comment(&it));
-        let node_comment = node_comment.unwrap_or_default();
-        let file_name_with = |extension: &str| format!("{}.{extension}", shrunk.plan.seed);
-        let toml = network.text(&shrunk.plan, &scenario.title);
-        let toml = toml + &regression_expectation(final_violation.law, &scenario);
-        let mut files = vec![
-            (file_name_with("log"), format_comment(final_violation) + &node_comment + &log),
-            (file_name_with("toml"), node_comment + &toml),
-        ];
-        let chart = full_chart.as_ref().or(job_chart.as_ref());
-        files.extend(chart.map(|chart| (file_name_with("svg"), chart.clone())));
-        Ok(ViolationReport {
-            law: final_violation.law,
-            what: final_violation.what.clone(),
-            told: details,
-            actions: shrunk.plan.actions.iter().map(ToString::to_string).collect(),
-            chart: job_chart.or(full_chart),
-            story,
-            files,
-        })
+        Ok(report)
     }
 
     /// Returns the command that repeats only the run with this `seed`.
@@ -317,13 +286,14 @@ impl Fuzz {
         &self,
         mut report_writer: ReportWriter<'_>,
         scenario: &Scenario,
-        campaign_result: &CampaignResult,
+        (campaign_result, own_marks): (&CampaignResult, &OwnMarks),
         counterexamples: &[ViolationReport],
     ) -> Result<(), Failure> {
         let (title, diagram) = (&scenario.title, report_writer.add_diagram(scenario)?);
         let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
             campaign_result;
-        let marks = marks.counts().collect();
+        let own_marks = MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.policy()));
+        let marks = marks.counts().chain(own_marks.into_iter().flatten()).collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
         let (seed, failed_runs) = (self.seed, failures.len());
         let campaign = page::Campaign {
@@ -352,7 +322,31 @@ impl Fuzz {
         })
     }
 
-    fn format_summary(&self, campaign_result: &CampaignResult) -> String {
+    /// Adds the campaign to `output`. `paths` has the written files of each counterexample.
+    fn format_json(
+        &self,
+        mut output: serde_json::Value,
+        campaign_result: &CampaignResult,
+        counterexamples: &[ViolationReport],
+        paths: &[Vec<PathBuf>],
+    ) -> String {
+        output["first_seed"] = self.seed.into();
+        output["runs"] = campaign_result.runs.into();
+        output["failed_runs"] = campaign_result.broken.len().into();
+        output["marks"] = campaign_result.marks.counts().collect();
+        output["exemptions"] = campaign_result.marks.exemptions.used().collect();
+        let mut violations = Vec::new();
+        for (index, (_, seeds)) in campaign_result.by_invariant().into_iter().enumerate() {
+            let log = paths.get(index).map(|files| files[0].as_path());
+            let mut violation = checker_findings::violation_json(&counterexamples[index], log);
+            violation["seeds"] = seeds.into();
+            violations.push(violation);
+        }
+        output["violations"] = violations.into();
+        format!("{output:#}\n")
+    }
+
+    fn format_summary(&self, campaign_result: &CampaignResult, policy: &str) -> String {
         // `twice` counts the runs that were repeated to check determinism. `marks` counts, for each
         // coverage point, the runs that reached it. `broken` lists the runs that failed.
         let CampaignResult { runs, twice, marks, broken } = campaign_result;
@@ -376,6 +370,7 @@ impl Fuzz {
         if !missing.is_empty() {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
+        let _ = writeln!(text, "Policy {}.", format::policy_name(policy));
         text += &marks.exemptions.describe("faxes");
         if *runs > 0 && runner::is_interrupted() {
             let _ = writeln!(text, "to continue: --seed {}", last_seed + 1);
@@ -431,10 +426,7 @@ fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<Pa
         let _ = writeln!(text, "    {action}");
     }
     text += "  events\n";
-    let mut events = counterexample.story.clone();
-    // The closing sentence repeats the verdict.
-    events.pop();
-    for line in story::without_middle(events, HEAD_AND_TAIL_LINES) {
+    for line in counterexample::shortened_events(&counterexample.story) {
         let _ = writeln!(text, "  {line}");
     }
     if let Some(files) = files {
@@ -444,31 +436,4 @@ fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<Pa
         let _ = writeln!(text, "  run      {} {}", format::command("run"), paths[1]);
     }
     text
-}
-
-/// Returns an `[[expect]]` table that turns the scenario into a regression test, or an empty string
-/// if no metric reveals the violation. The table expects that metric to be zero.
-fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
-    let metric = match invariant {
-        NO_JOB_LOST => "lost",
-        DELIVERED_ONCE | REPORTED_ONCE => "doubled",
-        EVERY_JOB_COMPLETES => "in_flight",
-        _ => return String::new(),
-    };
-    let run = simulation::run(scenario, &mut (), &mut |_| true);
-    let values = run.map_or_else(Vec::new, |run| run.results(scenario).values());
-    let is_revealed = values.iter().any(|it| it.name == metric && it.value > Some(0.0));
-    if is_revealed { format!("\n[[expect]]\nthat = \"{metric} == 0\"\n") } else { String::new() }
-}
-
-/// Returns the job that the violation's message names, if any.
-fn mentioned_job(violation: &Violation) -> Option<JobId> {
-    let number = violation.what.split("job ").nth(1)?;
-    let number = number.split(|c: char| !c.is_ascii_digit()).next()?;
-    number.parse().ok().map(JobId)
-}
-
-/// Renders the sequence chart of a run, or of one `job` in it; `None` if the chart is too large.
-fn render_chart(run: &CheckedRun<'_>, job: Option<JobId>) -> Result<Option<String>, Failure> {
-    Ok(draw_svg(run, job)?.into_complete_text())
 }

@@ -199,7 +199,7 @@ impl Live {
         };
         // Simulate the scenario without processes first, to check the invariants and find the end
         // time.
-        let simulated_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+        let simulated_run = trial::run_full_length(&scenario);
         let supervisor = Supervisor::new(&scenario, folder, &server_command, options, page_images);
         let mut supervisor = supervisor.map_err(|error| server_start_failure(&error))?;
         let max_lag =

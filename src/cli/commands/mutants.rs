@@ -57,15 +57,14 @@ impl Mutants {
             std::iter::once("mutants".to_owned()).chain(option_args("--filter", &self.filter));
         let command = Command::new(words, None);
         let report_writer = self.report.start(&command)?;
-        let results = runner::with_silent_panics(|| {
-            // Test one mutant at a time. Running several in parallel would gain little: a few
-            // mutants take most of the time, and the test of one mutant already uses all
-            // processors.
-            let threads = Some(NonZeroUsize::MIN);
+        // Test one mutant at a time. Running several in parallel would gain little: a few
+        // mutants take most of the time, and the test of one mutant already uses all
+        // processors.
+        let threads = Some(NonZeroUsize::MIN);
+        let results =
             runner::run_parallel(&selected, threads, "mutants", |&mutant, should_continue| {
                 test_mutant(mutant, || should_continue(()))
-            })
-        })?;
+            })?;
         let is_terminal = stdout().is_terminal();
         let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed, is_terminal));
         if is_terminal {

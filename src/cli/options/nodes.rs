@@ -1,7 +1,7 @@
 //! The option `--node`, which adds a protocol that another program implements. Only the command line
 //! can name such a program; no file ever starts one.
 
-use std::panic;
+use std::io::{self, Write as _};
 use std::time::Duration;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
@@ -21,6 +21,8 @@ const COMMANDS: [&str; 13] = [
     "run", "compare", "merge", "plan", "failover", "trace", "test", "check", "fuzz", "replay",
     "explain", "keys", "schema",
 ];
+/// These commands may need a program without running it.
+const DESCRIBING_COMMANDS: [&str; 4] = ["merge", "explain", "keys", "schema"];
 /// This command takes the option only to explain why it cannot use it.
 const LIVE: &str = "live";
 
@@ -67,15 +69,30 @@ pub(in crate::cli) fn run_with(
     let timeout = options.get_one::<Span>(TIMEOUT).expect("the option has a default");
     let timeout = Duration::from_nanos(timeout.as_nanos());
     external::register(programs, timeout, |error| interrupts::exit_with(error.into()))?;
-    let other_hook = panic::take_hook();
-    panic::set_hook(Box::new(move |panic| {
-        external::blame_last_reply(panic.payload_as_str().unwrap_or_default());
-        other_hook(panic);
-    }));
     let result = command();
     // Hidden state casts doubt on any other finding.
     external::finish()?;
+    let only_describes = DESCRIBING_COMMANDS.contains(&subcommand)
+        || matches!(options.try_get_one("list"), Ok(Some(&true)));
+    let was_cut_short =
+        matches!(result.as_ref().map_err(Failure::exit), Err(Exit::Usage | Exit::Interrupted));
+    if !only_describes && !was_cut_short {
+        warn_of_unused_nodes(subcommand);
+    }
     result
+}
+
+fn warn_of_unused_nodes(subcommand: &str) {
+    for name in external::unused_policies() {
+        let advice = match subcommand {
+            "replay" => "the log names another policy".to_owned(),
+            _ => format!("select it with --policy {name}"),
+        };
+        let _ = writeln!(
+            io::stderr(),
+            "warning: the node `{name}` was never used, so this result says nothing about it; {advice}"
+        );
+    }
 }
 
 fn parse_programs<'v>(

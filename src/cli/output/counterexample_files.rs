@@ -5,16 +5,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::cli::exit::Failure;
-use crate::report::format::shell_quote;
-use crate::systems::Rules;
-use crate::verify::log::format_comment;
-
-/// Returns the comment that opens a counterexample's file if a program implements `policy`.
-pub(in crate::cli) fn node_comment(policy: &Rules) -> String {
-    let Some(program) = policy.program() else { return String::new() };
-    let node = shell_quote(&format!("{}={}", policy.name(), program.command));
-    format_comment(format_args!("This needs --node {node}"))
-}
 
 /// Writes related `files`, given as `(name, contents)`, into `folder` and returns their paths. If
 /// any of the names exists with different contents, all files get the same numeric suffix: `27.log`

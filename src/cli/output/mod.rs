@@ -2,6 +2,7 @@
 
 pub(super) mod busy_signals;
 pub(super) mod call_file;
+pub(super) mod checker_findings;
 pub(super) mod counterexample_files;
 pub(super) mod folder;
 pub(super) mod job_file;

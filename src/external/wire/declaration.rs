@@ -1,11 +1,14 @@
 //! The reply to `hello`, in which a program describes its protocol.
 
+use std::collections::BTreeMap;
+
 use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
 use super::inputs::INPUT_TYPES;
 use super::outputs::is_valid_name;
 use super::replies::check_numbers;
+use super::requests::Status;
 use super::{InvalidReply, VERSION};
 use crate::protocol::{self, Assumptions, PeersTried, RenderedBy};
 
@@ -34,9 +37,25 @@ pub(in crate::external) struct Declaration {
     /// The keys that a scenario can set in the table "settings.NAME", with their defaults.
     #[serde(default)]
     pub(in crate::external) settings: Map<String, Json>,
-    /// The names of the node's own invariants.
+    /// The names of the node's own invariants, which must hold after every event.
     #[serde(default)]
     pub(in crate::external) invariants: Vec<String>,
+    /// The names of the conditions that must hold once faults have ended and the system has settled.
+    #[serde(default)]
+    pub(in crate::external) eventually: Vec<String>,
+    /// The names of the situations that some run must reach.
+    #[serde(default)]
+    pub(in crate::external) sometimes: Vec<String>,
+    /// The names of the node's messages. The checkers list those that were never sent.
+    #[serde(default)]
+    pub(in crate::external) messages: Vec<String>,
+    /// The names of the node's timers. The checkers list those that never fired.
+    #[serde(default)]
+    pub(in crate::external) timers: Vec<String>,
+    /// For some statuses, how many of the oldest faxes "faxes" lists: that many of the server's own,
+    /// that many from peers, and the one that the input is about. Requests then also have "counts".
+    /// The default is all faxes, which makes a backlog slow.
+    pub(in crate::external) max_faxes: Option<BTreeMap<Status, usize>>,
     /// How servers share work, from which availability is computed.
     load_sharing: Option<LoadSharing>,
     /// Whether the protocol is meant to survive lost, duplicated and late messages, and servers that
@@ -112,7 +131,8 @@ impl Declaration {
         }
         check_numbers(json)?;
         let declaration = Self::deserialize(json)?;
-        let Self { inputs, settings, invariants, spooler, copies, .. } = &declaration;
+        let Self { inputs, settings, invariants, eventually, sometimes, spooler, copies, .. } =
+            &declaration;
         if let Some(name) =
             inputs.iter().flatten().find(|name| !INPUT_TYPES.contains(&name.as_str()))
         {
@@ -121,8 +141,16 @@ impl Declaration {
         if let Some(key) = settings.keys().find(|key| !is_valid_name(key)) {
             return Err(InvalidReply::SettingName(key.clone()));
         }
-        if invariants.iter().any(|name| name.trim().is_empty() || name.contains(char::is_control)) {
+        let mut properties = invariants.iter().chain(eventually).chain(sometimes);
+        if properties.any(|name| name.trim().is_empty() || name.contains(char::is_control)) {
             return Err(InvalidReply::InvariantName);
+        }
+        let mut names = declaration.messages.iter().chain(&declaration.timers);
+        if let Some(name) = names.find(|name| !is_valid_name(name)) {
+            return Err(InvalidReply::MessageName(name.clone()));
+        }
+        if declaration.max_faxes.is_some() && !spooler {
+            return Err(InvalidReply::LimitsWithoutSpooler);
         }
         match (copies, spooler) {
             (None | Some(1), _) | (Some(2), false) => Ok(declaration),

@@ -15,7 +15,7 @@ pub(super) use declaration::Declaration;
 pub(super) use inputs::NodeInput;
 pub(super) use outputs::Action;
 pub(super) use replies::{Holdings, InvalidReply, Reply, StepReply};
-pub(super) use requests::{FaxInfo, JsonText, NodeInfo, Request, ServerInfo};
+pub(super) use requests::{JsonText, NodeInfo, PropertyQuery, Request, ServerInfo, SpoolerInfo};
 
 /// The version of the format. New keys of requests, new types of input and new optional keys of
 /// replies do not change it.

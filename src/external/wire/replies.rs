@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 
 use super::outputs::{Action, InvalidOutput, Job, NodeOutput};
 use super::{Declaration, JsonText, Request, VERSION};
+use crate::external::error::Exception;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::NodeView;
 
@@ -51,7 +52,7 @@ pub(super) struct Choice {
     choose: NonZeroU32,
 }
 
-/// The verdict on an invariant.
+/// The verdict on an invariant, or on a condition that must hold eventually.
 #[derive(Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -60,12 +61,24 @@ pub(super) struct InvariantResult {
     violations: Vec<String>,
 }
 
+/// The verdict on a situation that must be reached sometimes.
+#[derive(Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct SituationResult {
+    /// Whether the servers are in that situation now.
+    reached: bool,
+}
+
 /// A reply that has been checked and converted.
 pub(in crate::external) enum Reply {
     Step(StepReply),
     /// The number of options of a random choice.
     Choose(u32),
     Violations(Vec<String>),
+    Reached(bool),
+    /// The process has ended instead of replying.
+    Crashed(Exception),
 }
 
 pub(in crate::external) struct StepReply {
@@ -129,6 +142,10 @@ pub(in crate::external) enum InvalidReply {
     UnknownInput(String),
     #[error("`{0}` is not a valid name for a setting; use letters, digits, `-` and `_`")]
     SettingName(String),
+    #[error("`{0}` is not a valid name for a message or timer; use letters, digits, `-` and `_`")]
+    MessageName(String),
+    #[error("`max_faxes` applies only with the spooler")]
+    LimitsWithoutSpooler,
     #[error("an invariant needs a name of one line")]
     InvariantName,
     #[error("`copies` must be 1 or 2, and the spooler keeps only one")]
@@ -142,7 +159,10 @@ impl Reply {
         declaration: &Declaration,
     ) -> Result<Self, InvalidReply> {
         check_numbers(&json)?;
-        if matches!(request, Request::Invariant { .. }) {
+        if matches!(request, Request::Sometimes(_)) {
+            return Ok(Self::Reached(serde_json::from_value::<SituationResult>(json)?.reached));
+        }
+        if matches!(request, Request::Invariant(_) | Request::Eventually(_)) {
             let InvariantResult { violations } = serde_json::from_value(json)?;
             // A description ends up in comments of logs and scenarios, and in titles.
             return Ok(Self::Violations(

@@ -1,12 +1,15 @@
 //! The requests that faxsim sends.
 
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
 
-use crate::protocol::{FaxStatus, FaxSummary, RetryPolicy, ServerSetup};
+use crate::ids::JobId;
+use crate::protocol::{FaxSpooler, FaxStatus, FaxSummary, RetryPolicy, ServerSetup};
 
 /// A value that has been written as JSON, and is compared as that text.
 #[derive(Clone, Debug)]
@@ -15,6 +18,10 @@ pub(in crate::external) struct JsonText(Arc<RawValue>);
 impl JsonText {
     pub(in crate::external) fn new(value: &impl Serialize) -> Self {
         Self(to_raw_value(value).expect("the value has only string keys").into())
+    }
+
+    pub(in crate::external) fn as_str(&self) -> &str {
+        self.0.get()
     }
 
     /// Returns the value of the first key, which is `type` in an input.
@@ -63,26 +70,47 @@ pub(in crate::external) enum Request<'a> {
         /// The state that the server's previous step returned, or else the declared one.
         #[cfg_attr(test, schemars(with = "serde_json::Value"))]
         state: &'a JsonText,
-        /// The faxes in the server's spooler after it has handled the input. Null without a spooler.
-        faxes: Option<&'a [FaxInfo]>,
+        #[serde(flatten)]
+        spooler: &'a SpoolerInfo,
         #[cfg_attr(test, schemars(with = "super::NodeInput"))]
         input: &'a JsonText,
         /// The random numbers that the node has asked for in this step.
         choices: &'a [u32],
     },
     /// Checks a declared invariant. The reply is an `InvariantResult`.
-    Invariant {
-        name: &'a str,
-        #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
-        settings: &'a JsonText,
-        /// All servers, in order.
-        nodes: &'a [NodeInfo<'a>],
-    },
+    Invariant(PropertyQuery<'a>),
+    /// Checks a condition that must hold eventually. The reply is an `InvariantResult`.
+    Eventually(PropertyQuery<'a>),
+    /// Asks about a situation that must be reached sometimes. The reply is a `SituationResult`.
+    Sometimes(PropertyQuery<'a>),
+}
+
+/// A declared property, and the servers on which it is tested.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(inline))]
+pub(in crate::external) struct PropertyQuery<'a> {
+    pub(in crate::external) name: &'a str,
+    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
+    pub(in crate::external) settings: &'a JsonText,
+    /// All servers, in order.
+    pub(in crate::external) nodes: &'a [NodeInfo<'a>],
 }
 
 impl Request<'_> {
+    /// Returns the request in ASCII, because a program may read its input in any code page.
     pub(in crate::external) fn to_text(&self) -> Arc<str> {
-        serde_json::to_string(self).expect("a request has only string keys").into()
+        let text = serde_json::to_string(self).expect("a request has only string keys");
+        if text.is_ascii() {
+            return text.into();
+        }
+        let mut escaped = String::new();
+        for unit in text.encode_utf16() {
+            match u8::try_from(unit) {
+                Ok(byte) if byte.is_ascii() => escaped.push(byte.into()),
+                _ => _ = write!(escaped, "\\u{unit:04x}"),
+            }
+        }
+        escaped.into()
     }
 }
 
@@ -148,14 +176,52 @@ pub(in crate::external) struct NodeInfo<'a> {
     pub(in crate::external) up: bool,
     #[cfg_attr(test, schemars(with = "serde_json::Value"))]
     pub(in crate::external) state: &'a JsonText,
-    /// Null without a spooler.
-    pub(in crate::external) faxes: Option<Vec<FaxInfo>>,
+    #[serde(flatten)]
+    pub(in crate::external) spooler: SpoolerInfo,
+}
+
+#[derive(Default, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(in crate::external) struct SpoolerInfo {
+    /// The faxes in the server's spooler, after it has handled any input. Null without a spooler.
+    faxes: Option<Vec<FaxInfo>>,
+    /// The number of faxes, listed or not, in each status whose list the node has limited.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    counts: Option<BTreeMap<Status, usize>>,
+}
+
+impl SpoolerInfo {
+    /// Lists the faxes of `spooler` within the `limits`, and in any case `job`.
+    pub(in crate::external) fn new(
+        spooler: &FaxSpooler,
+        limits: Option<&BTreeMap<Status, usize>>,
+        job: Option<JobId>,
+    ) -> Self {
+        let mut limit_of = [usize::MAX; Status::COUNT];
+        for (&status, &limit) in limits.into_iter().flatten() {
+            limit_of[status as usize] = limit;
+        }
+        // For each status, the server's own faxes and those from peers.
+        let (mut seen, mut faxes) = ([[0; 2]; Status::COUNT], Vec::new());
+        for fax in spooler.faxes().map(FaxInfo::from) {
+            let count = &mut seen[fax.status as usize][usize::from(fax.from.is_some())];
+            *count += 1;
+            if *count <= limit_of[fax.status as usize] || job == Some(JobId(fax.job)) {
+                faxes.push(fax);
+            }
+        }
+        let mut counts = limits.cloned();
+        for (&status, count) in counts.iter_mut().flatten() {
+            *count = seen[status as usize].iter().sum();
+        }
+        Self { faxes: Some(faxes), counts }
+    }
 }
 
 /// A fax in a spooler.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub(in crate::external) struct FaxInfo {
+struct FaxInfo {
     job: u32,
     status: Status,
     /// Lower values get a line first.
@@ -164,10 +230,10 @@ pub(in crate::external) struct FaxInfo {
     from: Option<u32>,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-enum Status {
+pub(in crate::external) enum Status {
     Rendering,
     /// The fax waits for its send time or for a retry.
     Scheduled,
@@ -181,6 +247,10 @@ enum Status {
     Receiving,
     /// The inbound fax is complete, and its client has yet to fetch it.
     Received,
+}
+
+impl Status {
+    const COUNT: usize = Self::Received as usize + 1;
 }
 
 impl From<FaxSummary> for FaxInfo {

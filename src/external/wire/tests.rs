@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 
 use super::inputs::INPUT_TYPES;
 use super::outputs::NodeOutput;
-use super::replies::{Choice, InvariantResult, StepResult};
+use super::replies::{Choice, InvariantResult, SituationResult, StepResult};
 use super::*;
 use crate::external::SCHEMA;
 use crate::ids::{JobId, ServerId};
@@ -24,10 +24,13 @@ fn generate_schema() -> Json {
         generator.subschema_for::<StepResult>(),
         generator.subschema_for::<Choice>(),
         generator.subschema_for::<InvariantResult>(),
+        generator.subschema_for::<SituationResult>(),
     ];
     let mut definitions = generator.take_definitions(true);
     let id = json!({ "description": "A reply has the id of its request.", "type": "integer" });
-    for name in ["Request", "Declaration", "StepResult", "Choice", "InvariantResult"] {
+    for name in
+        ["Request", "Declaration", "StepResult", "Choice", "InvariantResult", "SituationResult"]
+    {
         definitions[name]["properties"]["id"] = id.clone();
         let required = &mut definitions[name]["required"];
         *required =

@@ -193,6 +193,11 @@ impl Message {
         self.stored().map(StoredValue::label)
     }
 
+    /// Returns the label of a custom message without its fields.
+    pub(crate) fn custom_name(&self) -> Option<&'static str> {
+        self.stored().map(StoredValue::name)
+    }
+
     /// Whether an equal message in transit makes this one redundant.
     pub(crate) fn is_idempotent(&self) -> bool {
         self.stored().is_none_or(StoredValue::is_idempotent)
@@ -259,6 +264,11 @@ impl Timer {
     /// Returns the text that stands for a custom timer in charts and logs.
     pub(crate) fn custom_label(self) -> Option<&'static str> {
         self.stored().map(StoredValue::label)
+    }
+
+    /// Returns the label of a custom timer without its fields.
+    pub(crate) fn custom_name(self) -> Option<&'static str> {
+        self.stored().map(StoredValue::name)
     }
 
     /// Returns the timer with every server ID in it mapped by `map_id`.

@@ -199,6 +199,13 @@ impl StoredValue {
         self.content.is_idempotent
     }
 
+    /// Returns the first word of the label, or `X` if it has none.
+    pub(super) fn name(&self) -> &str {
+        let mut words =
+            self.label().split(|char: char| !char.is_alphanumeric() && !"-_".contains(char));
+        words.find(|word| !word.is_empty()).unwrap_or("X")
+    }
+
     /// Returns the first letter of the label as an ASCII capital, or `X` if it has none.
     pub(super) fn initial(&self) -> u8 {
         self.label().bytes().find(u8::is_ascii_alphabetic).unwrap_or(b'X').to_ascii_uppercase()

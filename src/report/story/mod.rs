@@ -163,7 +163,7 @@ impl fmt::Display for Sentence<'_> {
 pub(crate) fn line_with_clock(
     start: Option<Span>,
     at: Timestamp,
-    sentence: &StoryLine<'_>,
+    sentence: &dyn fmt::Display,
 ) -> String {
     /// Width of a weekday and time of day, plus a space.
     const CLOCK_WIDTH: usize = 13;

@@ -7,6 +7,7 @@ use std::fmt::{self, Write as _};
 use serde_json::{Value as Json, json};
 
 use super::policy_names::PolicyNameParser;
+use super::protocol_checks::ProtocolChecks;
 use super::sequence::MessageParser;
 use crate::record::metrics;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
@@ -16,7 +17,7 @@ use crate::scenario::syntax::parsers::{
     ValueParser, boolean, integer, list, one_or_many, positive_fraction, text,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{Extensible as _, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::text::{Quantity, QuantityError};
 use crate::units::{Octets, Span};
@@ -69,11 +70,28 @@ fn check_expectation(
         &expectation;
     let uses_approx_operator = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
     let error_at = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
-    if that.is_empty() && messages.is_empty() {
+    let checks = ProtocolChecks::read_fields(table, reader)?;
+    let has_runs = !that.is_empty() || !messages.is_empty() || checks.invariants == Some(true);
+    let uses_policy = has_runs || checks.use_policy();
+    if !uses_policy && checks.counterexamples.is_none() {
         return error_at(
             "that",
             "this expectation is empty; add `that = ...` with a condition such as \
-             \"delivery_time.p95 < 120 s\", or `messages = ...`",
+             \"delivery_time.p95 < 120 s\", or `messages = ...`, `invariants = true`, `check = {}`, \
+             `fuzz = {}` or `counterexamples = ...`",
+        );
+    }
+    if !has_runs && replications.is_some() {
+        return error_at(
+            "replications",
+            "this key applies only to `that`, `messages` and `invariants`; `fuzz` has `runs`",
+        );
+    }
+    if !uses_policy && (rules.is_some() || !set.is_empty()) {
+        let key = if rules.is_some() { "rules" } else { "set" };
+        return error_at(
+            key,
+            "a counterexample names its own policy and settings; remove this key",
         );
     }
     if uses_approx_operator && replications.is_none() {

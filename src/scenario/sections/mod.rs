@@ -22,6 +22,7 @@ pub(super) mod load_balancers;
 pub(super) mod page_files;
 pub(super) mod phone_numbers;
 pub(super) mod policy_names;
+pub(super) mod protocol_checks;
 pub(super) mod protocol_settings;
 pub(super) mod queues;
 pub(super) mod redundancy;

@@ -14,6 +14,7 @@ use super::faults::{Fault, FaultKeys};
 use super::load_balancers::LoadBalancer;
 use super::phone_numbers::HuntGroupSpec;
 use super::policy_names::PolicyNameParser;
+use super::protocol_checks::ProtocolChecks;
 use super::queues::QueueSpec;
 use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
@@ -131,7 +132,7 @@ section! {
         /// What `faxsim compare` runs.
         study: Study = table::<Study>(), default "{}";
         /// Expectations that `faxsim test` checks.
-        expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
+        expect: Vec<Expectation> = table_array::<Extended<Expectation, ProtocolChecks>>(), default "[]";
         /// Longer or more runs for `faxsim test --full`.
         full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
     }

@@ -204,4 +204,9 @@ impl Scenario {
     pub fn rules_of(&self, name: &str) -> Option<Rules> {
         self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }
+
+    /// Returns the scenario's own policy with its settings.
+    pub(crate) fn policy(&self) -> Rules {
+        self.rules_of(self.rules).expect("the policy was validated")
+    }
 }

@@ -159,6 +159,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.state.servers.node_states()
     }
 
+    /// Returns the earliest time at which `job` may be sent.
+    pub(crate) fn due_time(&self, job: JobId) -> Time {
+        self.state.faxes.get(job).due
+    }
+
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
         self.state.servers.storage(server).stored_size(job) > Octets::ZERO

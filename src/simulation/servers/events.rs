@@ -1,6 +1,7 @@
 //! Dispatches events to stations, and implements the environment that a station sees. A station is
 //! a server's protocol node plus its resources.
 
+use super::loop_guard::LoopGuard;
 use super::site::Site;
 use crate::engine::{EventKey, RandomStream, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -23,7 +24,7 @@ use crate::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
     find_wrong_address,
 };
-use crate::systems::Rules;
+use crate::systems::{Rules, step_log};
 use crate::units::{Octets, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -33,8 +34,9 @@ pub(crate) struct StepState {
     choice_streams: Vec<RandomStream>,
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
-    /// Whether the protocol is a custom one, whose outputs may have wrong addresses.
-    checks_addresses: bool,
+    /// Whether the protocol is a custom one, whose steps are guarded and logged.
+    is_custom: bool,
+    loop_guard: LoopGuard,
     /// The actions being executed. Like `effects`, they form a stack.
     actions: Vec<DispatcherAction>,
     /// The effects being applied. They form a stack, because applying one effect can trigger a
@@ -57,7 +59,8 @@ impl StepState {
         Self {
             choice_streams,
             recorded_choices: record_choices.then(Vec::new),
-            checks_addresses: matches!(rules, Rules::Registered(_)),
+            is_custom: rules.is_custom(),
+            loop_guard: LoopGuard::default(),
             actions,
             effects,
         }
@@ -155,10 +158,11 @@ impl Core<'_, '_> {
             _ => None,
         };
         let first_action = self.step_state.actions.len();
-        let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
-        self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
-        if self.step_state.checks_addresses {
-            self.check_addresses(first_action);
+        if self.step_state.is_custom {
+            self.step_custom_node(server, input);
+        } else {
+            let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
+            self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
         }
         if self.step_state.recorded_choices.is_some() || self.faults.has_crash_points() {
             self.execute_watched_step(server, input, first_action);
@@ -194,8 +198,23 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Panics if one of the actions from index `first` upwards has a wrong address.
+    /// Steps a node that may loop, or emit wrong addresses.
     #[inline(never)]
+    fn step_custom_node(&mut self, server: ServerId, input: &Input) {
+        let (now, first_action) = (self.context.now, self.step_state.actions.len());
+        let parts = self.context.scenario.servers.iter().map(|spec| 1 + u64::from(spec.lines));
+        self.step_state
+            .loop_guard
+            .count_step(now, || parts.sum::<u64>() + self.faxes.alive_count());
+        step_log::set_time(Some(now));
+        step_log::begin_step(server, input);
+        let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
+        self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
+        step_log::end_step(self.servers.node(server));
+        self.check_addresses(first_action);
+    }
+
+    /// Panics if one of the actions from index `first` upwards has a wrong address.
     fn check_addresses(&self, first: usize) {
         let addresses_of = |id: JobId| {
             if self.faxes.is_alive(id) {

@@ -14,6 +14,7 @@ pub(crate) mod events;
 pub(crate) mod handover;
 mod imaging;
 mod line_queues;
+mod loop_guard;
 pub(crate) mod pages;
 mod readiness;
 pub(crate) mod shared_images;

@@ -70,10 +70,6 @@ impl<'s> RecordedReplay<'s> {
         Self { scenario, entries, violation }
     }
 
-    pub(crate) fn without_violation(self) -> Self {
-        Self { violation: None, ..self }
-    }
-
     /// Returns the closing sentence that reports the violation, if any.
     fn violation_sentence(&self) -> Option<StoryLine<'_>> {
         self.violation

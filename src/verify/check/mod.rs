@@ -2,7 +2,8 @@
 //! interleavings of message deliveries, timers, faults and message losses, and all random choices.
 //! The search is breadth first, so it finds the shortest counterexample to each invariant.
 //!
-//! `system` defines the transitions, `search` explores them, `visited` and `graph` store the
+//! `system` defines the transitions, `space` bounds them,
+//! `search` explores them, `visited` and `graph` store the
 //! states, and `coverage` records which kinds of messages, timers and faults occurred.
 
 mod coverage;
@@ -10,6 +11,7 @@ mod coverage;
 mod custom_value_tests;
 mod graph;
 mod search;
+mod space;
 mod system;
 mod visited;
 
@@ -18,10 +20,12 @@ use std::num::NonZeroUsize;
 
 pub use coverage::ActionCoverage;
 use search::Search;
+pub(crate) use space::SearchSpace;
 pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
-use super::invariants::{EVERY_JOB_COMPLETES, Violation};
+use super::invariants::{EVERY_JOB_COMPLETES, NO_CRASH, Violation};
 use super::log::{self, LogStart};
+use super::own_marks::OwnMarks;
 use super::replay::{Replayer, ViolationPoint};
 use super::world::Setting;
 use crate::ordering::StableSort as _;
@@ -165,30 +169,38 @@ pub fn check_with(
     limits: &Limits,
     should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    if !system.uses_symmetry(extra) {
-        return search(system, extra, limits, should_continue);
+    explore(&SearchSpace::new(*system, extra), limits, should_continue).0
+}
+
+/// Like [`check`], and returns the marks that a custom protocol has reached.
+pub(crate) fn explore(
+    space: &SearchSpace,
+    limits: &Limits,
+    should_continue: &mut dyn FnMut(Progress) -> bool,
+) -> (Report, OwnMarks) {
+    if !space.uses_symmetry() {
+        return search(space, limits, should_continue);
     }
     let mut until_violation =
         |progress: Progress| progress.broken == 0 && should_continue(progress);
-    let report = search(system, extra, limits, &mut until_violation);
+    let (report, marks) = search(space, limits, &mut until_violation);
     if report.broken.is_empty() {
-        return report;
+        return (report, marks);
     }
     // Symmetry reduction swaps server IDs, but a counterexample must use the real ones. So repeat
     // the search without that reduction. This search may visit twice as many states, so double the
     // limit.
-    let reductions = Reductions { exchange: false, ..system.reductions };
+    let reductions = Reductions { exchange: false, ..space.system.reductions };
     let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
-    search(&System { reductions, ..*system }, extra, &limits, should_continue)
+    search(&space.with_reductions(reductions), &limits, should_continue)
 }
 
 fn search(
-    system: &System,
-    extra: ExtraFaults,
+    space: &SearchSpace,
     limits: &Limits,
     should_continue: &mut dyn FnMut(Progress) -> bool,
-) -> Report {
-    let mut search = Search::new(system, extra);
+) -> (Report, OwnMarks) {
+    let mut search = Search::new(space);
     let mut violation_count = 0;
     search.run(limits.threads.get(), |explored| {
         let states = explored.graph.len() as u32;
@@ -199,7 +211,10 @@ fn search(
             let (transitions, depth) = (explored.transitions, explored.depth());
             Progress { states, transitions, depth, broken: violation_count }
         };
-        states < limits.states && (!should_report || should_continue(progress()))
+        // Each further exception would cost the start of a process.
+        let has_crashed =
+            explored.violations.iter().any(|(_, violation)| violation.law == NO_CRASH);
+        states < limits.states && !has_crashed && (!should_report || should_continue(progress()))
     });
     let is_exhausted = search.is_done();
     // Check liveness, which needs the complete graph.
@@ -211,7 +226,6 @@ fn search(
             .violations
             .push((state, Violation { law: EVERY_JOB_COMPLETES, what: description }));
     }
-    let settings = system.settings();
     let build_trace = |&(state, ref violation): &(u32, Violation)| {
         let (root, steps) = search.trace(state);
         // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
@@ -221,7 +235,7 @@ fn search(
         } else {
             state + 1
         };
-        let setting = settings[root].clone();
+        let setting = space.settings[root].clone();
         let mut trace =
             CounterexampleTrace { setting, steps, violation: violation.clone(), states };
         if violation.law == EVERY_JOB_COMPLETES
@@ -234,7 +248,7 @@ fn search(
     let mut counterexamples: Vec<CounterexampleTrace> =
         search.explored.violations.iter().map(build_trace).collect();
     counterexamples.stable_sort_by_key(|counterexample| counterexample.steps.len());
-    Report {
+    let report = Report {
         is_exhausted,
         states: search.explored.graph.len() as u32,
         transitions: search.explored.transitions,
@@ -243,5 +257,6 @@ fn search(
         octets: search.memory_usage(),
         reached: search.explored.coverage,
         broken: counterexamples,
-    }
+    };
+    (report, search.explored.own_marks)
 }

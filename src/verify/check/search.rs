@@ -10,11 +10,14 @@ use std::thread;
 
 use super::coverage::ActionCoverage;
 use super::graph::StateGraph;
-use super::system::{ExtraFaults, HashedState, Reductions, State, StateInterner, Step, System};
+use super::space::SearchSpace;
+use super::system::{HashedState, Reductions, State, StateInterner, Step, System};
 use super::visited::VisitedTable;
+use crate::systems::Rules;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::{self, Violation};
-use crate::verify::world::Action;
+use crate::verify::own_marks::OwnMarks;
+use crate::verify::world::{Action, Payload, World};
 
 /// The maximum number of states in a batch.
 const BATCH_SIZE: usize = 256;
@@ -24,8 +27,7 @@ const MAX_BATCHES_PER_THREAD: usize = 8;
 /// A breadth-first search over the states of a [`System`].
 #[derive(Debug)]
 pub(super) struct Search<'a> {
-    system: &'a System,
-    extra_faults: ExtraFaults,
+    space: &'a SearchSpace,
     /// Read by the workers while the merging thread inserts into it.
     visited: RwLock<VisitedTable>,
     pub(super) explored: ExploredSpace,
@@ -42,6 +44,7 @@ pub(super) struct ExploredSpace {
     pub(super) expanded: u32,
     pub(super) transitions: u64,
     pub(super) coverage: ActionCoverage,
+    pub(super) own_marks: OwnMarks,
     /// For each violated invariant, the index of the first state that violates it, and the
     /// violation.
     pub(super) violations: Vec<(u32, Violation)>,
@@ -91,13 +94,26 @@ struct Successors {
     transitions: Vec<Transition>,
     new_states: Vec<(HashedState, StateStatus)>,
     coverage: ActionCoverage,
+    /// The marks that the worker has seen so far, if this state has added one.
+    own_marks: Option<OwnMarks>,
+}
+
+/// Records the messages and situations of a custom protocol in a state that is being expanded.
+fn record_own_marks(marks: &mut OwnMarks, world: &World) {
+    let Rules::Registered(protocol) = world.rules() else { return };
+    marks.record_situations(*protocol, world.node_states());
+    for envelope in world.in_flight() {
+        if let Payload::Message(message) = &envelope.parcel {
+            marks.record_message(message);
+        }
+    }
 }
 
 impl<'a> Search<'a> {
     /// Creates a search in which the initial states have been discovered.
-    pub(super) fn new(system: &'a System, extra_faults: ExtraFaults) -> Self {
+    pub(super) fn new(space: &'a SearchSpace) -> Self {
         let (mut visited, mut explored) = (VisitedTable::new(), ExploredSpace::default());
-        for (root_index, root) in (0..).zip(system.roots_with(extra_faults)) {
+        for (root_index, root) in (0..).zip(space.roots()) {
             let root = HashedState::new(root);
             let fingerprint = root.fingerprint();
             if visited.get(fingerprint).is_none() {
@@ -110,7 +126,7 @@ impl<'a> Search<'a> {
                 explored.add_discovered(index, root, status);
             }
         }
-        Self { system, extra_faults, visited: RwLock::new(visited), explored }
+        Self { space, visited: RwLock::new(visited), explored }
     }
 
     /// Returns whether every discovered state has been expanded.
@@ -134,7 +150,7 @@ impl<'a> Search<'a> {
         if threads > 1 {
             return self.run_parallel(threads, &mut should_continue);
         }
-        let mut worker = Worker::new(self.system, &self.visited);
+        let mut worker = Worker::new(&self.space.system, &self.visited);
         while let Some(batch) = self.explored.next_batch() {
             if !self.explored.merge(worker.expand_batch(batch), &self.visited, &mut should_continue)
             {
@@ -148,8 +164,8 @@ impl<'a> Search<'a> {
         threads: usize,
         should_continue: &mut impl FnMut(&ExploredSpace) -> bool,
     ) {
-        let Self { system, visited, explored, .. } = self;
-        let (system, visited) = (*system, &*visited);
+        let Self { space, visited, explored } = self;
+        let (system, visited) = (&space.system, &*visited);
         let (batch_tx, batch_rx) = mpsc::channel();
         let (result_tx, result_rx) = mpsc::channel();
         let batch_rx = Mutex::new(batch_rx);
@@ -192,20 +208,19 @@ impl<'a> Search<'a> {
     /// path in parallel without that reduction.
     pub(super) fn trace(&self, state: u32) -> (usize, Vec<Step>) {
         let (root, step_indices) = self.explored.graph.path(state);
-        let real_system = System {
-            reductions: Reductions { rounds: false, ..self.system.reductions },
-            ..*self.system
-        };
-        let mut canonical = self.system.roots_with(self.extra_faults).swap_remove(root.into());
-        let mut real = real_system.roots_with(self.extra_faults).swap_remove(root.into());
+        let system = &self.space.system;
+        let real_space =
+            self.space.with_reductions(Reductions { rounds: false, ..system.reductions });
+        let mut canonical = self.space.roots().swap_remove(root.into());
+        let mut real = real_space.roots().swap_remove(root.into());
         let mut steps = Vec::with_capacity(step_indices.len());
         for step_index in step_indices {
             let mut successors = Vec::new();
-            self.system.steps(&canonical, |_, next| successors.push(next));
+            system.steps(&canonical, |_, next| successors.push(next));
             canonical = successors.swap_remove(step_index.into());
-            let is_equivalent = |next: &State| self.system.canonicalized(next.clone()) == canonical;
+            let is_equivalent = |next: &State| system.canonicalized(next.clone()) == canonical;
             let mut found = None;
-            real_system.steps(&real, |step, next| {
+            real_space.system.steps(&real, |step, next| {
                 if found.is_none() && is_equivalent(&next) {
                     found = Some((step, next));
                 }
@@ -285,13 +300,16 @@ impl ExploredSpace {
 
     fn merge_one(
         &mut self,
-        Successors { transitions, new_states, coverage }: Successors,
+        Successors { transitions, new_states, coverage, own_marks }: Successors,
         visited: &VisitedTable,
     ) {
         let parent = self.expanded;
         self.expanded += 1;
         self.graph.expand_next();
         self.coverage.merge(coverage);
+        if let Some(marks) = own_marks {
+            self.own_marks.include(&marks);
+        }
         self.transitions += transitions.len() as u64;
         let mut new_states = new_states.into_iter();
         for Transition { step, fingerprint, is_edge, is_new } in transitions {
@@ -334,13 +352,14 @@ struct Worker<'a> {
     actions: Vec<Action>,
     /// Fingerprints of the new states found in the current batch.
     new_in_batch: HashSet<u64>,
+    own_marks: OwnMarks,
 }
 
 impl<'a> Worker<'a> {
     fn new(system: &'a System, visited: &'a RwLock<VisitedTable>) -> Self {
         let (interner, actions, new_in_batch) =
             (StateInterner::default(), Vec::new(), HashSet::new());
-        Self { system, visited, interner, actions, new_in_batch }
+        Self { system, visited, interner, actions, new_in_batch, own_marks: OwnMarks::default() }
     }
 
     /// Returns the successors of each state in `batch`. The batch is dropped here rather than on
@@ -354,16 +373,20 @@ impl<'a> Worker<'a> {
     }
 
     fn expand(&mut self, mut parent: HashedState, visited: &VisitedTable) -> Successors {
-        let Self { system, interner, actions, new_in_batch, .. } = self;
+        let Self { system, interner, actions, new_in_batch, own_marks, .. } = self;
         // Intern the parent so that its successors share servers and jobs with this thread's
         // earlier states.
         interner.intern(&mut parent);
         let mut successors = Successors::default();
         let state = &parent.state;
-        let mut step_index = 0;
+        let (mut step_index, known_marks) = (0, own_marks.len());
+        record_own_marks(own_marks, &state.world);
         system.steps_with_buffer(state, actions, &mut |Step { crash, action, then, .. }, next| {
             for action in [crash, Some(action), then].into_iter().flatten() {
                 successors.coverage.record(&action, &state.world);
+            }
+            if let Action::Elapse(_, timer) = action {
+                own_marks.record_timer(timer);
             }
             let is_edge = (next.faults, next.losses) == (state.faults, state.losses);
             let mut next = parent.successor(next);
@@ -382,6 +405,7 @@ impl<'a> Worker<'a> {
             });
             step_index += 1;
         });
+        successors.own_marks = (own_marks.len() > known_marks).then(|| own_marks.clone());
         successors
     }
 }
@@ -390,8 +414,8 @@ impl<'a> Worker<'a> {
 mod tests {
     use super::*;
     use crate::protocol::{self, HardenedSettings};
-    use crate::systems::{Rules, SharedQueueSettings, wrap_as_registered};
-    use crate::verify::check::timeless;
+    use crate::systems::{SharedQueueSettings, wrap_as_registered};
+    use crate::verify::check::{ExtraFaults, timeless};
 
     /// A user-defined protocol has the same state space as the built-in protocol that it wraps.
     #[test]
@@ -405,7 +429,8 @@ mod tests {
                 let reductions = Reductions::ALL;
                 let system =
                     System { rules, servers, faxes, services, room, faults, losses, reductions };
-                let mut search = Search::new(&system, ExtraFaults::default());
+                let space = SearchSpace::new(system, ExtraFaults::default());
+                let mut search = Search::new(&space);
                 search.run(1, |_| true);
                 // The numbers of states, transitions and violations.
                 (
@@ -431,7 +456,8 @@ mod tests {
             let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
             let system =
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
-            let mut search = Search::new(&system, ExtraFaults::default());
+            let space = SearchSpace::new(system, ExtraFaults::default());
+            let mut search = Search::new(&space);
             search.run(1, |explored| explored.graph.len() < 60_000);
             for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {
                 let (_, steps) = search.trace(state);

@@ -265,49 +265,45 @@ impl System {
             room: self.room,
             attempts: 2,
             jobs: mix.iter().map(job_spec).collect(),
-            // The limits on lost and duplicated messages, crashes, permanent failures, and failures
-            // of other components and of disks.
-            budget: Budget {
-                losses: self.losses.into(),
-                doubles: self.losses.into(),
-                stops: self.faults.into(),
-                deaths: self.faults.into(),
-                failures: self.faults.into(),
-                storages: self.faults.into(),
-            },
+            budget: self.budget(),
+        }
+    }
+
+    /// Returns the limits on each kind of loss and fault.
+    pub(super) fn budget(&self) -> Budget {
+        let (faults, losses) = (self.faults.into(), self.losses.into());
+        Budget {
+            losses,
+            doubles: losses,
+            stops: faults,
+            deaths: faults,
+            failures: faults,
+            storages: faults,
         }
     }
 
     /// Returns the initial states, one for each of [`System::settings`].
     pub fn roots(&self) -> Vec<State> {
-        let initial_state = |setting: &Setting| {
-            let (faults, losses) = (self.faults, self.losses);
-            self.canonicalized(State { world: World::new(setting), faults, losses })
-        };
-        self.settings().iter().map(initial_state).collect()
+        self.settings().iter().map(|setting| self.initial_state(setting)).collect()
     }
 
-    /// Like [`System::roots`], with `extra_faults` enabled.
-    pub(super) fn roots_with(&self, extra_faults: ExtraFaults) -> Vec<State> {
-        let mut roots = self.roots();
-        for root in &mut roots {
-            if extra_faults.stops_within_steps {
-                root.world.enable_mid_step_crashes();
-            }
-            if extra_faults.pauses {
-                root.world.enable_pauses();
-            }
-        }
-        roots
+    pub(super) fn initial_state(&self, setting: &Setting) -> State {
+        let (faults, losses) = (self.faults, self.losses);
+        self.canonicalized(State { world: World::new(setting), faults, losses })
     }
 
-    /// Returns whether symmetry reduction applies to any initial state.
-    pub(super) fn uses_symmetry(&self, extra_faults: ExtraFaults) -> bool {
-        self.reductions.exchange
-            && self
-                .roots_with(extra_faults)
-                .iter()
-                .any(|root| root.world.with_servers_swapped().is_some())
+    /// Returns the bounds in words, such as "2 servers, 1 fax, 1 fault, 1 loss".
+    pub(crate) fn describe(&self) -> String {
+        let quantities = [
+            (self.servers, "server", "servers"),
+            (self.faxes, "fax", "faxes"),
+            (self.faults.into(), "fault", "faults"),
+            (self.losses.into(), "loss", "losses"),
+        ];
+        let phrases = quantities.map(|(count, singular, plural)| {
+            format!("{count} {}", if count == 1 { singular } else { plural })
+        });
+        phrases.join(", ")
     }
 
     /// Returns the canonical form of `state`, which all equivalent states share.

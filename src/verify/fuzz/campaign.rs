@@ -7,10 +7,11 @@ use super::coverage_points::CoverageCounts;
 use super::generator;
 use super::plan::BaseNetwork;
 use super::shrink::Counterexample;
-use super::trial::{self, TrialResult};
+use super::trial::{self, MarkedTrial};
 use crate::experiment::in_order;
 use crate::scenario::ScenarioError;
-use crate::verify::invariants::Violation;
+use crate::verify::invariants::{NO_CRASH, Violation};
+use crate::verify::own_marks::OwnMarks;
 
 #[doc(hidden)]
 #[deprecated]
@@ -78,40 +79,52 @@ pub fn run(
     config: CampaignConfig,
     should_continue: &mut dyn FnMut(&CampaignResult) -> bool,
 ) -> Result<CampaignResult, ScenarioError> {
+    run_marked(network, config, should_continue).map(|(results, _)| results)
+}
+
+/// Like [`run`], and returns the marks that a custom protocol has reached.
+///
+/// The crash of another program ends the campaign, because each one costs the start of a process.
+pub(crate) fn run_marked(
+    network: &BaseNetwork,
+    config: CampaignConfig,
+    should_continue: &mut dyn FnMut(&CampaignResult) -> bool,
+) -> Result<(CampaignResult, OwnMarks), ScenarioError> {
     let CampaignConfig { seed, runs, threads, only_first } = config;
-    let mut results = CampaignResult::default();
-    while results.runs < runs
-        && should_continue(&results)
-        && (!only_first || results.broken.is_empty())
-    {
+    let is_program = network.scenario.policy().program().is_some();
+    let (mut results, mut own_marks) = (CampaignResult::default(), OwnMarks::default());
+    while results.runs < runs && should_continue(&results) {
         let first_seed = seed + results.runs;
         let mut count =
             (runs - results.runs).min((RUNS_PER_THREAD_PER_BATCH * threads.get()) as u64);
-        if only_first {
+        if only_first || is_program {
             // If most runs fail, a whole batch is wasted, and a run that never settles is slow.
             count = count.min(results.runs + 1);
         }
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
         let batch = in_order::map(&seeds, threads, |&seed| run_and_verify(network, seed));
         for (seed, run_result) in seeds.into_iter().zip(batch) {
-            let (trial_result, repeated) = run_result?;
+            let (trial, repeated) = run_result?;
             results.runs += 1;
             results.twice += u64::from(repeated);
-            results.marks.add_run(&trial_result.marks);
-            if let Some(violation) = trial_result.broken {
+            results.marks.add_run(&trial.result.marks);
+            own_marks.add(&trial.own_marks);
+            if let Some(violation) = trial.result.broken {
+                let is_last = only_first || is_program && violation.law == NO_CRASH;
                 results.broken.push((seed, violation));
-                if only_first {
-                    break;
+                if is_last {
+                    return Ok((results, own_marks));
                 }
             }
         }
     }
-    Ok(results)
+    Ok((results, own_marks))
 }
 
 /// Runs the plan for `seed`. Also returns whether the run was repeated to check determinism.
-fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(TrialResult, bool), ScenarioError> {
-    let mut trial_result = run_seed(network, seed)?.trial;
+fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(MarkedTrial, bool), ScenarioError> {
+    let mut trial = trial::run_marked(&network.apply_plan(&generator::plan(network, seed))?);
+    let trial_result = &mut trial.result;
     let should_repeat = trial_result.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
     if should_repeat {
         let rerun = run_seed(network, seed)?.trial;
@@ -123,7 +136,7 @@ fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(TrialResult, bool
             trial_result.broken = Some(Violation { law: DETERMINISM, what: description });
         }
     }
-    Ok((trial_result, should_repeat))
+    Ok((trial, should_repeat))
 }
 
 /// Generates and runs the plan for `seed`. The returned [`Counterexample`] holds the plan and its

@@ -7,7 +7,8 @@
 //! - `trial` runs one plan; `invariants`, `observer` and `monitor` check the run.
 //! - `coverage_points` records which behaviours a run exercised.
 //! - `campaign` runs many plans.
-//! - `shrink` minimizes a plan that violates an invariant.
+//! - `shrink` minimizes a plan that violates an invariant, and `saved_run` reads it back.
+//! - `scenario_trial` checks a run that is not generated.
 
 pub mod campaign;
 pub mod coverage_points;
@@ -20,6 +21,8 @@ mod observer;
 pub mod plan;
 mod random;
 mod redundancy;
+pub(crate) mod saved_run;
+pub(crate) mod scenario_trial;
 pub mod shrink;
 mod situations;
 #[cfg(test)]

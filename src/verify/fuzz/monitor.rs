@@ -20,6 +20,7 @@ use crate::units::{Span, Time};
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::invariants::to_result;
 use crate::verify::invariants::{NO_JOB_LOST, Violation};
+use crate::verify::own_marks::OwnMarks;
 
 const DRAINS_END: &str = "every drain comes to an end";
 const RESTORES_COPIES: &str = "lost copies are restored";
@@ -42,6 +43,8 @@ const DRAIN_GRACE: Span = Span::from_secs(150 * 60);
 #[derive(Debug, Default)]
 pub(super) struct LivenessMonitor {
     pub(super) coverage: CoverageCounts,
+    /// The situations that a custom protocol has reached.
+    pub(super) own_marks: OwnMarks,
     pub(super) next_sample_at: Time,
     pub(super) exemptions: ExemptionUses,
     /// When each exempt wait began: for a resource, and for a new copy.
@@ -77,7 +80,14 @@ fn track_conditions<K: Ord + Copy>(
 impl LivenessMonitor {
     /// Checks the conditions that must be followed from event to event.
     pub(super) fn after_event(&mut self, run: &ObservedRun<'_>) -> Result<(), Violation> {
+        self.record_situations(run);
         to_result(NO_IDLE_LINE, self.shared_queue.find_idle_line(run))
+    }
+
+    pub(super) fn record_situations(&mut self, run: &ObservedRun<'_>) {
+        if let Some(protocol) = run.observer().custom_protocol {
+            self.own_marks.record_situations(protocol, run.node_states());
+        }
     }
 
     /// Takes the next sample. All events up to its time must have been handled.

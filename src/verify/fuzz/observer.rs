@@ -13,6 +13,7 @@ use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, 
 use crate::systems::{RegisteredProtocol, Rules};
 use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
+use crate::verify::own_marks::OwnMarks;
 
 /// A simulation observed for invariant checking.
 pub type ObservedRun<'s> = Simulation<'s, InvariantObserver>;
@@ -76,6 +77,8 @@ pub struct InvariantObserver {
     pub(super) heartbeat_interval: Span,
     /// The protocol, if it is not built in and so may have invariants of its own.
     pub(super) custom_protocol: Option<RegisteredProtocol>,
+    /// Its messages and timers.
+    pub(super) own_marks: OwnMarks,
 }
 
 // Released versions have these auto traits. `custom_protocol` hides them, but is never mutated.
@@ -125,6 +128,7 @@ impl InvariantObserver {
             is_pool: assumptions.one_dispatcher,
             has_queue: assumptions.has_queue,
             heartbeat_interval: assumptions.heartbeat.map_or(Span::ZERO, |(interval, _)| interval),
+            own_marks: OwnMarks::default(),
             custom_protocol: match rules {
                 Some(Rules::Registered(protocol)) => Some(protocol),
                 _ => None,
@@ -195,6 +199,10 @@ impl InvariantObserver {
         }
     }
 
+    pub(super) fn is_all_repaired(&self) -> bool {
+        self.down_since.is_empty()
+    }
+
     /// Returns the coverage points that the run has hit.
     pub const fn marks(&self) -> CoverageCounts {
         self.coverage.counts
@@ -230,6 +238,12 @@ impl Observer for InvariantObserver {
                     self.dialled_or_handed_over
                         .extend(matches!(departure.from, Node::Server(_)).then_some(job));
                 }
+            }
+            TraceEvent::Departure(departure) if self.custom_protocol.is_some() => {
+                self.own_marks.record_message(&departure.message);
+            }
+            TraceEvent::Elapsed { timer, .. } if self.custom_protocol.is_some() => {
+                self.own_marks.record_timer(*timer);
             }
             // Count the job as handed over already: its document may queue behind a failed bridge
             // and never produce a `Departure` event.

@@ -1,18 +1,19 @@
 //! Runs one trial: a simulation of one fuzzing plan. The invariants are checked after every event,
 //! and the run must become quiescent once all faults have ended.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use super::coverage_points::CoverageCounts;
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
 use super::observer::InvariantObserver;
 use super::plan::{BaseNetwork, FuzzPlan};
 use crate::engine::Digest;
+use crate::protocol::PropertyKind;
 use crate::scenario::{Arrivals, FaultSchedule, Scenario, ScenarioError, Traffic};
 use crate::simulation::Simulation;
+use crate::systems::crash;
 use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
+use crate::verify::own_marks::OwnMarks;
 
 #[doc(hidden)]
 #[deprecated]
@@ -21,6 +22,10 @@ pub use crate::compat::verify_fuzz_trial::*;
 /// A run in which no job settles for this long is stuck. This is longer than any timeout in a
 /// network.
 pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
+
+/// How long a protocol's timers keep running after the last fax, before its conditions for the end are
+/// checked. One that holds at first might not last.
+const SETTLING_TIME: Span = Span::from_secs(3_600);
 
 /// The result of one checked run.
 #[derive(Clone, Debug, Default)]
@@ -42,6 +47,13 @@ pub struct TrialResult {
     pub disturbed: Vec<u32>,
 }
 
+/// A trial with the marks that a custom protocol has reached.
+#[derive(Default)]
+pub(crate) struct MarkedTrial {
+    pub(crate) result: TrialResult,
+    pub(crate) own_marks: OwnMarks,
+}
+
 /// Runs `plan` on `network`. Fails if the plan does not produce a valid scenario.
 pub fn run(network: &BaseNetwork, plan: &FuzzPlan) -> Result<TrialResult, ScenarioError> {
     Ok(run_scenario(&network.apply_plan(plan)?))
@@ -49,6 +61,10 @@ pub fn run(network: &BaseNetwork, plan: &FuzzPlan) -> Result<TrialResult, Scenar
 
 /// Like [`run`], but takes a scenario. A panic counts as a violation.
 pub fn run_scenario(scenario: &Scenario) -> TrialResult {
+    run_marked(scenario).result
+}
+
+pub(super) fn run_marked(scenario: &Scenario) -> MarkedTrial {
     run_checked(scenario, run_to_quiescence)
 }
 
@@ -69,20 +85,23 @@ pub fn run_full_length(scenario: &Scenario) -> TrialResult {
                 .any(|it| it.active && matches!(it.when, FaultSchedule::Random { .. }));
         if all_finite { run_to_quiescence(run, monitor, scenario) } else { Ok(()) }
     })
+    .result
 }
 
 /// Creates a simulation of `scenario`, lets `drive` run it, and collects the result. A panic counts
 /// as a violation.
-fn run_checked(
+pub(super) fn run_checked(
     scenario: &Scenario,
     drive: impl FnOnce(&mut ObservedRun<'_>, &mut LivenessMonitor, &Scenario) -> Result<(), Violation>,
-) -> TrialResult {
-    let mut simulation = match catch_panic(|| {
-        Simulation::new(scenario, InvariantObserver::new(scenario))
-    }) {
-        Ok(simulation) => simulation,
-        Err(violation) => return TrialResult { broken: Some(violation), ..TrialResult::default() },
-    };
+) -> MarkedTrial {
+    let mut simulation =
+        match catch_panic(|| Simulation::new(scenario, InvariantObserver::new(scenario))) {
+            Ok(simulation) => simulation,
+            Err(violation) => {
+                let result = TrialResult { broken: Some(violation), ..TrialResult::default() };
+                return MarkedTrial { result, ..MarkedTrial::default() };
+            }
+        };
     let mut monitor = LivenessMonitor::default();
     let violation = catch_panic(|| drive(&mut simulation, &mut monitor, scenario))
         .and_then(|result| result)
@@ -92,23 +111,39 @@ fn run_checked(
     coverage.add_run(&monitor.coverage);
     monitor.exemptions.merge(simulation.observer().ledger.exemptions());
     coverage.exemptions = monitor.exemptions.counts();
-    TrialResult {
+    monitor.own_marks.include(&simulation.observer().own_marks);
+    let result = TrialResult {
         marks: coverage,
         broken: violation,
         end: simulation.now(),
         events: simulation.events(),
         digest: *simulation.digest(),
         disturbed: simulation.disturbed().to_vec(),
-    }
+    };
+    MarkedTrial { result, own_marks: monitor.own_marks }
 }
 
 /// Calls `operation` and converts a panic into a violation.
 fn catch_panic<T>(operation: impl FnOnce() -> T) -> Result<T, Violation> {
-    catch_unwind(AssertUnwindSafe(operation)).map_err(|panic| {
-        let text = panic.downcast_ref::<String>().cloned();
-        let text = text.or_else(|| panic.downcast_ref::<&str>().map(|text| (*text).to_owned()));
-        Violation { law: "nothing panics", what: text.unwrap_or_default() }
-    })
+    crash::catch(operation).map_err(|crash| Violation::of_crash(&crash))
+}
+
+/// Decides when a run whose faults have ended is over.
+#[derive(Default)]
+pub(super) struct Settling {
+    quiescent_since: Option<Time>,
+}
+
+impl Settling {
+    pub(super) fn is_complete(&mut self, run: &ObservedRun<'_>) -> bool {
+        if !invariants::is_quiescent(run) {
+            return false;
+        }
+        let since = *self.quiescent_since.get_or_insert(run.now());
+        !invariants::declares(run, PropertyKind::Eventually)
+            || run.now() >= since + SETTLING_TIME
+                && invariants::check_own(run, PropertyKind::Eventually).is_ok()
+    }
 }
 
 /// Takes any monitor samples that are due, handles the next event up to `end`, and checks the
@@ -148,11 +183,11 @@ fn run_to_quiescence(
 ) -> Result<(), Violation> {
     let last_action_at = last_action_time(scenario);
     let mut end = last_action_at.max(Time::ZERO + scenario.length.saturating_sub(STALL_TIMEOUT));
-    let mut previously_unsettled = None;
+    let (mut previously_unsettled, mut settling) = (None, Settling::default());
     loop {
         while advance(run, monitor, end)? {
             run.audit();
-            if run.now() > last_action_at && invariants::is_quiescent(run) {
+            if run.now() > last_action_at && settling.is_complete(run) {
                 invariants::check_quiescent_with(run, &mut monitor.exemptions)?;
                 return monitor.check_restored_jobs_survive(run);
             }

@@ -1,4 +1,5 @@
-//! The golden file format: writes version 2 and reads both versions.
+//! The golden file format: reads all versions. It writes version 2, or for a custom protocol version 3,
+//! which differs only in giving its messages their whole names.
 
 use std::fmt::Write as _;
 use std::io::Read as _;
@@ -8,7 +9,7 @@ use base64::prelude::BASE64_STANDARD;
 use flate2::read::ZlibDecoder;
 use serde::Deserialize;
 
-use super::transcript::{RecordedRun, Transcript};
+use super::transcript::{MessageNaming, RecordedRun, Transcript};
 use super::{DIGEST_LEVELS, GoldenRecord, header_comment};
 use crate::engine::{Digest, DigestLevel};
 
@@ -22,6 +23,7 @@ const PACKED_WIDTH: usize = 100;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StoredRecord {
     Version1(GoldenRecord),
+    /// Also holds version 3.
     Version2(Transcript),
 }
 
@@ -63,7 +65,8 @@ impl StoredRecord {
             toml::from_str(text).map_err(|error| error.message().to_owned())?;
         match header.version {
             None => GoldenRecord::parse(text).map(Self::Version1),
-            Some(2) => Transcript::parse(text).map(Self::Version2),
+            Some(2) => Transcript::parse(text, MessageNaming::Letters).map(Self::Version2),
+            Some(3) => Transcript::parse(text, MessageNaming::Names).map(Self::Version2),
             Some(other) => Err(format!("this faxsim cannot read records of version {other}")),
         }
     }
@@ -94,7 +97,7 @@ impl StoredRecord {
 impl Transcript {
     /// Formats this transcript as the golden file for the scenario `name`.
     pub(crate) fn to_text(&self, name: &str) -> String {
-        let mut text = header_comment(name) + "version = 2\n";
+        let mut text = format!("{}version = {}\n", header_comment(name), self.naming as u32);
         writeln!(text, "revision = {}", self.revision).expect("writing to a String cannot fail");
         // Only the first two levels, `outcome` and `messages`, are independent of engine internals.
         for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.digests.level_digests).take(2) {
@@ -126,7 +129,7 @@ impl Transcript {
         Self { revision: self.revision, ..current.clone() }.to_text(name) == self.to_text(name)
     }
 
-    fn parse(text: &str) -> Result<Self, String> {
+    fn parse(text: &str, naming: MessageNaming) -> Result<Self, String> {
         let file: FileV2 = toml::from_str(text).map_err(|error| error.message().to_owned())?;
         let stored_lines = match (file.text, file.packed) {
             (Some(plain), None) => plain,
@@ -149,6 +152,7 @@ impl Transcript {
             Ok((name.to_owned(), value.to_owned()))
         };
         Ok(Self {
+            naming,
             // Files from model revision 2 have no `revision` key.
             revision: file.revision.unwrap_or(2),
             digests: GoldenRecord::from_fields(digests, file.lines, every, &checkpoints)?,

@@ -31,9 +31,17 @@ const SIGNIFICANT_DIGITS: usize = 6;
 /// faxes spend their time. From this revision on, they attribute that time to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
 
-/// The contents of a version 2 golden record.
+/// How a record writes a protocol's own messages. The value is the version of its file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MessageNaming {
+    Letters = 2,
+    Names = 3,
+}
+
+/// The contents of a golden record of version 2 or 3.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Transcript {
+    pub(crate) naming: MessageNaming,
     /// The model revision that produced the run.
     pub(super) revision: u32,
     /// Digests and checkpoints over all lines, counting each line as one event.
@@ -114,6 +122,7 @@ fn format_metric(MetricValue { name, unit, value }: MetricValue) -> Option<(Stri
 /// Observes a run and records its transcript.
 pub(crate) struct TranscriptRecorder<'s> {
     scenario: &'s Scenario,
+    naming: MessageNaming,
     digest: Digest,
     checkpoints: Checkpoints,
     line_count: u64,
@@ -130,17 +139,18 @@ pub(crate) struct RecordedRun {
 }
 
 impl<'s> TranscriptRecorder<'s> {
-    pub(crate) fn new(scenario: &'s Scenario) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario, naming: MessageNaming) -> Self {
         let (digest, checkpoints) = (Digest::default(), Checkpoints::default());
-        Self { scenario, digest, checkpoints, line_count: 0, lines: Vec::new() }
+        Self { scenario, naming, digest, checkpoints, line_count: 0, lines: Vec::new() }
     }
 
     /// Completes the transcript with the metrics in `results`.
     pub(crate) fn finish(self, results: &Results) -> RecordedRun {
-        let Self { digest, checkpoints, line_count, lines, .. } = self;
+        let Self { naming, digest, checkpoints, line_count, lines, .. } = self;
         // The event count depends on engine internals.
         let metrics = results.values().into_iter().filter(|value| value.name != "events");
         let transcript = Transcript {
+            naming,
             revision: REVISION,
             digests: GoldenRecord::new(&digest, line_count, &checkpoints),
             lines,
@@ -175,7 +185,12 @@ impl Observer for TranscriptRecorder<'_> {
     fn see(&mut self, at: Time, event: &TraceEvent) {
         match event {
             TraceEvent::Departure(departure) => {
-                let message_line = letters::format_line(self.scenario, departure);
+                let message_line = match (self.naming, departure.message.custom_name()) {
+                    (MessageNaming::Names, Some(name)) => {
+                        letters::format_named_line(self.scenario, departure, &name)
+                    }
+                    _ => letters::format_line(self.scenario, departure),
+                };
                 match departure.message.job() {
                     Some(job) => {
                         self.add_line(

@@ -14,7 +14,8 @@ mod waits;
 use std::fmt;
 
 use super::world::World;
-use crate::protocol::NodeState;
+use crate::protocol::PropertyKind;
+use crate::systems::crash::Crash;
 use crate::systems::{BrokenInvariant, Rules};
 use crate::verify::exemptions::ExemptionUses;
 
@@ -40,6 +41,10 @@ impl fmt::Display for Violation {
 }
 
 impl Violation {
+    pub(crate) fn of_crash(Crash(message): &Crash) -> Self {
+        Self { law: NO_CRASH, what: message.to_string() }
+    }
+
     /// Converts the violation of one of a protocol's own invariants.
     pub(super) fn of_protocol(BrokenInvariant { name, description }: BrokenInvariant) -> Self {
         Self { law: name, what: description }
@@ -61,6 +66,9 @@ pub const REQUESTS_ARE_VALID: &str = "servers ask only for what can be";
 pub const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
 /// Once every job is settled, no server holds any document or reservation.
 pub const NO_RESOURCE_LEAKED: &str = "nothing is left behind";
+
+/// No step ends in a panic or an exception, and time does not stand still.
+pub(crate) const NO_CRASH: &str = "nothing panics";
 
 /// No fax is dialled before its `send-at` time, or outside its permitted `hours`.
 pub(crate) const SEND_WINDOW_RESPECTED: &str = "no call is made outside the send window";
@@ -85,6 +93,9 @@ pub fn check_safety(world: &World) -> Result<(), Violation> {
 
 /// Like [`check_safety`], and adds the exemptions that the state needs to `uses`.
 pub(super) fn check_safety_with(world: &World, uses: &mut ExemptionUses) -> Result<(), Violation> {
+    if let Some(crash) = world.failed_step() {
+        return Err(Violation::of_crash(crash));
+    }
     uses.merge(world.calls().exemptions());
     to_result(NO_JOB_LOST, durability::find_violation(world, uses))?;
     to_result(REPORTED_ONCE, reported_once::find_violation(world, uses))?;
@@ -95,10 +106,12 @@ pub(super) fn check_safety_with(world: &World, uses: &mut ExemptionUses) -> Resu
     to_result(DIAL_LIMIT_RESPECTED, calls::find_excess_call(world))?;
     to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(world, uses))?;
     world.calls().check()?;
+    check_own(world, PropertyKind::Always)
+}
+
+fn check_own(world: &World, kind: PropertyKind) -> Result<(), Violation> {
     let Rules::Registered(protocol) = world.rules() else { return Ok(()) };
-    let sites = world.sites().iter().enumerate();
-    let nodes = sites.map(|(id, site)| NodeState::new(id.into(), site.logic(), site.is_up()));
-    protocol.check_invariants(nodes).map_err(Violation::of_protocol)
+    protocol.check_invariants(kind, world.node_states()).map_err(Violation::of_protocol)
 }
 
 /// Checks that draining servers have no jobs of their own. Call this once everything else is idle.
@@ -117,5 +130,6 @@ pub(super) fn check_quiescent_with(
     uses: &mut ExemptionUses,
 ) -> Result<(), Violation> {
     to_result(EVERY_JOB_COMPLETES, quiescence::find_unsettled_job(world, uses))?;
-    to_result(NO_RESOURCE_LEAKED, quiescence::find_leak(world, uses))
+    to_result(NO_RESOURCE_LEAKED, quiescence::find_leak(world, uses))?;
+    check_own(world, PropertyKind::Eventually)
 }

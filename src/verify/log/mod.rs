@@ -107,6 +107,14 @@ impl fmt::Display for LogStart {
     }
 }
 
+/// Parses a log into its initial state and its actions.
+pub(crate) fn parse(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioError> {
+    let start = LogStart::read(log)?;
+    let lines = log.lines().iter().map(|line| ActionLine::read(log, line, &start.setting));
+    let lines = lines.collect::<Result<_, _>>()?;
+    Ok((start, lines))
+}
+
 /// Formats a complete log: the header for `start`, then one line per action.
 pub fn format_log(start: &LogStart, actions: impl IntoIterator<Item = ChosenAction>) -> String {
     let mut replayer = Replayer::new(start);

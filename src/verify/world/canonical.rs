@@ -89,6 +89,7 @@ impl World {
         self.in_flight.hash(hasher);
         self.transfers.hash(hasher);
         self.invalid_request.hash(hasher);
+        self.failed_step.hash(hasher);
         self.paused.hash(hasher);
         self.dials.hash(hasher);
         self.calls.hash(hasher);

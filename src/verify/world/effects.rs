@@ -83,11 +83,12 @@ impl World {
                 self.send_message(Envelope { from: Node::Server(server), to, parcel: payload });
             }
             StationEffect::Abort { job, to } => {
-                self.abort_transfers(|key, _| key.from == server && key.to == to && key.job == job);
-                // If the receiver has crashed, the transfer is marked broken, and `abort_transfers`
-                // has skipped it. The sender is aborting it before learning of the crash, so remove
-                // the broken transfer too.
-                self.transfers.retain(|t| (t.tie.from, t.tie.to, t.tie.job) != (server, to, job));
+                // The sender is told of the end even if the receiver has crashed in the meantime.
+                let is_aborted =
+                    |key: &TransferKey| (key.from, key.to, key.job) == (server, to, job);
+                while let Some(key) = self.transfers.iter().map(|t| t.tie).find(is_aborted) {
+                    self.end_transfer(key, false);
+                }
                 self.notify_handover_aborted(server, job);
             }
             StationEffect::Accept(job) => self.accept(server, job),

@@ -54,9 +54,12 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::protocol::{Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, Output};
+use crate::protocol::{
+    Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, NodeState, Output,
+};
 use crate::station::Event;
-use crate::systems::Rules;
+use crate::systems::crash::{self, Crash};
+use crate::systems::{DynNode, Rules, step_log};
 use crate::units::Octets;
 use crate::verify::ledger::CallLedger;
 
@@ -92,6 +95,8 @@ pub struct World {
     budget: Budget,
     /// Describes an impossible request that a server made to its driver (here, the world), if any.
     invalid_request: Option<&'static str>,
+    /// The panic or exception with which a node has failed in a step, if any.
+    failed_step: Option<Arc<Crash>>,
     /// The server that crashes during the next action, and at which point. Always `None` in the
     /// states that the model checker stores.
     pending_crash: Option<(ServerId, CrashPoint)>,
@@ -158,6 +163,7 @@ impl World {
             transfers: Vec::new(),
             budget: setting.budget,
             invalid_request: None,
+            failed_step: None,
             pending_crash: None,
             allows_mid_step_crashes: false,
             allows_pauses: false,
@@ -285,6 +291,16 @@ impl World {
         self.invalid_request
     }
 
+    pub(in crate::verify) fn failed_step(&self) -> Option<&Crash> {
+        self.failed_step.as_deref()
+    }
+
+    /// Returns the nodes as a protocol's own invariants see them.
+    pub(in crate::verify) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
+        let sites = self.sites.iter().enumerate();
+        sites.map(|(id, site)| NodeState::new(id.into(), site.logic(), site.is_up()))
+    }
+
     /// Returns a call that violated the send time or the dial limit, if any.
     pub(in crate::verify) const fn dial_violation(&self) -> Option<DialViolation> {
         self.dials.violation
@@ -370,9 +386,11 @@ impl World {
             {
                 self.calls.on_confirmation(job);
             }
-            self.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
-            if matches!(self.rules, Rules::Registered(_)) {
-                self.drop_misaddressed(&mut outputs);
+            if let Err(crash) =
+                crash::catch(|| self.step_node(server, &input, &mut outputs, choose))
+            {
+                self.failed_step = Some(Arc::new(crash));
+                return self.pending_inputs.clear();
             }
             let crashes = self.truncate_outputs_for_crash(server, &mut outputs);
             observer(server, &input, &outputs);
@@ -383,8 +401,25 @@ impl World {
                 self.trigger_pending_crash();
             }
         }
-        self.invalid_request = Some("an action never terminates");
+        self.invalid_request =
+            Some("the protocol is in a loop: its steps cause each other without any time passing");
         self.pending_inputs.clear();
+    }
+
+    fn step_node(
+        &mut self,
+        server: ServerId,
+        input: &Input,
+        outputs: &mut SmallVec<[Output; 8]>,
+        choose: &mut dyn FnMut(u32) -> u32,
+    ) {
+        if !self.rules.is_custom() {
+            return self.dispatch_event_with(server, Event::Input(input), outputs, choose);
+        }
+        step_log::begin_step(server, input);
+        self.dispatch_event_with(server, Event::Input(input), outputs, choose);
+        step_log::end_step(self.site(server).logic());
+        self.drop_misaddressed(outputs);
     }
 
     /// Resets each job's count of lost copies once the job is fully replicated again. This requires

@@ -27,7 +27,7 @@ use smallvec::SmallVec;
 use super::{Envelope, Payload, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverId, HandoverSide, Input, Message, Node, Output};
-use crate::systems::DynNode;
+use crate::systems::{DynNode, crash};
 
 impl World {
     /// Removes all no-op messages from the network. They have no effect whenever they arrive, so
@@ -52,8 +52,9 @@ impl World {
             _ => false,
         };
         self.site(to).logic().stays_idle(from, &message, is_handover_in_flight) && {
-            let (node_after, outputs) = self.preview_delivery(to, from, message);
-            outputs.is_empty() && node_after == *self.site(to).logic()
+            let preview = crash::catch(|| self.preview_delivery(to, from, message));
+            preview
+                .is_ok_and(|(node, outputs)| outputs.is_empty() && node == *self.site(to).logic())
         }
     }
 

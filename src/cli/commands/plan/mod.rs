@@ -116,6 +116,9 @@ impl Plan {
         check_replications(self.replications.unwrap_or(0).into())?;
         let overrides = Overrides { seed: None, set: self.set.clone() };
         let loaded = load(&self.file, &overrides)?;
+        if let Some(program) = loaded.scenario.policy().program() {
+            program.mark_as_used();
+        }
         self.requirements().targets(&loaded)?;
         let parse_axis = |choose: &String| {
             Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))

@@ -45,7 +45,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let mut journals = JournalChecker::read(&scenario, folder)?;
     // Simulate twice: first to check the invariants and find the end time, then to compare each
     // step with the journals.
-    let checked_run = runner::with_silent_panics(|| trial::run_full_length(&scenario));
+    let checked_run = trial::run_full_length(&scenario);
     if runner::is_interrupted() {
         return Err(Failure::interrupted());
     }
@@ -93,7 +93,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             trace::animate(&ScenarioRun::new(&scenario, &ConsoleDriver), replay.job.map(JobId))?;
         }
         Some(ReplayFormat::Trace(format)) => {
-            replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format)?;
+            let steps = replay.start_step_log(&scenario.policy())?;
+            replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format, steps)?;
         }
     }
     if let Some((_, description)) = divergence.filter(|_| !is_outdated) {

@@ -18,15 +18,17 @@ use crate::cli::output::screen;
 use crate::ids::JobId;
 use crate::record::revision::REVISION;
 use crate::report::invariants;
-use crate::scenario::{ActionLog, LogLine, Scenario, ScenarioError};
+use crate::scenario::{ActionLog, LogLine, Scenario};
+use crate::systems::Rules;
+use crate::systems::step_log::{Detail, StepLog};
+use crate::trace::TraceSource;
 use crate::trace::replay::recorder::ReplayRecorder;
 use crate::trace::replay::source::{self, RecordedReplay};
-use crate::trace::{TraceSource, chart_image, story};
 use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::invariants::Violation;
 use crate::verify::log::{self, ActionLine, LogStart};
 use crate::verify::replay::replay_and_count;
-use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint, replay};
+use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint};
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --format story
@@ -56,6 +58,10 @@ pub(in crate::cli) struct Replay {
     /// Show the run in this format
     #[arg(long, value_enum)]
     format: Option<ReplayFormat>,
+    /// With `--format story` and a custom protocol: show each node's state when it changes, and its standard
+    /// error
+    #[arg(long, requires = "format")]
+    states: bool,
 }
 
 /// The values of `--format`: those shared with `faxsim trace`, plus an action log and an animation.
@@ -109,7 +115,8 @@ impl Replay {
         if let Some(header) = log.network()? {
             return network::replay(self, &log, header);
         }
-        let (start, lines) = parse_log(&log)?;
+        let (start, lines) = log::parse(&log)?;
+        let steps = self.start_step_log(&start.setting.rules)?;
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
         // The model has no scenario, so build one just to name its nodes in the trace.
@@ -134,7 +141,7 @@ impl Replay {
                     recorder.into_entries(),
                     violation.map(describe_violation),
                 );
-                self.print_trace(&recording, format)?;
+                self.print_trace(&recording, format, steps)?;
             }
         }
         // `broken` is the invariant violation, if any. After the last action, the replay repairs
@@ -161,14 +168,29 @@ impl Replay {
         }
     }
 
+    /// Starts recording inside the nodes, if the story of a custom protocol is to be printed.
+    fn start_step_log(&self, policy: &Rules) -> Result<Option<StepLog>, Failure> {
+        let is_story = matches!(self.format, Some(ReplayFormat::Trace(trace::TraceFormat::Story)));
+        if self.states {
+            trace::check_states_option(is_story, policy)?;
+        }
+        let detail = if self.states { Detail::StandardError } else { Detail::Crashes };
+        Ok((is_story && policy.is_custom()).then(|| StepLog::start(detail)))
+    }
+
     /// Prints the trace of `source`. A broken pipe is ignored, so that the exit code still shows
     /// whether an invariant was violated.
     fn print_trace(
         &self,
         source: &impl TraceSource,
         format: trace::TraceFormat,
+        steps: Option<StepLog>,
     ) -> Result<(), Failure> {
-        match (trace::print_trace(source, self.job.map(JobId), format), self.job) {
+        let printed = match steps {
+            Some(steps) => trace::print_story(source, self.job.map(JobId), steps),
+            None => trace::print_trace(source, self.job.map(JobId), format),
+        };
+        match (printed, self.job) {
             (Err(failure), _) if !failure.is_broken_pipe() => return Err(failure),
             (Ok(0), Some(job)) => {
                 let _ = writeln!(io::stderr(), "job {job} exchanged no message");
@@ -198,7 +220,8 @@ fn check_nothing_skipped(log: &ActionLog, nothing_skipped: bool) -> Result<(), F
             .to_owned(),
     };
     let message = format_args!(
-        "no invariant is violated, but part of the log was skipped; correct those lines{origin}"
+        "no invariant is violated, but part of the log was skipped; correct those lines, or search \
+         again with `faxsim test` on this log{origin}"
     );
     Err(Failure::new(Exit::Vacuous, message))
 }
@@ -213,59 +236,12 @@ fn describe_other_revision(revision: Option<u32>) -> String {
     format!("{writer} wrote it; revision {REVISION} takes other steps")
 }
 
-/// Replays the log `text`. Returns its sequence chart (`None` if too large) and the lines of its
-/// story, which describes the events in sentences.
-pub(super) fn chart_and_story(
-    name: &str,
-    text: &str,
-) -> Result<(Option<String>, Vec<String>), Failure> {
-    with_recording(name, text, |recording| {
-        let chart = chart_image::draw_svg(&recording, None)?.into_complete_text();
-        Ok((chart, story::lines(&recording, None, None)?))
-    })
-}
-
-/// Replays the log `text`, and returns its story without the closing violation.
-pub(in crate::cli) fn events(text: &str) -> Result<Vec<String>, Failure> {
-    with_recording("counterexample", text, |recording| {
-        Ok(story::lines(&recording.without_violation(), None, None)?)
-    })
-}
-
-fn with_recording<T>(
-    name: &str,
-    text: &str,
-    present: impl FnOnce(RecordedReplay<'_>) -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let log = ActionLog::parse(name, text)?;
-    let (start, lines) = parse_log(&log)?;
-    let title = name.strip_suffix(".log").unwrap_or(name);
-    let scenario = source::naming_scenario(title, &start.setting);
-    let mut recorder = ReplayRecorder::new(&scenario);
-    let outcome = replay(&start, &lines, None, &mut recorder);
-    let violation = outcome.broken.as_ref().map(|(_, violation)| violation);
-    let titled = titled_by(violation, &scenario);
-    present(RecordedReplay::new(
-        &titled,
-        recorder.into_entries(),
-        violation.map(describe_violation),
-    ))
-}
-
 /// Returns `scenario` with the violated invariant, if any, as its title. The name of a log would be
 /// a second name for that invariant.
 fn titled_by(violation: Option<&Violation>, scenario: &Scenario) -> Scenario {
     let title =
         violation.map_or_else(|| scenario.title.clone(), |it| invariants::chart_title(it.law));
     Scenario { title, ..scenario.clone() }
-}
-
-/// Parses a log into its initial state and its actions.
-fn parse_log(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), ScenarioError> {
-    let start = LogStart::read(log)?;
-    let lines = log.lines().iter().map(|line| ActionLine::read(log, line, &start.setting));
-    let lines = lines.collect::<Result<_, _>>()?;
-    Ok((start, lines))
 }
 
 /// Formats a reference to a log line, such as "line 12, `stop s0`".

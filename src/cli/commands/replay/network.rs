@@ -3,7 +3,6 @@
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
-use std::path::{Path, PathBuf};
 
 use super::super::trace;
 use super::{Replay, ReplayFormat};
@@ -13,11 +12,12 @@ use crate::cli::output::screen;
 use crate::cli::runner::ConsoleDriver;
 use crate::ids::JobId;
 use crate::report::format;
-use crate::scenario::{ActionLog, LogLine, NetworkHeader, Overrides};
+use crate::scenario::{ActionLog, NetworkHeader};
 use crate::trace::ScenarioRun;
 use crate::trace::checked_run::CheckedRun;
 use crate::verify::fuzz::generator;
-use crate::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use crate::verify::fuzz::plan::{FuzzPlan, PlanActionKind};
+use crate::verify::fuzz::saved_run::SavedRun;
 use crate::verify::fuzz::trial::{self, TrialResult};
 use crate::verify::log::format_comment;
 
@@ -27,34 +27,10 @@ pub(super) fn replay(
     log: &ActionLog,
     header: NetworkHeader,
 ) -> Result<(), Failure> {
-    let NetworkHeader { scenario: scenario_path, set, seed, length } = header;
-    let overrides = Overrides { seed: None, set: set.clone() };
-    let file = find_scenario(&scenario_path, &replay.log).ok_or_else(|| {
-        let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
-                       correct the path, or run the command from where the path is valid";
-        log.problem_of_key("scenario", message)
-    })?;
-    let network = BaseNetwork::new(&scenario_path, &load(&file, &overrides)?);
-    let parse_action = |line: &LogLine| {
-        let problem = |message| log.problem_of_line(line, 0..line.text.len(), message);
-        PlanAction::parse(&line.text).map_err(problem)
-    };
-    let actions = log.lines().iter().map(parse_action).collect::<Result<Vec<_>, _>>()?;
-    let mut plan = FuzzPlan { seed, length, actions };
-    let mut skipped = Vec::new();
-    if network.apply_plan(&plan).is_err() {
-        // The actions do not form a valid scenario together. Add them one at a time, and skip each
-        // one that makes the scenario invalid.
-        for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
-            plan.actions.push(action);
-            if let Err(problem) = network.apply_plan(&plan) {
-                plan.actions.pop();
-                let description =
-                    format!("line {}, `{}`: {}", line.number, line.text, problem.message());
-                let _ = writeln!(io::stderr(), "{}: skipped {description}", log.name());
-                skipped.push(description);
-            }
-        }
+    let SavedRun { network, overrides, mut plan, skipped } =
+        SavedRun::read(&replay.log, log, header, &load)?;
+    for description in &skipped {
+        let _ = writeln!(io::stderr(), "{}: skipped {description}", log.name());
     }
     let log_action_count = plan.actions.len();
     if let Some(seed) = replay.tail {
@@ -63,18 +39,19 @@ pub(super) fn replay(
     let loaded = network.apply_plan(&plan)?;
     let checked_run = trial::run_scenario(&loaded);
     let loaded = super::titled_by(checked_run.broken.as_ref(), &loaded);
+    let steps = replay.start_step_log(&loaded.policy())?;
     match replay.format {
         None => screen::print(&format_summary(&plan, log_action_count, &skipped, &checked_run))?,
         Some(ReplayFormat::Log) => {
             let violation_comment =
                 checked_run.broken.as_ref().map_or(String::new(), format_comment);
-            screen::print(&(violation_comment + &plan.log(&scenario_path, &set)))?;
+            screen::print(&(violation_comment + &plan.log(&network.name, &overrides)))?;
         }
         Some(ReplayFormat::Animation) => {
             trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;
         }
         Some(ReplayFormat::Trace(format)) => {
-            replay.print_trace(&CheckedRun::new(&loaded, &checked_run), format)?;
+            replay.print_trace(&CheckedRun::new(&loaded, &checked_run), format, steps)?;
         }
     }
     // `broken` is the first invariant violation, if any.
@@ -89,14 +66,6 @@ pub(super) fn replay(
             Err(Failure::new(Exit::CheckFailed, message))
         }
     }
-}
-
-/// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one
-/// of its ancestors.
-fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
-    let log = log.canonicalize().unwrap_or_default();
-    let fallbacks = log.ancestors().skip(1).map(|folder| folder.join(scenario));
-    std::iter::once(PathBuf::from(scenario)).chain(fallbacks).find(|path| path.exists())
 }
 
 /// Summarizes a replay. The first `log_action_count` actions of `plan` came from the log, and the

@@ -2,6 +2,7 @@
 
 mod failed;
 mod github;
+mod host;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,25 +12,23 @@ use std::time::Duration;
 
 use clap::Args;
 
+use self::host::TestHost;
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::checker_findings;
 use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
-use crate::cli::runner::{self, ConsoleDriver};
-use crate::cli::{help_footer, load, option_args};
+use crate::cli::{help_footer, option_args};
+use crate::external;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
 use crate::scenario::Scenario;
-use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
-use crate::simulation::Progress;
 use crate::test_runner::{
-    self, CulpritFax, GOLDEN_EXTENSION, Host, LETTERS_EXTENSION, RunOutput, STORY_EXTENSION,
-    TestError, TestSuite,
+    self, CulpritFax, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, TestError, TestSuite,
 };
-use crate::trace::RunError;
 use crate::user_files::{Signature, hashes};
 
 const JUNIT_KIND: &str = "JUnit report";
@@ -40,19 +39,23 @@ const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test scenarios --report checks --open
   faxsim test office.toml --set server1.lines=3
   faxsim test office.toml --bless
-  faxsim test scenarios --rerun-failed";
+  faxsim test scenarios --rerun-failed
+  faxsim test office.toml --node \"ring=python3 node.py\"";
 
-/// Check scenarios against their expectations and golden records
+/// Check scenarios and protocols against their expectations and golden records
 ///
 /// Checks each scenario's `[[expect]]` tables, and compares its run with the records stored next to it. For
 /// office.toml these are office.golden (messages, outcomes and metrics; written by --bless), office.story (the
 /// event log) and office.letters (the message sequence). In a folder, checks every scenario that has any of
 /// these, and reports those that cannot be read.
+///
+/// A protocol's own invariants are checked in every run. An expectation can also ask for the built-in
+/// `invariants`, a bounded `check`, a seeded `fuzz` campaign, and saved `counterexamples`.
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Test {
-    /// Scenario files or folders [default: the current folder]
+    /// Scenario files, folders of them, or logs of counterexamples [default: the current folder]
     #[arg(value_name = "FILE|FOLDER")]
     paths: Vec<PathBuf>,
     /// Run only the checks whose names (see --list) contain this text
@@ -80,6 +83,9 @@ pub(in crate::cli) struct Test {
     /// Write the results to this file as JUnit XML
     #[arg(long, value_name = "FILE", conflicts_with = "list")]
     junit: Option<PathBuf>,
+    /// Folder for the logs of new counterexamples; existing logs are kept
+    #[arg(long, value_name = "DIR", default_value = "found")]
+    out: PathBuf,
     #[command(flatten)]
     report: ReportArguments,
 }
@@ -104,7 +110,8 @@ impl Test {
         let command = self.command_line(&suites);
         let report = self.report.start(&command)?;
         let (mut checks, durations, culprit_faxes) =
-            test_runner::run_checks(&ConsoleDriver, &suites, self.bless)?;
+            test_runner::run_checks(&self.host(), &suites, self.bless)?;
+        external::audit()?;
         for check in &mut checks {
             check.report = screen::with_program_name(&check.report).into_owned();
         }
@@ -121,13 +128,17 @@ impl Test {
             let _ = failed::update(&checks, &all_check_names).map_err(Failure::report);
         }
         if let Some(report) = report {
-            write_report(report, &checks, &culprit_faxes, &suites)?;
+            write_report(&self.host(), report, &checks, &culprit_faxes, &suites)?;
             self.report.open_if_requested()?;
         }
         match exit_status(&checks) {
             Exit::Fine => Ok(()),
             exit => Err(Failure::silent(exit)),
         }
+    }
+
+    fn host(&self) -> TestHost<'_> {
+        TestHost { log_folder: &self.out }
     }
 
     /// Returns a suite for each scenario, holding its selected checks. Also returns the names of
@@ -138,9 +149,23 @@ impl Test {
         let mut suites: Vec<_> = discovered
             .iter()
             .map(|discovered| {
-                TestSuite::new(&ConsoleDriver, discovered, self.bless, self.full, &self.set)
+                TestSuite::new(&self.host(), discovered, self.bless, self.full, &self.set)
             })
             .collect();
+        if !self.bless {
+            test_runner::add_situations(&mut suites);
+        }
+        if let [first, others @ ..] = &test_runner::unchecked_logs(&self.paths, &suites)[..] {
+            let more = if others.is_empty() {
+                String::new()
+            } else {
+                format!(" and {} more", others.len())
+            };
+            scenario_notes::print_new(&[format!(
+                "not checked: the counterexample {}{more}; name logs in the command, or in `counterexamples` of an [[expect]] table",
+                first.display()
+            )]);
+        }
         let names =
             test_runner::filter_checks(&mut suites, self.filter.as_deref(), failed.as_ref());
         for suite in &suites {
@@ -192,26 +217,13 @@ impl Test {
     }
 }
 
-impl Host for ConsoleDriver {
-    fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
-        load(path, overrides)
-    }
-
-    fn run_all(
-        &self,
-        count: usize,
-        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
-    ) -> Result<Vec<RunOutput>, RunError> {
-        let indices: Vec<_> = (0..count).collect();
-        runner::try_run_parallel(&indices, None, "runs", |&index, progress| run(index, progress))
-    }
-}
-
 impl From<TestError> for Failure {
     fn from(error: TestError) -> Self {
         match error {
             TestError::Run(error) => error.into(),
             TestError::Trace(error) => error.into(),
+            TestError::Input(error) => error.into(),
+            TestError::HiddenState(policy) => checker_findings::hidden_state(policy),
             TestError::Read { path, error } => {
                 let message = match error.kind() {
                     ErrorKind::NotFound => format!("{}: no such file or folder", path.display()),
@@ -240,11 +252,19 @@ fn format_results(checks: &[CheckRecord]) -> String {
         format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
     };
     let mut lines: Vec<_> = checks.iter().map(summary_line).collect();
+    let mut previous_report = "";
     for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
         let CheckRecord { file, line, name, verdict, report, .. } = check;
         let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
         lines.push(format!("\n{} {file}{line_suffix}: {name}", verdict.word()));
-        lines.extend(report.lines().map(|line| format!("  {line}")));
+        // A crash fails every check of its run.
+        if std::mem::replace(&mut previous_report, report) == report
+            && *verdict == CheckVerdict::Failed
+        {
+            lines.push("  as above".to_owned());
+        } else {
+            lines.extend(report.lines().map(|line| format!("  {line}")));
+        }
     }
     lines.push(format!("\n{}\n", format_totals(checks)));
     lines.join("\n")
@@ -268,6 +288,7 @@ fn format_totals(checks: &[CheckRecord]) -> String {
 /// Writes the HTML report. `culprit_faxes` holds, for each check, the fax that explains its
 /// failure, if there is one.
 fn write_report(
+    host: &TestHost<'_>,
     mut report: ReportWriter<'_>,
     checks: &[CheckRecord],
     culprit_faxes: &[Option<CulpritFax>],
@@ -275,7 +296,7 @@ fn write_report(
 ) -> Result<(), Failure> {
     report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
     report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
-    let charts = test_runner::failure_charts(&ConsoleDriver, checks, culprit_faxes, suites)?;
+    let charts = test_runner::failure_charts(host, checks, culprit_faxes, suites)?;
     for chart in &charts {
         report.add_text(&chart.file, &chart.svg)?;
     }

@@ -17,9 +17,13 @@ use crate::ids::JobId;
 use crate::report::headline::pluralise;
 use crate::report::sequence_mermaid;
 use crate::simulation::{Outcome, Settlement};
+use crate::systems::Rules;
+use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::animation::{self, AnimatedSvg};
 use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS, RenderFn};
+use crate::trace::checked_run::CheckedRun;
 use crate::trace::{ScenarioRun, TraceError, TraceSource, chrome, story, text};
+use crate::verify::fuzz::scenario_trial::{self, Scope};
 
 const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format story
@@ -48,6 +52,10 @@ pub(in crate::cli) struct Trace {
     /// Output format
     #[arg(long, value_enum, default_value_t, conflicts_with = "report")]
     format: RunFormat,
+    /// With `--format story` and a custom protocol: show each node's state when it changes, and its standard
+    /// error
+    #[arg(long, requires = "format")]
+    states: bool,
     #[command(flatten)]
     report: ReportArguments,
 }
@@ -119,7 +127,12 @@ impl Trace {
         let loaded = self.scenario.load()?;
         let run = ScenarioRun::new(&loaded.scenario, &ConsoleDriver);
         let job = self.job.map(JobId);
+        let is_story = matches!(self.format, RunFormat::Common(TraceFormat::Story));
         let items_shown = match (self.report.folder(), self.format) {
+            _ if self.states => {
+                check_states_option(is_story, &loaded.scenario.policy())?;
+                print_story_with_states(&run, job)?
+            }
             (Some(_), _) => self.write_report(&loaded)?,
             (None, RunFormat::Common(format)) => print_trace(&run, job, format)?,
             (None, RunFormat::Chrome) => chrome::write(&run, job, &mut screen::stream())?,
@@ -151,6 +164,37 @@ impl Trace {
         };
         Ok(Failure::new(Exit::Vacuous, message))
     }
+}
+
+/// Fails unless `--states` applies.
+pub(super) fn check_states_option(is_story: bool, policy: &Rules) -> Result<(), Failure> {
+    let problem = match (is_story, policy.is_custom()) {
+        (true, true) => return Ok(()),
+        (false, _) => "--states needs --format story",
+        (_, false) => "--states shows only the nodes of a custom protocol; omit it, or select one",
+    };
+    Err(Failure::new(Exit::Usage, problem))
+}
+
+/// Prints the story of `source` with what `steps` records. Returns the number of lines.
+pub(super) fn print_story(
+    source: &impl TraceSource,
+    job: Option<JobId>,
+    steps: StepLog,
+) -> Result<u64, Failure> {
+    let lines = story::lines_with_steps(source, job, steps)?;
+    screen::print(&lines.iter().flat_map(|line| [line, "\n"]).collect::<String>())?;
+    Ok(lines.len() as u64)
+}
+
+/// If the protocol crashes, this prints the story up to the crash, and then fails.
+fn print_story_with_states(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
+    let checked = scenario_trial::run(run.scenario(), Scope::None, &mut |_| true);
+    let trial = checked.ok_or_else(Failure::interrupted)?.trial.result;
+    let steps = StepLog::start(Detail::StandardError);
+    let Some(crash) = &trial.broken else { return print_story(run, job, steps) };
+    print_story(&CheckedRun::as_written(run.scenario(), &trial), job, steps)?;
+    Err(Failure::new(Exit::Usage, &crash.what))
 }
 
 /// Runs `source` and prints its trace in `format`. Returns the number of rows in the trace,
@@ -216,6 +260,7 @@ impl From<TraceError> for Failure {
         };
         match error {
             TraceError::Run(error) => error.into(),
+            TraceError::Scenario(error) => error.into(),
             TraceError::Write(error) => Self::printing(&error),
             TraceError::TooManyServers { max } => {
                 too_large(format!("an animation can show at most {max} servers"))

@@ -17,6 +17,7 @@ pub(super) mod waste;
 
 pub use super::observer::ObservedRun;
 use crate::ids::JobId;
+use crate::protocol::PropertyKind;
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::to_result;
@@ -68,8 +69,19 @@ pub(super) fn check_safety_with(
         check_job(run, &job, uses)?;
     }
     run.observer().ledger.check()?;
+    check_own(run, PropertyKind::Always)
+}
+
+/// Checks the protocol's own invariants of one `kind`.
+pub(super) fn check_own(run: &ObservedRun<'_>, kind: PropertyKind) -> Result<(), Violation> {
     let Some(protocol) = run.observer().custom_protocol else { return Ok(()) };
-    protocol.check_invariants(run.node_states()).map_err(Violation::of_protocol)
+    protocol.check_invariants(kind, run.node_states()).map_err(Violation::of_protocol)
+}
+
+/// Returns whether the protocol has an invariant of this `kind`.
+pub(super) fn declares(run: &ObservedRun<'_>, kind: PropertyKind) -> bool {
+    let protocol = run.observer().custom_protocol;
+    protocol.is_some_and(|protocol| protocol.property_names(kind).next().is_some())
 }
 
 /// Checks the invariants that must hold at the end of a run. A violation describes the pending work
@@ -83,7 +95,8 @@ pub(super) fn check_quiescent_with(
     uses: &mut ExemptionUses,
 ) -> Result<(), Violation> {
     to_result(EVERY_JOB_COMPLETES, quiescence::find_unsettled_job(run, uses))?;
-    to_result(NO_RESOURCE_LEAKED, quiescence::find_leftovers(run, uses))
+    to_result(NO_RESOURCE_LEAKED, quiescence::find_leftovers(run, uses))?;
+    check_own(run, PropertyKind::Eventually)
 }
 
 /// Returns the jobs that have not settled yet, meaning that an outcome or a report to the client is
@@ -92,7 +105,7 @@ pub fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
     run.jobs().filter(|job| !quiescence::is_settled(run, job)).map(|job| job.id).collect()
 }
 
-/// Returns whether the end-of-run invariants already hold.
+/// Returns whether the built-in end-of-run invariants already hold.
 pub fn is_quiescent(run: &ObservedRun<'_>) -> bool {
     run.jobs().all(|job| quiescence::is_settled(run, &job))
         && quiescence::find_leftovers(run, &mut ExemptionUses::default()).is_none()

@@ -9,6 +9,7 @@ mod live;
 mod load_sharing;
 mod mutants;
 mod nodes;
+mod protocol_gate;
 mod replay;
 mod test;
 mod verification_reports;

@@ -1,33 +1,33 @@
 //! `faxsim check`: exhaustively model-checks a small system. The model runs the real protocol code
 //! of the servers, and that of the shared queue if the policy has one.
 
-use std::fmt::Write as _;
+mod findings;
+
 use std::num::NonZeroUsize;
-use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::path::PathBuf;
+use std::time::Instant;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, value_parser};
 use indicatif::ProgressBar;
 use serde_json::json;
 
-use super::{mutants, replay};
+use self::findings::Findings;
+use super::mutants;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::options::policy_names::{PolicyNameParser, resolve};
-use crate::cli::output::reporting::{ReportArguments, ReportWriter};
-use crate::cli::output::{counterexample_files, screen};
+use crate::cli::output::reporting::ReportArguments;
+use crate::cli::output::{checker_findings, screen};
 use crate::cli::{file_name, help_footer, option_args, runner};
+use crate::experiment::design::path_of;
+use crate::external;
 use crate::protocol::Delivery;
 use crate::protocol::hardened::AnyMutant;
-use crate::report::headline::pluralise;
+use crate::report::format;
 use crate::report::origin::Command;
-use crate::report::page::search as page;
-use crate::report::page::violation::ViolationReport;
-use crate::report::{format, invariants};
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
-use crate::verify::check::{self, ExtraFaults, Limits, Reductions, System, timeless};
-use crate::verify::invariants::{EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED, Violation};
+use crate::verify::check::{self, ExtraFaults, Limits, Reductions, SearchSpace, System, timeless};
 use crate::verify::mutants::MutantSetup;
 
 const EXAMPLES: &str = "  faxsim check
@@ -40,9 +40,6 @@ const EXAMPLES: &str = "  faxsim check
   faxsim check --policy hardened/mine --policies office.toml --servers 3
   faxsim check --policy shared-queue --servers 3 --losses 0
   faxsim check --policy patent --report patent --open";
-
-/// The most characters of an invariant's name in the name of a file.
-const MAX_NAME_CHARS: usize = 60;
 
 /// Model-check a small system for lost, duplicated or stuck faxes
 ///
@@ -79,9 +76,9 @@ pub(in crate::cli) struct Check {
     /// Maximum number of messages, transfers and calls that are lost, delayed or duplicated [default: 1]
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
-    /// Policy of all servers
-    #[arg(long = "policy", alias = "rules", value_name = "POLICY", default_value = "hardened", value_parser = PolicyNameParser)]
-    rules: String,
+    /// Policy of all servers [default: that of the only --node, or else hardened]
+    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_parser = PolicyNameParser)]
+    rules: Option<String>,
     /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]
     policies: Option<PathBuf>,
@@ -111,6 +108,9 @@ pub(in crate::cli) struct Check {
     /// On a terminal, print every counterexample and what the search did not cover, as piped output does
     #[arg(long)]
     all: bool,
+    /// Print the result as JSON
+    #[arg(long)]
+    json: bool,
     /// Number of threads; does not affect the result
     #[arg(long, value_name = "J")]
     jobs: Option<NonZeroUsize>,
@@ -124,6 +124,17 @@ fn delivery_parser() -> impl TypedValueParser<Value = Delivery> {
 }
 
 impl Check {
+    /// Returns the name of the policy as the user wrote it.
+    fn policy_name(&self) -> &str {
+        let set = self.set.iter().rfind(|option| path_of(option) == "rules");
+        let set =
+            set.and_then(|option| Some(option.split_once('=')?.1.trim().trim_matches(['"', '\''])));
+        let implies_hardened =
+            self.mutant.is_some() || self.copies.is_some() || self.delivery.is_some();
+        let node = external::only_policy().filter(|_| !implies_hardened);
+        self.rules.as_deref().or(set).or(node).unwrap_or("hardened")
+    }
+
     /// Returns the selected policy, with the template scenario's settings and the `--set`
     /// overrides. All its durations are made equal, because the model checker has no clock.
     fn policy(&self) -> Result<Rules, Failure> {
@@ -135,7 +146,7 @@ impl Check {
         if let Some(file) = &self.policies {
             scenario.policies = scenario::load(file, &no_overrides)?.scenario.policies;
         }
-        let name = resolve("--policy", &self.rules, &scenario, DEFINE_HINT)?;
+        let name = resolve("--policy", self.policy_name(), &scenario, DEFINE_HINT)?;
         let policy = scenario.rules_of(name).filter(|policy| !policy.are_ideal()).map(timeless);
         let message =
             format!("{name} can't be checked: it is an idealised reference, not a protocol");
@@ -175,7 +186,7 @@ impl Check {
             let policy_list = scenario::quoted_list(&supporting_policies);
             let message = format!(
                 "--{key} applies only to {policy_list}, not to `{}`",
-                format::policy_name(&self.rules)
+                format::policy_name(self.policy_name())
             );
             return Err(Failure::new(Exit::Usage, message));
         }
@@ -220,49 +231,35 @@ impl Check {
         };
         let extra_faults =
             ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
-        let report = check::check_with(&system, extra_faults, &limits, &mut should_continue);
+        let space = SearchSpace::new(system, extra_faults);
+        if space.has_hidden_state() {
+            return Err(checker_findings::hidden_state(self.policy_name()));
+        }
+        let outcome = check::explore(&space, &limits, &mut should_continue);
         bar.finish_and_clear();
         let elapsed = started.elapsed();
-        // `broken` holds the shortest counterexample for each violated invariant.
-        if runner::is_interrupted() && report.broken.is_empty() {
-            return Err(Failure::interrupted_with(describe_progress(&report)));
+        external::audit()?;
+        let mut findings = Findings::new(self.policy_name(), &space, outcome)?;
+        if runner::is_interrupted() && !findings.has_violation() {
+            return findings.verdict();
         }
-        let log_paths =
-            self.out.as_ref().map_or(Ok(Vec::new()), |folder| self.write_logs(&report, folder));
+        let saved = self.out.as_ref().map_or(Ok(()), |folder| findings.save_logs(folder));
         let is_brief = screen::is_brief(self.all);
-        let told = if is_brief { 1 } else { usize::MAX };
         let mut text =
-            format_counterexamples(&report, log_paths.as_deref().unwrap_or_default(), told)?;
-        text += &format_summary(&report, &system.rules, elapsed);
-        if self.mutant.is_none() && !runner::is_interrupted() {
-            text += &format_coverage(&report, &system.rules, is_brief);
+            if self.json { findings.to_json() } else { findings.to_text(elapsed, is_brief) };
+        if !self.json && self.mutant.is_none() && !runner::is_interrupted() {
+            text += &findings.describe_coverage(is_brief);
         }
         screen::print(&text)?;
         // A failure to write the logs is reported only now, so that the result is still printed.
-        log_paths?;
+        saved?;
         if let Some(report_writer) = report_writer {
-            self.write_report(report_writer, &system, &report)?;
+            findings.write_report(report_writer)?;
             self.report.open_if_requested()?;
         }
-        if runner::is_interrupted() {
-            return Err(Failure::interrupted_with(describe_progress(&report)));
-        }
-        match report.broken.len() {
-            0 if report.is_exhausted => Ok(()),
-            0 => {
-                let progress_note = describe_progress(&report);
-                let message =
-                    format_args!("inconclusive: {progress_note}; raise --max-states to continue");
-                Err(Failure::new(Exit::Undecided, message))
-            }
-            count => {
-                Err(Failure::new(Exit::CheckFailed, invariants::format_violation_count(count)))
-            }
-        }
+        findings.verdict()
     }
-}
 
-impl Check {
     /// Returns the command line with the options that affect the result.
     fn command_line(&self) -> Command {
         let services = self.services.then(|| "--services".to_owned());
@@ -273,7 +270,7 @@ impl Check {
             Delivery::AtMostOnce => "at-most-once",
         });
         let words = std::iter::once("check".to_owned())
-            .chain(option_args("--rules", Some(&self.rules)))
+            .chain(option_args("--rules", Some(self.policy_name())))
             .chain(option_args("--policies", self.policies.as_deref().map(file_name)))
             .chain(option_args("--set", &self.set))
             .chain(option_args("--servers", self.servers))
@@ -290,183 +287,4 @@ impl Check {
             .chain(option_args("--max-states", Some(self.max_states)));
         Command::new(words, None)
     }
-
-    /// Writes one log for each counterexample, and returns the paths in the order of
-    /// `report.broken`.
-    fn write_logs(&self, report: &check::Report, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-        let logs = report.broken.iter().map(|counterexample| {
-            let log = (self.log_name(counterexample), format_log(counterexample));
-            Ok(counterexample_files::write(folder, &[log])?.remove(0))
-        });
-        logs.collect()
-    }
-
-    fn log_name(&self, counterexample: &check::CounterexampleTrace) -> String {
-        // A protocol's own invariant may have any name.
-        let words = counterexample.violation.law.split(|char: char| !char.is_alphanumeric());
-        let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-        let invariant: String = words.join("-").chars().take(MAX_NAME_CHARS).collect();
-        format!("{}-{invariant}.log", self.rules.replace('/', "-"))
-    }
-
-    /// Writes the HTML report and its files. Each counterexample gets a section with its sequence
-    /// chart and its story (its events told in sentences).
-    fn write_report(
-        &self,
-        mut report_writer: ReportWriter<'_>,
-        system: &System,
-        report: &check::Report,
-    ) -> Result<(), Failure> {
-        report_writer
-            .add(page::DEPTHS_FILE, &|out| page::write_depths_csv(&report.by_depth, out))?;
-        let sections = report.broken.iter().map(|counterexample| {
-            let name = self.log_name(counterexample);
-            let log = format_log(counterexample);
-            let (chart, story) = replay::chart_and_story(&name, &log)?;
-            let chart_file =
-                chart.iter().map(|chart| (name.replace(".log", ".svg"), chart.clone()));
-            let files = std::iter::once((name.clone(), log)).chain(chart_file).collect();
-            Ok(ViolationReport {
-                law: counterexample.violation.law,
-                what: counterexample.violation.what.clone(),
-                told: vec![format_length(counterexample)],
-                actions: format_steps(counterexample).lines().map(str::to_owned).collect(),
-                chart,
-                story,
-                files,
-            })
-        });
-        let sections = sections.collect::<Result<Vec<_>, Failure>>()?;
-        for (name, text) in sections.iter().flat_map(|section| &section.files) {
-            report_writer.add_text(name, text)?;
-        }
-        let description =
-            format!("{}, {}", format::policy_name(&self.rules), describe_system(system));
-        let &check::Report { states, transitions, depth, octets, is_exhausted, .. } = report;
-        let uncovered = report.reached.missing(&system.rules).collect();
-        let search = page::SearchSummary {
-            system: &description,
-            states,
-            transitions,
-            depth,
-            octets,
-            is_exhausted,
-            never: uncovered,
-        };
-        let figures = page::figures(&report.by_depth);
-        report_writer
-            .finish(&figures, |provenance| page::html(&search, &sections, &figures, provenance))
-    }
-}
-
-/// Describes how far an incomplete search got.
-fn describe_progress(&check::Report { states, depth, .. }: &check::Report) -> String {
-    format!("stopped after {states} states; the search is complete only below depth {depth}")
-}
-
-fn describe_system(system: &System) -> String {
-    let &System { servers, faxes, room, faults, losses, .. } = system;
-    let quantities = [
-        (servers, "server", "servers"),
-        (faxes, "fax", "faxes"),
-        (room, "page of disk space per server", "pages of disk space per server"),
-        (faults.into(), "fault", "faults"),
-        (losses.into(), "loss", "losses"),
-    ];
-    let phrases = quantities.map(|(count, singular, plural)| {
-        format!("{count} {}", if count == 1 { singular } else { plural })
-    });
-    phrases.join(", ")
-}
-
-/// Formats the jobs and steps of a counterexample, without the closing description of the
-/// violation.
-fn format_steps(counterexample: &check::CounterexampleTrace) -> String {
-    let text = counterexample.to_string();
-    text.strip_suffix(&counterexample.violation.to_string()).unwrap_or(&text).to_owned()
-}
-
-fn format_length(counterexample: &check::CounterexampleTrace) -> String {
-    // The event log and a replay number every action, and one transition may have several.
-    let actions = counterexample.steps.iter().flat_map(check::Step::actions).count();
-    format!("Shortest counterexample: {}", pluralise(actions as u64, "step", "steps"))
-}
-
-fn format_log(counterexample: &check::CounterexampleTrace) -> String {
-    counterexample_files::node_comment(&counterexample.setting.rules) + &counterexample.log()
-}
-
-/// Formats the violation of each counterexample, and the jobs and event log of the first `told`.
-fn format_counterexamples(
-    report: &check::Report,
-    log_paths: &[PathBuf],
-    told: usize,
-) -> Result<String, Failure> {
-    let mut text = String::new();
-    for (index, counterexample) in report.broken.iter().enumerate() {
-        let Violation { law, what } = &counterexample.violation;
-        if index < told {
-            for (number, job) in (1..).zip(&counterexample.setting.jobs) {
-                let _ = writeln!(text, "job {number}: {job}");
-            }
-            for line in replay::events(&counterexample.log())? {
-                let _ = writeln!(text, "{line}");
-            }
-            if [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(law) {
-                text += "        then  All faults are repaired, and the system runs until it is idle.\n";
-            }
-        }
-        let verdict = invariants::format_verdict(law, what);
-        let hint = if index < told { "" } else { " (`--all` shows them)" };
-        let _ = writeln!(text, "{verdict}\n{}{hint}.", format_length(counterexample));
-        if let Some(log) = log_paths.get(index) {
-            let _ = writeln!(text, "{} {}", format::command("replay"), format::path_argument(log));
-        }
-        text.push('\n');
-    }
-    Ok(text)
-}
-
-fn format_summary(report: &check::Report, policy: &Rules, elapsed: Duration) -> String {
-    let mut text = String::new();
-    if report.broken.is_empty() {
-        let qualifier = if report.is_exhausted { "" } else { " so far" };
-        let _ = writeln!(text, "No invariant is violated{qualifier}.");
-    } else {
-        text += "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n";
-    }
-    text += &invariants::format_own_invariants(policy.own_invariants());
-    text += &report.reached.exemptions.describe("faxes, over all states");
-    let check::Report { states, transitions, depth, octets, .. } = *report;
-    let status = if report.is_exhausted { "search complete" } else { "search incomplete" };
-    let seconds = elapsed.as_secs_f64();
-    let bytes_per_state = octets as f64 / f64::from(states.max(1));
-    let _ = writeln!(
-        text,
-        "{states} states ({status}), {transitions} transitions, depth {depth}\n\
-         {seconds:.1} s, {bytes_per_state:.0} bytes per state"
-    );
-    text
-}
-
-/// Lists the kinds of messages, timers and faults that the search never encountered.
-fn format_coverage(report: &check::Report, policy: &Rules, is_brief: bool) -> String {
-    let missing: Vec<_> = report.reached.missing(policy).collect();
-    let (tracked, note) = match policy {
-        Rules::Registered(_) => {
-            ("fault", "Which messages and timers occurred is not tracked for a custom protocol.\n")
-        }
-        _ => ("message, timer and fault", ""),
-    };
-    if missing.is_empty() {
-        return format!("The search covered every kind of {tracked}.\n{note}");
-    }
-    if is_brief {
-        let kinds = pluralise(missing.len() as u64, "kind", "kinds");
-        return format!(
-            "Not covered by this search: {kinds} of event (`--all` lists them).\n{note}"
-        );
-    }
-    let lines = missing.iter().map(|kind| format!("  {kind}\n"));
-    format!("Not covered by this search:\n{}{note}", lines.collect::<String>())
 }

@@ -1,0 +1,199 @@
+//! The result of `faxsim check` as text, as JSON, as a page and as an exit code.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde_json::json;
+
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::reporting::ReportWriter;
+use crate::cli::output::{checker_findings, counterexample_files};
+use crate::cli::runner;
+use crate::report::headline::pluralise;
+use crate::report::page::search as page;
+use crate::report::page::violation::ViolationReport;
+use crate::report::{format, invariants};
+use crate::scenario::canonical_policy_name;
+use crate::trace::counterexample;
+use crate::verify::check::{Report, SearchSpace, System};
+use crate::verify::own_marks::{MarkKind, OwnMarks};
+
+pub(super) struct Findings<'s> {
+    policy_name: &'s str,
+    space: &'s SearchSpace,
+    report: Report,
+    marks: OwnMarks,
+    /// These and their logs are in the order of `report.broken`.
+    violations: Vec<ViolationReport>,
+    log_paths: Vec<PathBuf>,
+}
+
+impl<'s> Findings<'s> {
+    pub(super) fn new(
+        policy_name: &'s str,
+        space: &'s SearchSpace,
+        (report, marks): (Report, OwnMarks),
+    ) -> Result<Self, Failure> {
+        let violations =
+            report.broken.iter().map(|trace| counterexample::of_search(trace, policy_name));
+        let violations = violations.collect::<Result<_, _>>()?;
+        Ok(Self { policy_name, space, report, marks, violations, log_paths: Vec::new() })
+    }
+
+    pub(super) const fn has_violation(&self) -> bool {
+        !self.violations.is_empty()
+    }
+
+    pub(super) fn save_logs(&mut self, folder: &Path) -> Result<(), Failure> {
+        for violation in &self.violations {
+            self.log_paths.extend(counterexample_files::write(folder, &violation.files[..1])?);
+        }
+        Ok(())
+    }
+
+    pub(super) fn verdict(&self) -> Result<(), Failure> {
+        let Report { states, depth, is_exhausted, .. } = self.report;
+        let progress = format!(
+            "stopped after {states} states; the search is complete only below depth {depth}"
+        );
+        if runner::is_interrupted() {
+            Err(Failure::interrupted_with(progress))
+        } else if self.has_violation() {
+            Err(Failure::new(
+                Exit::CheckFailed,
+                invariants::format_violation_count(self.violations.len()),
+            ))
+        } else if is_exhausted {
+            let advice = "raise --faxes, --servers or --faults";
+            checker_findings::require_situations(&self.space.system.rules, &self.marks, advice)
+        } else {
+            let message = format_args!("inconclusive: {progress}; raise --max-states to continue");
+            Err(Failure::new(Exit::Undecided, message))
+        }
+    }
+
+    fn describe_system(&self) -> String {
+        let system = &self.space.system;
+        let pages = pluralise(system.room.into(), "page", "pages");
+        format!(
+            "{}, {}, {pages} of disk space per server",
+            format::policy_name(self.policy_name),
+            system.describe()
+        )
+    }
+
+    /// If `is_brief`, only the first counterexample is told step by step.
+    pub(super) fn to_text(&self, elapsed: Duration, is_brief: bool) -> String {
+        let mut text = String::new();
+        for index in 0..self.violations.len() {
+            self.write_violation(&mut text, index, index == 0 || !is_brief);
+        }
+        let Report { states, transitions, depth, octets, is_exhausted, .. } = self.report;
+        text += match (self.has_violation(), is_exhausted) {
+            (true, _) => "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n",
+            (false, true) => "No invariant is violated.\n",
+            (false, false) => "No invariant is violated so far.\n",
+        };
+        let _ = writeln!(text, "Policy {}.", self.describe_system());
+        text += &checker_findings::describe_protocol(&self.space.system.rules, &self.marks);
+        text += &self.report.reached.exemptions.describe("faxes, over all states");
+        let status = if is_exhausted { "search complete" } else { "search incomplete" };
+        let seconds = elapsed.as_secs_f64();
+        let bytes_per_state = octets as f64 / f64::from(states.max(1));
+        let _ = writeln!(
+            text,
+            "{states} states ({status}), {transitions} transitions, depth {depth}\n\
+             {seconds:.1} s, {bytes_per_state:.0} bytes per state"
+        );
+        text
+    }
+
+    fn write_violation(&self, text: &mut String, index: usize, shows_steps: bool) {
+        let ViolationReport { law, what, told, story, .. } = &self.violations[index];
+        if shows_steps {
+            for (number, job) in (1..).zip(&self.report.broken[index].setting.jobs) {
+                let _ = writeln!(text, "job {number}: {job}");
+            }
+            let events = counterexample::events(story).iter().map(String::as_str);
+            for line in events.chain(counterexample::recovery_line(&self.space.system.rules, law)) {
+                let _ = writeln!(text, "{line}");
+            }
+        }
+        let hint = if shows_steps { "" } else { " (`--all` shows them)" };
+        let _ = writeln!(text, "{}\n{}{hint}.", invariants::format_verdict(law, what), told[0]);
+        if let Some(log) = self.log_paths.get(index) {
+            let _ = writeln!(text, "{} {}", format::command("replay"), format::path_argument(log));
+        }
+        text.push('\n');
+    }
+
+    fn uncovered(&self) -> Vec<&'static str> {
+        self.report.reached.missing(&self.space.system.rules).collect()
+    }
+
+    /// Lists the built-in kinds of messages, timers and faults that the search never encountered.
+    pub(super) fn describe_coverage(&self, is_brief: bool) -> String {
+        let missing = self.uncovered();
+        if missing.is_empty() {
+            let is_custom = self.space.system.rules.is_custom();
+            let tracked = if is_custom { "fault" } else { "message, timer and fault" };
+            format!("The search covered every kind of {tracked}.\n")
+        } else if is_brief {
+            let kinds = pluralise(missing.len() as u64, "kind", "kinds");
+            format!("Not covered by this search: {kinds} of event (`--all` lists them).\n")
+        } else {
+            format!("Not covered by this search:\n  {}\n", missing.join("\n  "))
+        }
+    }
+
+    pub(super) fn to_json(&self) -> String {
+        let System { rules, servers, faxes, services, room, faults, losses, .. } =
+            self.space.system;
+        let policy = (&*canonical_policy_name(self.policy_name), &rules);
+        let mut output = checker_findings::protocol_json(policy, &self.marks, &self.verdict());
+        output["bounds"] = json!({
+            "servers": servers,
+            "faxes": faxes,
+            "faults": faults,
+            "losses": losses,
+            "room": room,
+            "services": services,
+            "stop_within_steps": self.space.extra_faults.stops_within_steps,
+            "pauses": self.space.extra_faults.pauses,
+        });
+        output["complete"] = self.report.is_exhausted.into();
+        output["states"] = self.report.states.into();
+        output["transitions"] = self.report.transitions.into();
+        output["depth"] = self.report.depth.into();
+        output["not_covered"] = self.uncovered().into();
+        output["exemptions"] = self.report.reached.exemptions.used().collect();
+        let mut log_paths = self.log_paths.iter().map(PathBuf::as_path);
+        let violations = self.violations.iter();
+        output["violations"] = violations
+            .map(|report| checker_findings::violation_json(report, log_paths.next()))
+            .collect();
+        format!("{output:#}\n")
+    }
+
+    /// Writes the HTML report and its files.
+    pub(super) fn write_report(&self, mut writer: ReportWriter<'_>) -> Result<(), Failure> {
+        let Report { states, transitions, depth, octets, is_exhausted, ref by_depth, .. } =
+            self.report;
+        writer.add(page::DEPTHS_FILE, &|out| page::write_depths_csv(by_depth, out))?;
+        for (name, text) in self.violations.iter().flat_map(|violation| &violation.files) {
+            writer.add_text(name, text)?;
+        }
+        let (system, mut never) = (&self.describe_system(), Vec::new());
+        for kind in MarkKind::ALL {
+            never.extend(self.marks.missing(kind, &self.space.system.rules));
+        }
+        never.extend(self.uncovered());
+        let search =
+            page::SearchSummary { system, states, transitions, depth, octets, is_exhausted, never };
+        let figures = page::figures(by_depth);
+        writer.finish(&figures, |provenance| {
+            page::html(&search, &self.violations, &figures, provenance)
+        })
+    }
+}

@@ -1,0 +1,86 @@
+//! The parts of their results that `check` and `fuzz` have in common, as text and as JSON.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use serde_json::{Value as Json, json};
+
+use crate::cli::exit::{Exit, Failure};
+use crate::protocol::PropertyKind;
+use crate::report::invariants;
+use crate::report::page::violation::ViolationReport;
+use crate::systems::Rules;
+use crate::trace::counterexample;
+use crate::verify::own_marks::{MarkKind, OwnMarks};
+
+/// Says what was checked of a custom protocol, and what it was seen to do.
+pub(in crate::cli) fn describe_protocol(policy: &Rules, marks: &OwnMarks) -> String {
+    let mut text = invariants::format_own_invariants(&policy.own_invariants());
+    if !policy.own_properties(PropertyKind::Sometimes).is_empty() {
+        let _ =
+            writeln!(text, "Situations reached: {}.", marks.describe(MarkKind::Situation, policy));
+    }
+    if policy.is_custom() {
+        let _ = writeln!(text, "Own messages sent: {}.", marks.describe(MarkKind::Message, policy));
+        let _ = writeln!(text, "Own timers fired: {}.", marks.describe(MarkKind::Timer, policy));
+    }
+    text
+}
+
+/// Fails if a situation that the protocol must reach sometimes was never reached.
+pub(in crate::cli) fn require_situations(
+    policy: &Rules,
+    marks: &OwnMarks,
+    advice: &str,
+) -> Result<(), Failure> {
+    let missing = marks.missing(MarkKind::Situation, policy).join("; ");
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let message = format_args!("never reached: {missing}. If the protocol is right, {advice}");
+    Err(Failure::new(Exit::Vacuous, message))
+}
+
+/// Returns the failure for a Rust protocol whose steps depend on more than its nodes.
+pub(in crate::cli) fn hidden_state(policy: &str) -> Failure {
+    let message = format_args!(
+        "`{policy}` handled one input in two ways, so it keeps hidden state; keep everything in the \
+         node, and use no global variable, clock, random numbers or order of hash maps"
+    );
+    Failure::new(Exit::Nondeterminism, message)
+}
+
+/// Returns the keys with which the JSON output starts.
+pub(in crate::cli) fn protocol_json(
+    (name, policy): (&str, &Rules),
+    marks: &OwnMarks,
+    verdict: &Result<(), Failure>,
+) -> Json {
+    let verdict = match verdict.as_ref().map_err(Failure::exit) {
+        Ok(()) => "passed",
+        Err(Exit::Vacuous) => "vacuous",
+        Err(Exit::Undecided | Exit::Interrupted) => "undecided",
+        Err(_) => "failed",
+    };
+    json!({
+        "policy": name,
+        "verdict": verdict,
+        "own_invariants": policy.own_properties(PropertyKind::Always),
+        "eventually": policy.own_properties(PropertyKind::Eventually),
+        "sometimes": marks.counts(MarkKind::Situation, policy),
+        "messages": marks.counts(MarkKind::Message, policy),
+        "timers": marks.counts(MarkKind::Timer, policy),
+    })
+}
+
+/// `log_file` is where its log was written, if anywhere.
+pub(in crate::cli) fn violation_json(report: &ViolationReport, log_file: Option<&Path>) -> Json {
+    let events = counterexample::events(&report.story).iter().map(|line| line.trim_start());
+    json!({
+        "invariant": report.law,
+        "description": report.what,
+        "events": events.collect::<Vec<_>>(),
+        "log": report.files[0].1,
+        "log_file": log_file.map(Path::to_string_lossy),
+    })
+}

@@ -1,0 +1,219 @@
+//! Executes the checks of a protocol, and collects the situations that they reach.
+
+use std::collections::BTreeMap;
+use std::path;
+
+use super::cases::TestSuite;
+use super::evaluate::CaseResult;
+use super::protocol_cases::{ProtocolCase, search_space};
+use super::runs::RunOutput;
+use super::{Host, TestError, saved_logs, violations};
+use crate::record::verdict::CheckVerdict;
+use crate::report::headline::pluralise;
+use crate::scenario::{FuzzCampaign, Overrides};
+use crate::systems::Rules;
+use crate::trace::RunError;
+use crate::verify::check::{self, Limits, SearchSpace};
+use crate::verify::fuzz::campaign::{self, CampaignConfig, DETERMINISM};
+use crate::verify::fuzz::plan::BaseNetwork;
+use crate::verify::fuzz::scenario_trial::Scope;
+use crate::verify::own_marks::{MarkKind, OwnMarks};
+
+/// What the checks so far have seen of one policy.
+#[derive(Default)]
+struct Evidence {
+    marks: OwnMarks,
+    has_searched: bool,
+    /// A check has stopped early, and might otherwise have reached more.
+    is_incomplete: bool,
+}
+
+pub(super) struct ProtocolChecker<'h> {
+    host: &'h dyn Host,
+    evidence: BTreeMap<&'static str, Evidence>,
+}
+
+impl<'h> ProtocolChecker<'h> {
+    pub(super) fn new(host: &'h dyn Host) -> Self {
+        Self { host, evidence: BTreeMap::new() }
+    }
+
+    /// Executes one check. `runs` are those of the scenario that it needs, each with its seed.
+    pub(super) fn check(
+        &mut self,
+        suite: &TestSuite,
+        case: &ProtocolCase,
+        runs: &[(Option<u64>, &RunOutput)],
+    ) -> Result<CaseResult, TestError> {
+        let (variant, (result, marks)) = match *case {
+            ProtocolCase::Invariants { variant, scope, .. } => {
+                (variant, check_runs(suite, variant, scope, runs)?)
+            }
+            ProtocolCase::Search { variant, ref bounds } => {
+                let scenario = suite.scenario(variant);
+                let space = search_space(scenario.policy(), bounds);
+                (variant, search(self.host, &space, scenario.rules, bounds.max_states)?)
+            }
+            ProtocolCase::Fuzz { variant, ref campaign } => {
+                (variant, fuzz(self.host, suite, variant, campaign)?)
+            }
+            ProtocolCase::SavedLog(ref path) => return saved_logs::check(self.host, path),
+            ProtocolCase::NoLogs(ref folder) => {
+                let summary = format!("{} has no .log file", folder.display());
+                let advice =
+                    "move a counterexample there, or remove the folder from `counterexamples`";
+                return Ok(CaseResult::with_advice(CheckVerdict::Vacuous, summary, advice));
+            }
+            ProtocolCase::Sometimes { policy, situation } => {
+                return Ok(self.evidence.entry(policy).or_default().judge(situation));
+            }
+        };
+        let evidence = self.evidence.entry(suite.scenario(variant).policy().name()).or_default();
+        evidence.marks.add(&marks);
+        evidence.has_searched |= !matches!(case, ProtocolCase::Invariants { .. });
+        evidence.is_incomplete |= result.verdict > CheckVerdict::Vacuous;
+        Ok(result)
+    }
+}
+
+impl Evidence {
+    fn judge(&self, situation: &'static str) -> CaseResult {
+        let (verdict, advice) = match self.marks.count(MarkKind::Situation, situation) {
+            0 if self.is_incomplete => {
+                (CheckVerdict::Undecided, "make the other checks pass; they stopped early")
+            }
+            0 if self.has_searched => (
+                CheckVerdict::Failed,
+                "see which messages and timers never occurred; if the protocol is right, it needs a \
+                 larger `check` or another scenario",
+            ),
+            0 => (
+                CheckVerdict::Vacuous,
+                "test a scenario that reaches it too, or add `fuzz = {}` to an [[expect]] table",
+            ),
+            count => {
+                let count = pluralise(count.into(), "run or search", "runs and searches");
+                return CaseResult::passed(format!("reached in {count}"));
+            }
+        };
+        CaseResult::with_advice(verdict, "never reached".to_owned(), advice)
+    }
+}
+
+/// Returns the result of a check that has passed after this much `work`.
+fn passed(mut work: String, marks: &OwnMarks, policy: &Rules) -> CaseResult {
+    if policy.is_custom() {
+        let [messages, timers] =
+            [MarkKind::Message, MarkKind::Timer].map(|kind| marks.describe(kind, policy));
+        work = format!("{work}; messages: {messages}; timers: {timers}");
+    }
+    CaseResult::passed(work)
+}
+
+fn check_runs(
+    suite: &TestSuite,
+    variant: Option<usize>,
+    scope: Scope,
+    runs: &[(Option<u64>, &RunOutput)],
+) -> Result<(CaseResult, OwnMarks), TestError> {
+    let (mut marks, mut unsettled) = (OwnMarks::default(), 0);
+    for &(seed, output) in runs {
+        let checked = output.checked.as_ref().expect("the invariants were requested for this run");
+        marks.add(&checked.trial.own_marks);
+        unsettled += u64::from(checked.is_unsettled);
+        if let Some(failure) = violations::in_scenario(suite, variant, seed, &checked.trial.result)?
+        {
+            return Ok((failure, marks));
+        }
+    }
+    if scope == Scope::All && !runs.iter().any(|(_, output)| output.has_jobs) {
+        let summary = "no faxes were submitted".to_owned();
+        return Ok((
+            CaseResult::with_advice(CheckVerdict::Vacuous, summary, "add [[traffic]]"),
+            marks,
+        ));
+    }
+    let mut work = pluralise(runs.len() as u64, "run", "runs");
+    if unsettled > 0 {
+        work = format!("{work} (the end of {unsettled} is not checked: a fault or a fax remains)");
+    }
+    Ok((passed(work, &marks, &suite.scenario(variant).policy()), marks))
+}
+
+/// Searches `space` up to its first violation.
+pub(super) fn search(
+    host: &dyn Host,
+    space: &SearchSpace,
+    policy_name: &str,
+    max_states: u32,
+) -> Result<(CaseResult, OwnMarks), TestError> {
+    let policy = &space.system.rules;
+    if policy.are_ideal() {
+        let problem =
+            format!("{policy_name} can't be checked: it is an idealised reference, not a protocol");
+        return Ok((CaseResult::invalid_file(problem), OwnMarks::default()));
+    }
+    if space.system.servers < policy.assumptions().copies {
+        let problem = "a second copy needs a second server; raise `servers` in `check`";
+        return Ok((CaseResult::invalid_file(problem), OwnMarks::default()));
+    }
+    if space.has_hidden_state() {
+        return Err(TestError::HiddenState(policy.name()));
+    }
+    let should_continue = host.start_task(format!("searching {}", space.system.describe()));
+    let limits = Limits { states: max_states, threads: host.threads() };
+    let (report, marks) =
+        check::explore(space, &limits, &mut |progress| progress.broken == 0 && should_continue());
+    if !should_continue() {
+        return Err(RunError::Interrupted.into());
+    }
+    let states = pluralise(report.states.into(), "state", "states");
+    let result = match report.broken.first() {
+        Some(trace) => violations::in_search(host, trace, policy_name)?,
+        None if report.is_exhausted => passed(states, &marks, policy),
+        None => CaseResult::with_advice(
+            CheckVerdict::Undecided,
+            format!(
+                "stopped after {states}; the search is complete only below depth {}",
+                report.depth
+            ),
+            "use smaller bounds or a `check` with more `max-states`, and let no counter grow for ever",
+        ),
+    };
+    Ok((result, marks))
+}
+
+/// Runs a campaign up to its first violation.
+fn fuzz(
+    host: &dyn Host,
+    suite: &TestSuite,
+    variant: Option<usize>,
+    &FuzzCampaign { runs, seed }: &FuzzCampaign,
+) -> Result<(CaseResult, OwnMarks), TestError> {
+    let mut options = suite.options(variant);
+    let scenario = suite.scenario(variant);
+    if !options.iter().any(|option| option.starts_with("rules=")) {
+        // The log must keep its policy if the file gets another.
+        options.push(format!("rules={}", scenario.rules));
+    }
+    let loaded = host.load(&suite.path, &Overrides { seed: None, set: options.clone() })?;
+    let network = BaseNetwork::new(&suite.file.replace(path::MAIN_SEPARATOR, "/"), &loaded);
+    if let Err(problem) = network.check_fuzzable() {
+        return Ok((CaseResult::invalid_file(problem), OwnMarks::default()));
+    }
+    let should_continue = host.start_task(format!("fuzzing {}", suite.file));
+    let config =
+        CampaignConfig { seed, runs: runs.into(), threads: host.threads(), only_first: true };
+    let (outcome, marks) = campaign::run_marked(&network, config, &mut |_| should_continue())?;
+    let result = match outcome.broken.first() {
+        Some((_, violation)) if violation.law == DETERMINISM => {
+            return Err(TestError::HiddenState(scenario.rules));
+        }
+        Some((seed, violation)) => {
+            let run = campaign::run_seed(&network, *seed)?;
+            violations::in_fuzzed_run(host, (&network, &options), run, violation, &should_continue)?
+        }
+        None => passed(pluralise(outcome.runs, "run", "runs"), &marks, &scenario.policy()),
+    };
+    if should_continue() { Ok((result, marks)) } else { Err(RunError::Interrupted.into()) }
+}

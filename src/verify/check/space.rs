@@ -1,0 +1,122 @@
+//! The bounds and initial states of one search.
+
+use std::collections::HashSet;
+
+use super::system::{ExtraFaults, HashedState, Reductions, State, System};
+use crate::verify::invariants;
+use crate::verify::log::{ActionLine, LogStart};
+use crate::verify::world::{Action, Budget, Setting};
+
+/// The number of states that [`SearchSpace::has_hidden_state`] expands twice.
+const AUDITED_STATES: usize = 5_000;
+
+#[derive(Clone, Debug)]
+pub(crate) struct SearchSpace {
+    pub(crate) system: System,
+    pub(crate) extra_faults: ExtraFaults,
+    /// One for each initial state.
+    pub(super) settings: Vec<Setting>,
+}
+
+impl SearchSpace {
+    pub(crate) fn new(system: System, extra_faults: ExtraFaults) -> Self {
+        Self { system, extra_faults, settings: system.settings() }
+    }
+
+    /// Returns the behaviours that have the servers and faxes of a log, and at most as many faults and
+    /// losses as its header allows or its `lines` use.
+    pub(crate) fn around_log(start: &LogStart, lines: &[ActionLine]) -> Self {
+        let (mut faults, mut losses, mut extra_faults) = (0, 0, ExtraFaults::default());
+        for ActionLine { action, .. } in lines {
+            let verb = action.split(' ').next().unwrap_or_default();
+            match verb {
+                "stop" | "die" | "pause" | "fail" | "congest" | "drain" => faults += 1,
+                "lose" | "double" => losses += 1,
+                "call-ends" if !action.ends_with("Complete") => losses += 1,
+                // The search breaks a stalled transfer free of charge.
+                "break" => losses = losses.max(1),
+                _ => {}
+            }
+            extra_faults.pauses |= verb == "pause";
+            extra_faults.stops_within_steps |= Action::parse_stop_within(action).is_some();
+        }
+        let Setting { rules, servers, room, budget, .. } = start.setting;
+        let Budget { stops, deaths, failures, storages, .. } = budget;
+        let faults = stops.max(deaths).max(failures).max(storages).max(faults);
+        let losses = budget.losses.max(budget.doubles).max(losses);
+        let system = System {
+            rules: rules.timeless(),
+            servers,
+            faxes: start.setting.jobs.len() as u32,
+            services: false,
+            room,
+            faults: faults.try_into().unwrap_or(u8::MAX),
+            losses: losses.try_into().unwrap_or(u8::MAX),
+            reductions: Reductions::ALL,
+        };
+        let setting =
+            Setting { rules: system.rules, budget: system.budget(), ..start.setting.clone() };
+        Self { system, extra_faults, settings: vec![setting] }
+    }
+
+    pub(super) fn with_reductions(&self, reductions: Reductions) -> Self {
+        Self { system: System { reductions, ..self.system }, ..self.clone() }
+    }
+
+    pub(super) fn roots(&self) -> Vec<State> {
+        let mut roots = Vec::new();
+        for setting in &self.settings {
+            let mut root = self.system.initial_state(setting);
+            if self.extra_faults.stops_within_steps {
+                root.world.enable_mid_step_crashes();
+            }
+            if self.extra_faults.pauses {
+                root.world.enable_pauses();
+            }
+            roots.push(root);
+        }
+        roots
+    }
+
+    /// Returns whether symmetry reduction applies to any initial state.
+    pub(super) fn uses_symmetry(&self) -> bool {
+        self.system.reductions.exchange
+            && self.roots().iter().any(|root| root.world.with_servers_swapped().is_some())
+    }
+
+    /// Returns whether a custom protocol in Rust depends on more than its nodes, such as a global
+    /// variable. The first states are expanded, and then again in reverse order. Other programs have
+    /// an audit of their own.
+    pub(crate) fn has_hidden_state(&self) -> bool {
+        if !self.system.rules.is_custom() || self.system.rules.program().is_some() {
+            return false;
+        }
+        let mut states = self.roots();
+        let (root_count, mut visited, mut first_results) = (states.len(), HashSet::new(), vec![]);
+        while first_results.len() < AUDITED_STATES.min(states.len()) {
+            let (fingerprints, successors) = self.expand(&states[first_results.len()]);
+            for (&fingerprint, successor) in fingerprints.iter().zip(successors) {
+                if visited.insert(fingerprint) {
+                    states.push(successor);
+                }
+            }
+            first_results.push(fingerprints);
+        }
+        let mut expanded = states.iter().zip(first_results).rev();
+        expanded.any(|(state, first_result)| self.expand(state).0 != first_result)
+            || self.roots() != states[..root_count]
+    }
+
+    /// Returns the fingerprints of the successors of `state`, and those states.
+    fn expand(&self, state: &State) -> (Vec<u64>, Vec<State>) {
+        let (mut fingerprints, mut successors) = (Vec::new(), Vec::new());
+        if invariants::check_safety(&state.world).is_ok() {
+            self.system.steps(state, |_, next| {
+                let next = HashedState::new(next);
+                fingerprints.push(next.fingerprint());
+                successors.push(next.state);
+            });
+        }
+        (fingerprints, successors)
+    }
+}

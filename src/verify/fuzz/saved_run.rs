@@ -1,0 +1,95 @@
+//! Reads the log of a fuzzing run back into its network and plan.
+
+use std::path::{Path, PathBuf};
+
+use super::coverage_points::CoveragePoint;
+use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use super::trial::TrialResult;
+use crate::engine::RandomStreams;
+use crate::scenario::{ActionLog, LoadedScenario, NetworkHeader, Overrides, ScenarioError};
+use crate::units::Time;
+
+/// The key of a fault that strikes within a step.
+const CRASH_POINT_KEY: &str = "before-output";
+
+pub(crate) struct SavedRun {
+    pub(crate) network: BaseNetwork,
+    /// The `--set` options of the network.
+    pub(crate) overrides: Vec<String>,
+    pub(crate) plan: FuzzPlan,
+    /// Describes each line that does not fit the network, and is left out of the plan.
+    pub(crate) skipped: Vec<String>,
+}
+
+impl SavedRun {
+    /// Reads `log`, which is at `path` and has this `header`.
+    pub(crate) fn read(
+        path: &Path,
+        log: &ActionLog,
+        header: NetworkHeader,
+        load: &dyn Fn(&Path, &Overrides) -> Result<LoadedScenario, ScenarioError>,
+    ) -> Result<Self, ScenarioError> {
+        let NetworkHeader { scenario, set, seed, length } = header;
+        let Some(file) = find_scenario(&scenario, path) else {
+            let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
+                           correct the path, or run the command from where the path is valid";
+            return Err(log.problem_of_key("scenario", message));
+        };
+        let loaded = load(&file, &Overrides { seed: None, set: set.clone() })?;
+        let network = BaseNetwork::new(&scenario, &loaded);
+        let mut plan = FuzzPlan { seed, length, actions: Vec::new() };
+        for line in log.lines() {
+            let to_error = |message| log.problem_of_line(line, 0..line.text.len(), message);
+            plan.actions.push(PlanAction::parse(&line.text).map_err(to_error)?);
+        }
+        let mut skipped = Vec::new();
+        if network.apply_plan(&plan).is_err() {
+            // Add the actions one at a time, and skip each that makes the scenario invalid.
+            for (line, action) in log.lines().iter().zip(std::mem::take(&mut plan.actions)) {
+                plan.actions.push(action);
+                if let Err(problem) = network.apply_plan(&plan) {
+                    plan.actions.pop();
+                    let reason = problem.message();
+                    skipped.push(format!("line {}, `{}`: {reason}", line.number, line.text));
+                }
+            }
+        }
+        Ok(Self { network, overrides: set, plan, skipped })
+    }
+
+    /// Returns whether a disturbance met no message in `trial`, or a crash point was not reached.
+    pub(crate) fn has_idle_action(&self, trial: &TrialResult) -> bool {
+        let actions = self.plan.actions.iter();
+        let crash_points = actions.filter(|action| action.keys.contains_key(CRASH_POINT_KEY));
+        trial.disturbed.contains(&0)
+            || crash_points.count() > trial.marks.count(CoveragePoint::StoppedWithinStep) as usize
+    }
+
+    /// Returns the plan with some of its faults, drains and disturbances at other times before `end`.
+    pub(crate) fn retimed(&self, seed: u64, end: Time) -> FuzzPlan {
+        let mut random = RandomStreams::new(seed, 0).stream("retiming");
+        let millis = u32::try_from(end.as_nanos() / 1_000_000).unwrap_or(u32::MAX);
+        let mut plan = self.plan.clone();
+        for PlanAction { kind, keys } in &mut plan.actions {
+            if matches!(kind, PlanActionKind::Set | PlanActionKind::Traffic) || random.below(2) == 0
+            {
+                continue;
+            }
+            if let Some(at) = keys.get_mut("at") {
+                *at = format!("{} s", f64::from(random.below(millis.max(1))) / 1e3).into();
+            }
+            if let Some(toml::Value::Integer(output)) = keys.get_mut(CRASH_POINT_KEY) {
+                *output = 1 + i64::from(random.below((*output as u32).max(1)));
+            }
+        }
+        plan
+    }
+}
+
+/// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one
+/// of its ancestors.
+fn find_scenario(scenario: &str, log: &Path) -> Option<PathBuf> {
+    let log = log.canonicalize().unwrap_or_default();
+    let fallbacks = log.ancestors().skip(1).map(|folder| folder.join(scenario));
+    std::iter::once(PathBuf::from(scenario)).chain(fallbacks).find(|path| path.exists())
+}

@@ -1,0 +1,161 @@
+//! Tests `faxsim test` as the one command that guards a protocol, with planted bugs in Python and Rust.
+
+use std::fs;
+
+use serde_json::Value as Json;
+
+use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::programs;
+
+const STEAL: &str = include_str!("../../../fixtures/nodes/steal.py");
+const GATE: &str = include_str!("../../../fixtures/nodes/steal.toml");
+
+/// Returns the scenario of `GATE` with one expectation, which has these `keys`.
+fn expecting(keys: &str) -> String {
+    format!("{}[[expect]]\n{keys}\n", GATE.split("[[expect]]").next().unwrap())
+}
+
+fn with_steal(scenario: &str) -> Option<TestDir> {
+    let dir = TestDir::new(scenario);
+    fs::write(dir.path("steal.py"), STEAL).unwrap();
+    programs::is_installed("python3").then_some(dir)
+}
+
+impl TestDir {
+    fn run_steal(&self, bugs: &str, command_line: &str) -> CommandOutput {
+        let node = format!("steal=python3 steal.py {bugs}");
+        self.run(command_line.split_whitespace().chain(["--node", &node]))
+    }
+
+    fn run_lease(&self, bug: &str, command_line: &str) -> CommandOutput {
+        let words = format!("{command_line} --policy lease --set settings.lease.bug={bug}");
+        let mut command = self.command_for(programs::example("lease"), words.split_whitespace());
+        command.output().unwrap().into()
+    }
+}
+
+#[track_caller]
+fn assert_result(output: &CommandOutput, code: i32, text: &str) {
+    let CommandOutput { stdout, stderr, .. } = output;
+    let has_text = stdout.contains(text) || stderr.contains(text);
+    assert!(output.code == code && has_text, "{text}: exit {}\n{stdout}{stderr}", output.code);
+}
+
+#[test]
+fn one_command_passes_the_protocol_and_fails_each_planted_bug() {
+    let cases = [
+        ("", 0, "sometimes a fax is stolen, under steal: reached"),
+        ("no-abort", 1, "no undetected duplicates"),
+        ("no-cancel", 1, "every job completes"),
+        ("deletes-early", 1, "no fax is lost"),
+        ("two-leases", 1, "has granted several leases"),
+        ("stale-lease", 1, "still holds a lease"),
+        ("never-steals", 1, "a fax is stolen, under steal: never reached"),
+        ("raises", 1, "AssertionError"),
+        ("global-state", 3, "hidden state"),
+    ];
+    for (bug, code, cause) in cases {
+        let Some(dir) = with_steal(GATE) else { return };
+        assert_result(&dir.run_steal(bug, "test office.toml --junit results.xml"), code, cause);
+        if code != 3 {
+            let junit = fs::read_to_string(dir.path("results.xml")).unwrap();
+            assert_eq!(junit.contains("<failure"), code == 1, "{junit}");
+        }
+    }
+}
+
+#[test]
+fn own_invariants_are_checked_without_being_asked_for() {
+    let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
+    assert_result(&dir.run_steal("two-leases", "test ."), 1, "has granted several leases");
+    assert_result(&dir.run_steal("", "test ."), 0, "own invariants, under steal");
+    assert_result(&dir.faxsim("test . --policy patent"), 0, "\n1 passed");
+}
+
+#[test]
+fn saved_log_with_skipped_steps_is_searched_again() {
+    let Some(dir) = with_steal(&expecting("counterexamples = \"fixed\"")) else { return };
+    assert_eq!(dir.run_steal("no-abort", "check --out fixed").code, 1);
+    assert_result(&dir.run_steal("no-abort", "test office.toml"), 1, "no undetected duplicates");
+    assert_result(&dir.run_steal("", "test office.toml"), 0, "so searched");
+    // These fixes also make steps of the log impossible, but bring another bug.
+    assert_result(&dir.run_steal("deletes-early", "test office.toml"), 1, "no fax is lost");
+    assert_result(&dir.run_steal("no-cancel", "test office.toml"), 1, "every job completes");
+    assert_result(&dir.run_steal("", "test fixed"), 4, "not checked: the counterexample");
+}
+
+#[test]
+fn exception_gives_a_log_that_shows_state_and_standard_error() {
+    for command in ["check", "fuzz office.toml --runs 20"] {
+        let Some(dir) = with_steal(GATE) else { return };
+        let output = dir.run_steal("raises", &format!("{command} --out found --json"));
+        let result: Json = serde_json::from_str(&output.stdout).unwrap();
+        assert_eq!((output.code, &result["verdict"]), (1, &"failed".into()));
+        let log = result["violations"][0]["log_file"].as_str().unwrap();
+        let story = dir.run_steal("raises", &format!("replay {log} --format story --states"));
+        for text in ["Stalled", "\"leases\"", "Traceback"] {
+            assert_result(&story, 1, text);
+        }
+        assert_result(&dir.run_steal("raises", &format!("test {log}")), 1, "AssertionError");
+        assert_result(&dir.run_steal("", &format!("test {log}")), 0, "stays fixed");
+    }
+}
+
+#[test]
+fn result_says_what_was_checked_and_what_never_occurred() {
+    let Some(dir) = with_steal(&GATE.replace("rules = \"steal\"", "")) else { return };
+    for command in ["check", "fuzz office.toml --runs 3"] {
+        let output = dir.run_steal("never-steals", &format!("{command} --json"));
+        let result: Json = serde_json::from_str(&output.stdout).unwrap();
+        assert_eq!((output.code, &result["policy"]), (4, &"steal".into()));
+        assert!(result["messages"]["Backlog"].as_u64() > Some(0), "{result}");
+        assert!(result["messages"]["Steal"] == 0 && result["timers"]["Lease"] == 0, "{result}");
+        let other = dir.run_steal("", &format!("{command} --policy hardened"));
+        assert_result(&other, 0, "Policy hardened");
+        assert_result(&other, 0, "the node `steal` was never used");
+    }
+    assert_result(&dir.run_steal("", "run office.toml"), 0, "the node `steal` was never used");
+    assert_result(&dir.run_steal("no-abort global-state", "check"), 3, "hidden state");
+}
+
+#[test]
+fn search_that_is_cut_short_does_not_pass() {
+    let Some(dir) = with_steal(&expecting("check = { max-states = 10 }")) else { return };
+    assert_result(&dir.run_steal("", "test office.toml"), 5, "max-states");
+}
+
+#[test]
+fn golden_record_notices_a_renamed_message() {
+    let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
+    assert_eq!(dir.run_steal("", "test office.toml --bless").code, 0);
+    assert_eq!(dir.run_steal("", "test office.toml").code, 0);
+    fs::write(dir.path("steal.py"), STEAL.replace("\"Steal\"", "\"Stole\"")).unwrap();
+    assert_result(&dir.run_steal("", "test office.toml"), 1, "Stole");
+}
+
+#[test]
+fn rust_protocol_has_the_same_checks() {
+    let cases = [
+        ("none", 0, "timers: Expiry"),
+        ("stale-lease", 1, "every lease ends"),
+        ("idle", 1, "never reached"),
+        ("panics", 1, "the lease has expired"),
+        ("loops", 1, "in a loop"),
+        ("global-state", 3, "hidden state"),
+    ];
+    for keys in ["check = {}", "fuzz = { runs = 3 }"] {
+        let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\n{keys}\n"));
+        for (bug, code, cause) in cases {
+            assert_result(&dir.run_lease(bug, "test office.toml"), code, cause);
+        }
+    }
+}
+
+#[test]
+fn built_in_invariants_judge_the_runs_of_a_scenario() {
+    let dir = TestDir::new(include_str!("../../../../scenarios/office-1993.toml"));
+    assert_eq!(dir.faxsim("fuzz office.toml --seed 54 --runs 1").code, 1);
+    let test = "test found/54.toml --filter invariants";
+    assert_result(&dir.faxsim(test), 1, "no undetected duplicates");
+    assert_result(&dir.faxsim(&format!("{test} --policy hardened")), 0, "under hardened");
+}
