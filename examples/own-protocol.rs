@@ -88,7 +88,18 @@ impl Protocol for Server {
     }
 
     fn invariants(_: &Settings) -> Vec<Invariant<Self>> {
-        vec![Invariant::new("a fax is handed over only once", check_single_handover)]
+        vec![
+            Invariant::new("a fax is handed over only once", check_single_handover),
+            Invariant::sometimes("a fax is handed over", has_handover),
+        ]
+    }
+
+    fn message_names(_: &Settings) -> Vec<&'static str> {
+        vec!["Request", "Offer"]
+    }
+
+    fn timer_names(_: &Settings) -> Vec<&'static str> {
+        vec!["AskAgain"]
     }
 
     fn view(&self) -> NodeView {
@@ -113,32 +124,38 @@ impl Protocol for Server {
             Decoded::Message { from, job: Some(job), value: RingMessage::Offer } => {
                 self.spooler.hand_over(job, from, out);
             }
-            Decoded::Timer { job: Some(job), value: RingTimer::AskAgain } => {
-                self.ask_next(job, settings, out);
-            }
+            Decoded::Timer { value: RingTimer::AskAgain, .. } => self.ask_next(settings, out),
             Decoded::Other(Input::TransferEnded { job, .. }) => self.spooler.let_go(job, out),
             _ => {
                 // The spooler handles all other inputs. It returns a fax that found no idle line.
-                if let Some(job) = self.spooler.step(input, out) {
-                    self.ask_next(job, settings, out);
+                if self.spooler.step(input, out).is_some() {
+                    self.ask_next(settings, out);
                 }
             }
+        }
+        if let Input::TransferEnded { .. } = input {
+            self.ask_next(settings, out);
         }
     }
 }
 
 impl Server {
-    /// Asks the next server to take over `job` if it is queued for a line, and sets a timer to ask
-    /// again. A fax that came from another server is not passed on.
-    fn ask_next(&self, job: JobId, settings: &Settings, out: &mut impl Outbox) {
+    /// Asks the next server to take over the oldest fax that is queued for a line, and sets a timer
+    /// to ask again. A fax that came from another server is not passed on.
+    fn ask_next(&self, settings: &Settings, out: &mut impl Outbox) {
+        let mut own_faxes = self.spooler.faxes().filter(|fax| fax.delegator.is_none());
         if let Some(next) = self.next_server
-            && self.spooler.waits_for_line(job)
-            && self.spooler.delegator(job).is_none()
+            && let Some(fax) = own_faxes.find(|fax| fax.status == FaxStatus::WaitingForLine)
         {
-            out.put(Output::send_custom(next, Some(job), &RingMessage::Request));
-            out.put(Output::arm_custom(Some(job), &RingTimer::AskAgain, settings.ask_again));
+            out.put(Output::send_custom(next, Some(fax.job), &RingMessage::Request));
+            out.put(Output::arm_custom(None, &RingTimer::AskAgain, settings.ask_again));
         }
     }
+}
+
+fn has_handover(nodes: &[NodeState<'_, Server>]) -> bool {
+    let mut faxes = nodes.iter().flat_map(|state| state.node.spooler.faxes());
+    faxes.any(|fax| fax.status == FaxStatus::HandingOver)
 }
 
 fn check_single_handover(nodes: &[NodeState<'_, Server>]) -> Result<(), String> {

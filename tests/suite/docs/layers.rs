@@ -92,13 +92,25 @@ const LAYERS: [(&str, &[&str]); 28] = [
     ),
     (
         "trace",
-        &["units", "ids", "protocol", "record", "scenario", "simulation", "verify", "report"],
+        &[
+            "units",
+            "ids",
+            "protocol",
+            "systems",
+            "record",
+            "scenario",
+            "simulation",
+            "verify",
+            "report",
+        ],
     ),
     (
         "test_runner",
         &[
             "units",
             "ids",
+            "protocol",
+            "systems",
             "statistics",
             "record",
             "scenario",

@@ -66,6 +66,8 @@ struct Project {
     setup_steps: String,
     ignored_folder: &'static str,
     guide: &'static str,
+    /// What the workflow still needs, if the repository is unknown.
+    unfinished: Option<&'static str>,
 }
 
 impl ProtocolArguments {
@@ -79,15 +81,11 @@ impl ProtocolArguments {
         };
         write_folder(folder, &project.all_files(name))?;
         let folder = format::path_argument(folder);
-        let next_steps = match self.language {
-            Language::Rust => format!(
-                "cargo run -- compare office.toml --policy {name},hardened\n  cargo run -- check --policy {name}"
-            ),
-            Language::Python => format!("faxsim check{} --policy {name}", project.node_option),
-        };
+        let Project { program, node_option, unfinished, .. } = &project;
         Ok(Some(format!(
             "Created {folder} with the policy `{name}`; its README has the commands. To try it:\n\n  \
-             cd {folder}\n  {next_steps}\n"
+             cd {folder}\n  {program} test{node_option} office.toml\n{}",
+            unfinished.unwrap_or_default()
         )))
     }
 
@@ -98,11 +96,11 @@ impl ProtocolArguments {
                 "a crate cannot be named `{name}`; choose another name"
             )));
         }
+        let dependency = self.dependency()?;
         let manifest = format!(
             "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\n\n[dependencies]\n\
-             faxsim = {}\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
-             # Keep this crate out of any enclosing workspace.\n[workspace]\n",
-            self.dependency()?
+             faxsim = {dependency}\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
+             # Keep this crate out of any enclosing workspace.\n[workspace]\n"
         );
         Ok(Project {
             files: vec![("src/main.rs", main_source(name)), ("Cargo.toml", manifest)],
@@ -111,6 +109,9 @@ impl ProtocolArguments {
             setup_steps: include_str!("templates/setup-rust.yml").to_owned(),
             ignored_folder: "/target",
             guide: "writing-protocols.md",
+            unfinished: dependency.starts_with("{ path").then_some(
+                "\nBefore you push it, replace `path` in Cargo.toml with `git = \"URL\"`.\n",
+            ),
         })
     }
 
@@ -123,7 +124,11 @@ impl ProtocolArguments {
             None => SOURCES.into_iter().find(|it| is_url(it)).unwrap_or(REPOSITORY_PLACEHOLDER),
         };
         let setup_steps = include_str!("templates/setup-python.yml")
-            .replace("{version}", env!("CARGO_PKG_VERSION"))
+            .replace("{version}", built_commit().unwrap_or(env!("CARGO_PKG_VERSION")))
+            .replace(
+                "{rev}",
+                &built_commit().map(|commit| format!(" --rev {commit}")).unwrap_or_default(),
+            )
             .replace("{repository}", &format::shell_quote(repository));
         Ok(Project {
             files: vec![("node.py", PYTHON_EXAMPLE.to_owned())],
@@ -132,6 +137,9 @@ impl ProtocolArguments {
             setup_steps,
             ignored_folder: "__pycache__/",
             guide: "node-format.md",
+            unfinished: (repository == REPOSITORY_PLACEHOLDER).then_some(
+                "\nBefore you push it, put faxsim's Git URL into .github/workflows/protocol.yml.\n",
+            ),
         })
     }
 
@@ -145,7 +153,9 @@ impl ProtocolArguments {
             ));
         };
         if is_url(source) {
-            return Ok(format!("{{ git = {} }}", toml::Value::from(source)));
+            let rev =
+                built_commit().map(|commit| format!(", rev = \"{commit}\"")).unwrap_or_default();
+            return Ok(format!("{{ git = {}{rev} }}", toml::Value::from(source)));
         }
         let path: PathBuf = absolute_path(Path::new(source))
             .ok()
@@ -199,6 +209,11 @@ fn write_folder(folder: &Path, files: &[(&str, String)]) -> Result<(), Failure> 
         }
     }
     Ok(())
+}
+
+/// Returns the commit that `faxsim --version` names, if it names one.
+fn built_commit() -> Option<&'static str> {
+    option_env!("FAXSIM_BUILT_FROM")?.split(' ').next()
 }
 
 fn is_url(source: &str) -> bool {

@@ -48,7 +48,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     let story =
         dir.run_example("trace office.toml --set rules=ring --format story").expect_success();
     assert!(story.contains("server14 sends Request to server15 about job 2 (R)."), "{story}");
-    assert!(story.contains("The AskAgain timer for job 2 fires at server14."), "{story}");
+    assert!(story.contains("The AskAgain timer fires at server14."), "{story}");
     let chart = dir.run_example("trace office.toml --set rules=ring --format svg").expect_success();
     assert!(chart.contains("Request") && chart.contains("AskAgain"), "{chart}");
 }
@@ -178,7 +178,7 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
 fn generated_crate_builds_and_passes_after_the_documented_fix() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("new mine --protocol my-ring").expect_success();
-    assert!(stdout.contains("cargo run -- check --policy my-ring"), "{stdout}");
+    assert!(stdout.contains("-- test office.toml"), "{stdout}");
     let cargo_run = |arguments: &str| {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["run", "--quiet", "--offline", "--"]).args(arguments.split_whitespace());
@@ -219,10 +219,7 @@ pub(super) fn apply_documented_fix(source: &str, guide: &str) -> String {
 fn new_crate_is_complete_and_invalid_requests_are_rejected() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("new mine --protocol mail-order").expect_success();
-    assert!(
-        stdout.contains("cargo run -- compare office.toml --policy mail-order,hardened"),
-        "{stdout}"
-    );
+    assert!(stdout.contains("cargo run --release -- test office.toml"), "{stdout}");
     assert_eq!(
         crate::cli::file_names(&dir.path("mine")),
         [".github", ".gitignore", "Cargo.toml", "README.md", "office.toml", "src"]

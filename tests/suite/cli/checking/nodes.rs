@@ -203,8 +203,10 @@ def step(request):
     if event.get("name") == "Offer":
         outputs.append({"type": "set-timer", "name": "GiveUp", "job": event["job"], "delay": 300})
     return outputs
-def violations("#;
-    let Some(dir) = with_node(&fixed_ring().replace("def violations(", give_up)) else { return };
+def check_property("#;
+    let Some(dir) = with_node(&fixed_ring().replace("def check_property(", give_up)) else {
+        return;
+    };
     let site = r#"
         rules = "ring"
         length = "2 h"
@@ -222,13 +224,38 @@ def violations("#;
 
 #[test]
 fn endless_handovers_to_a_stopped_peer_are_an_error() {
-    let hand_over = r#"{"type": "hand-over", "job": job, "to": next_server}"#;
-    let request = r#"{"type": "send", "to": next_server, "name": "Request", "job": job}"#;
+    let hand_over = r#"{"type": "hand-over", "job": waiting[0], "to": next_server}"#;
+    let request = r#"{"type": "send", "to": next_server, "name": "Request", "job": waiting[0]}"#;
     let Some(dir) = with_node(&fixed_ring().replace(request, hand_over)) else { return };
     let faults = r#"faults=[{part="server15",at="0s"}]"#;
     let output =
         dir.run_node(&format!("run office.toml --set servers.server14.lines=1 --set {faults}"));
     assert!(output.expect_error(2).contains("is in a loop"));
+}
+
+/// The size of the requests stands in for the time, which `benches/nodes` measures.
+#[test]
+#[cfg(unix)]
+fn requests_grow_in_proportion_to_a_backlog() {
+    let Some(dir) = with_node(RING) else { return };
+    fs::copy(repository().join("benches/mailing.toml"), dir.path("mailing.toml")).unwrap();
+    let [small, large] = [50, 500].map(|faxes| {
+        let node = format!("ring=sh -c 'tee -a {faxes}.jsonl | python3 node.py'");
+        let command = format!("run mailing.toml --policy ring --set mailing.batch={faxes}");
+        let output = dir.run(arguments(&command, &node));
+        assert!(output.stdout.contains(&format!("All {faxes} faxes were delivered")), "{output:?}");
+        fs::metadata(dir.path(&format!("{faxes}.jsonl"))).unwrap().len()
+    });
+    assert!(large <= 20 * small, "{small} and {large} bytes");
+}
+
+#[test]
+fn state_survives_a_program_that_reads_another_encoding() {
+    let source = script(r#""state": "Zürich 📠""#, "assert state == 'Zürich 📠'");
+    let Some(dir) = with_node(&source) else { return };
+    let mut command = dir.command(arguments("run office.toml", PYTHON_NODE));
+    let output = command.env("PYTHONIOENCODING", "cp1252:surrogateescape").output().unwrap();
+    CommandOutput::from(output).expect_success();
 }
 
 #[test]
@@ -522,9 +549,9 @@ fn commands_of_a_new_python_project_work() {
     let text = created + &read("README.md") + &read(".github/workflows/protocol.yml");
     let lines = text.lines().map(|line| line.trim().trim_start_matches("run: "));
     let commands: Vec<_> = lines.filter_map(|line| line.strip_prefix("faxsim ")).collect();
-    assert_eq!(commands.len(), 9, "{commands:?}");
+    assert_eq!(commands.len(), 7, "{commands:?}");
     let exit_code = |command: &str| {
-        let command = command.replace("--runs 100", "--runs 5").replace("--runs 200", "--runs 5");
+        let command = command.replace("--runs 100", "--runs 5");
         let (before, rest) = command.split_once('"').unwrap();
         let (node, after) = rest.split_once('"').unwrap();
         let words = before.split_whitespace().chain([node]).chain(after.split_whitespace());

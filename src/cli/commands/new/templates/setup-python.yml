@@ -1,4 +1,4 @@
-      # faxsim is built once per version and cached. Check the address of its repository below.
+      # faxsim is built once per commit and cached. Check the address of its repository below.
       - name: Restore faxsim from the cache
         id: program
         uses: actions/cache/restore@v5
@@ -7,7 +7,7 @@
           key: faxsim-${{ runner.os }}-${{ runner.arch }}-{version}
       - name: Build faxsim
         if: steps.program.outputs.cache-hit != 'true'
-        run: cargo install --locked --git {repository} --tag v{version} faxsim
+        run: cargo install --locked --git {repository}{rev} faxsim
       - name: Cache faxsim
         if: steps.program.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5

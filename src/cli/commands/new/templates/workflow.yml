@@ -13,16 +13,8 @@ jobs:
       - uses: actions/checkout@v6
 
 {setup}
-      - name: Test the scenario
+      - name: Test the protocol
         run: {faxsim} test{node} office.toml
-
-      - name: Search every behaviour of two servers
-        if: ${{ !cancelled() }}
-        run: {faxsim} check{node} --policy {name} --out found
-
-      - name: Inject random faults
-        if: ${{ !cancelled() }}
-        run: {faxsim} fuzz{node} office.toml --runs 200 --out found
 
       - name: Upload the counterexamples
         if: ${{ failure() }}
