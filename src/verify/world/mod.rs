@@ -55,12 +55,12 @@ use smallvec::SmallVec;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{
-    Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, NodeState, Output,
+    Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, NodeState, Output, Timer,
 };
 use crate::station::Event;
 use crate::systems::crash::{self, Crash};
 use crate::systems::{DynNode, Rules, step_log};
-use crate::units::Octets;
+use crate::units::{Octets, Span};
 use crate::verify::ledger::CallLedger;
 
 /// A document transfer in progress between two servers.
@@ -123,6 +123,16 @@ const DESTINATION: FacsimileId = FacsimileId(0);
 /// The maximum number of server steps that one action may cause. Exceeding it counts as an infinite
 /// loop.
 const MAX_STEPS: usize = 200;
+const ENDLESS_LOOP: &str =
+    "the protocol is in a loop: its steps cause each other without any time passing";
+
+/// Returns a protocol's own timer that `outputs` set without a delay.
+fn instant_timer(outputs: &[Output]) -> Option<Timer> {
+    outputs.iter().find_map(|output| match *output {
+        Output::Arm { timer, span: Span::ZERO } if output.is_custom() => Some(timer),
+        _ => None,
+    })
+}
 
 /// Returns the servers that share the model's only failure domain. It exists only for protocols
 /// that keep copies apart, and only if there is a third server to hold one.
@@ -401,8 +411,7 @@ impl World {
                 self.trigger_pending_crash();
             }
         }
-        self.invalid_request =
-            Some("the protocol is in a loop: its steps cause each other without any time passing");
+        self.invalid_request = Some(ENDLESS_LOOP);
         self.pending_inputs.clear();
     }
 
@@ -420,6 +429,28 @@ impl World {
         self.dispatch_event_with(server, Event::Input(input), outputs, choose);
         step_log::end_step(self.site(server).logic());
         self.drop_misaddressed(outputs);
+        if instant_timer(outputs).is_some_and(|timer| self.is_timer_loop(server, timer)) {
+            self.invalid_request = Some(ENDLESS_LOOP);
+        }
+    }
+
+    /// Returns whether `timer` starts an endless series of timers without a delay. Having no clock,
+    /// a search would take them for periodic ones.
+    fn is_timer_loop(&self, server: ServerId, mut timer: Timer) -> bool {
+        // A protocol that normalises its durations for the search may have set them all to zero.
+        let defaults = self.rules.with_default_settings();
+        if defaults.timeless() != defaults {
+            return false;
+        }
+        let mut world = self.clone();
+        for step in 0..MAX_STEPS as u32 {
+            let (input, mut outputs) = (Input::Elapsed(timer), SmallVec::new());
+            let choose = &mut |options| step % options;
+            world.dispatch_event_with(server, Event::Input(&input), &mut outputs, choose);
+            let Some(next) = instant_timer(&outputs) else { return false };
+            timer = next;
+        }
+        true
     }
 
     /// Resets each job's count of lost copies once the job is fully replicated again. This requires
