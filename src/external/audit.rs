@@ -49,6 +49,7 @@ impl Audit {
         &mut self,
         start_process: impl Fn() -> Result<Process, NodeError>,
     ) -> Result<(), NodeError> {
+        self.repeat_batch(&start_process)?;
         let sample = std::mem::take(&mut self.reordered);
         for stride in STRIDES {
             let copies = if stride == 1 { 2 } else { 1 };
