@@ -54,6 +54,8 @@ impl Printer<'_> {
     fn write_nested_tables(&mut self, path: &str, table: &Table, key: &KeyDescription) {
         match &key.content {
             KeyContent::Value => {}
+            KeyContent::Table(_)
+                if key.presence == Presence::Optional && table.get(&key.name).is_none() => {}
             KeyContent::Table(description) => {
                 let empty = Table::new(SourceLocation::Default);
                 let inner = table.table(&key.name).unwrap_or(&empty);

@@ -8,7 +8,8 @@ use crate::cli::{CommandOutput, OFFICE, TestDir};
 use crate::support::programs;
 
 const STEAL: &str = include_str!("../../../fixtures/nodes/steal.py");
-const GATE: &str = include_str!("../../../fixtures/nodes/steal.toml");
+const GATE: &str =
+    concat!("rules = \"steal\"\n", include_str!("../../../fixtures/nodes/steal.toml"));
 
 /// Returns the scenario of `GATE` with one expectation, which has these `keys`.
 fn expecting(keys: &str) -> String {
@@ -155,7 +156,9 @@ fn rust_protocol_has_the_same_checks() {
 fn built_in_invariants_judge_the_runs_of_a_scenario() {
     let dir = TestDir::new(include_str!("../../../../scenarios/office-1993.toml"));
     assert_eq!(dir.faxsim("fuzz office.toml --seed 54 --runs 1").code, 1);
-    let test = "test found/54.toml --filter invariants";
+    let scenario = fs::read_to_string(dir.path("found/54.toml")).unwrap();
+    fs::write(dir.path("office.toml"), scenario + "invariants = true\n").unwrap();
+    let test = "test office.toml --filter invariants";
     assert_result(&dir.faxsim(test), 1, "no undetected duplicates");
     assert_result(&dir.faxsim(&format!("{test} --policy hardened")), 0, "under hardened");
 }
