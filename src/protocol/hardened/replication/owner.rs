@@ -486,7 +486,11 @@ impl<O: Outbox> StepContext<'_, O> {
         let awaits_resubmission = replica.is_returned()
             && (dead_peers().count() > 1 || dead_peers().any(|it| it.has_yet_to_vouch))
             && ownership.mirror(&self.server.peers).is_none();
-        if (awaits_resubmission || self.is_unverifiable(replica, ownership)) && !is_active {
+        // A slow copy would never finish if each resubmission started with the first time limit.
+        let keeps_time_limit = replica.is_returned() && ownership.search.has_raised_time_limit();
+        if (awaits_resubmission || keeps_time_limit || self.is_unverifiable(replica, ownership))
+            && !is_active
+        {
             Some(settings.give_up_after)
         } else if is_active {
             Some(settings.confirm_after)

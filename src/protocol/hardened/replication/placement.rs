@@ -104,6 +104,10 @@ impl CopySearch {
         !self.setbacks.is_empty()
     }
 
+    pub(super) const fn has_raised_time_limit(&self) -> bool {
+        self.slow_transfers > 0
+    }
+
     pub(super) fn will_ask_again(&self, peer: ServerId) -> bool {
         self.setback(peer).is_some()
     }
@@ -311,7 +315,6 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_search_timeout(&mut self, id: JobId) {
         let (confirm_after, check_after) = (self.settings.confirm_after, self.settings.check_after);
         let has_choice = self.live_peers().nth(1).is_some();
-        let may_abort = has_choice && !self.is_last_chance(id);
         let sends_once = self.has_mutant(Mutant::CopySentOnce);
         let ownership = self.server.replicas.get_mut(id).and_then(Replica::ownership_mut);
         let Some(Ownership { search, .. }) = ownership else { return };
@@ -327,7 +330,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     + confirm_after * u64::from(copies_ahead);
                 let is_overdue = confirm_after * u64::from(*timeouts) >= limit;
                 let gives_up =
-                    is_overdue && may_abort && search.slow_transfers < MAX_SLOW_TRANSFERS;
+                    is_overdue && has_choice && search.slow_transfers < MAX_SLOW_TRANSFERS;
                 *timeouts += u32::from(!is_overdue);
                 search.slow_transfers += u8::from(gives_up);
                 (link.peer, gives_up.then_some(Setback::TooSlow))
@@ -339,21 +342,6 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(setback) = setback {
             self.end_attempt(id, setback);
         }
-    }
-
-    /// Returns whether a sender is waiting, and no live peer but the candidate could take the copy.
-    /// After an abort the fax might be refused and forgotten, and its time limit would never grow.
-    fn is_last_chance(&self, id: JobId) -> bool {
-        let replica = self.server.replicas.get(id).filter(|replica| replica.has_waiting_sender);
-        let Some(Ownership { search, .. }) = replica.and_then(Replica::ownership) else {
-            return false;
-        };
-        self.live_peers().filter(|&peer| search.candidate() != Some(peer)).all(|peer| {
-            matches!(
-                search.setback(peer),
-                Some(Setback::Failed | Setback::Full | Setback::Unavailable)
-            )
-        })
     }
 
     /// Returns whether a fax may be accepted without a second copy: the settings allow it, and no
