@@ -196,6 +196,14 @@ impl Protocol for Server {
         Vec::new()
     }
 
+    fn message_names(_: &Rules) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    fn timer_names(_: &Rules) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     fn waiting_for_line(&self) -> Option<usize> {
         dispatch!(&self.0, server => server.waiting_for_line())
     }

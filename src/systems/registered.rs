@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Mutex;
-use std::sync::atomic::{self, AtomicBool};
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -38,21 +37,26 @@ pub(crate) struct ProgramIdentity {
     pub(crate) command: String,
     /// A hash of the program's arguments, files and declarations.
     pub(crate) fingerprint: String,
-    is_used: AtomicBool,
 }
+
+/// The programs on which a result of the command depends.
+static USED_PROGRAMS: Mutex<Vec<&ProgramIdentity>> = Mutex::new(Vec::new());
 
 impl ProgramIdentity {
     pub(crate) const fn new(command: String, fingerprint: String) -> Self {
-        Self { command, fingerprint, is_used: AtomicBool::new(false) }
+        Self { command, fingerprint }
     }
 
     /// Notes that a result of the command depends on the program, if only through saved runs.
-    pub(crate) fn mark_as_used(&self) {
-        self.is_used.store(true, atomic::Ordering::Relaxed);
+    pub(crate) fn mark_as_used(&'static self) {
+        if !self.is_used() {
+            USED_PROGRAMS.lock().expect("no holder of the lock panics").push(self);
+        }
     }
 
     pub(crate) fn is_used(&self) -> bool {
-        self.is_used.load(atomic::Ordering::Relaxed)
+        let used = USED_PROGRAMS.lock().expect("no holder of the lock panics");
+        used.iter().any(|&program| std::ptr::eq(program, self))
     }
 }
 

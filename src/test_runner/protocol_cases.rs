@@ -16,6 +16,9 @@ use crate::systems::Rules;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System};
 use crate::verify::fuzz::scenario_trial::Scope;
 
+/// The situation without which no "eventually" is ever tested.
+pub(super) const SETTLED: &str = "the faults end and the system settles";
+
 /// A `variant` is an index into the suite's variants, or `None` for the unmodified scenario.
 pub(super) enum ProtocolCase {
     /// Runs of the scenario violate no invariant.
@@ -125,7 +128,7 @@ impl TestSuite {
         }
     }
 
-    pub(super) fn saved_logs(&self) -> impl Iterator<Item = &PathBuf> {
+    pub(crate) fn saved_logs(&self) -> impl Iterator<Item = &PathBuf> {
         self.cases.iter().filter_map(|case| match &case.kind {
             CaseKind::Protocol(ProtocolCase::SavedLog(path)) => Some(path),
             _ => None,
@@ -189,7 +192,11 @@ pub(crate) fn add_situations(suites: &mut [TestSuite]) {
     for (index, suite) in suites.iter().enumerate() {
         for policy in suite.cases.iter().filter_map(|case| suite.observed_policy(&case.kind)) {
             last_suites.insert(policy.name(), index);
-            for situation in policy.own_properties(PropertyKind::Sometimes) {
+            let mut needed = policy.own_properties(PropertyKind::Sometimes);
+            if !policy.own_properties(PropertyKind::Eventually).is_empty() {
+                needed.push(SETTLED);
+            }
+            for situation in needed {
                 if !situations.contains(&(policy.name(), situation)) {
                     situations.push((policy.name(), situation));
                 }

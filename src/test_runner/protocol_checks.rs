@@ -5,7 +5,7 @@ use std::path;
 
 use super::cases::TestSuite;
 use super::evaluate::CaseResult;
-use super::protocol_cases::{ProtocolCase, search_space};
+use super::protocol_cases::{ProtocolCase, SETTLED, search_space};
 use super::runs::RunOutput;
 use super::{Host, TestError, saved_logs, violations};
 use crate::record::verdict::CheckVerdict;
@@ -24,6 +24,8 @@ use crate::verify::own_marks::{MarkKind, OwnMarks};
 struct Evidence {
     marks: OwnMarks,
     has_searched: bool,
+    /// The end of some run of a scenario was checked.
+    has_settled: bool,
     /// A check has stopped early, and might otherwise have reached more.
     is_incomplete: bool,
 }
@@ -71,6 +73,8 @@ impl<'h> ProtocolChecker<'h> {
         let evidence = self.evidence.entry(suite.scenario(variant).policy().name()).or_default();
         evidence.marks.add(&marks);
         evidence.has_searched |= !matches!(case, ProtocolCase::Invariants { .. });
+        let mut trials = runs.iter().filter_map(|(_, output)| output.checked.as_ref());
+        evidence.has_settled |= trials.any(|checked| !checked.is_unsettled);
         evidence.is_incomplete |= result.verdict > CheckVerdict::Vacuous;
         Ok(result)
     }
@@ -78,6 +82,9 @@ impl<'h> ProtocolChecker<'h> {
 
 impl Evidence {
     fn judge(&self, situation: &'static str) -> CaseResult {
+        if situation == SETTLED && (self.has_settled || self.has_searched) {
+            return CaseResult::passed("reached, so \"eventually\" was tested".to_owned());
+        }
         let (verdict, advice) = match self.marks.count(MarkKind::Situation, situation) {
             0 if self.is_incomplete => {
                 (CheckVerdict::Undecided, "make the other checks pass; they stopped early")

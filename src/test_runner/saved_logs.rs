@@ -82,16 +82,17 @@ fn check_fuzzing_log(
     }
     let actions = pluralise(saved.plan.actions.len() as u64, "action", "actions");
     let summary = format!("{actions} replayed under {}", format::policy_name(scenario.rules));
-    if !saved.has_idle_action(&replayed) {
+    if !saved.has_fault() {
         return Ok(CaseResult::passed(summary));
     }
-    let summary = format!("{summary}; a fault had no effect, so tried other times");
+    // A change in the protocol's timing can make a fault miss a bug that is still there.
+    let summary = format!("{summary}, then with the faults at other times");
     let should_continue = host.start_task(format!("varying {}", path.display()));
     for seed in 0..RETIMED_RUNS {
         if !should_continue() {
             return Err(RunError::Interrupted.into());
         }
-        let plan = saved.retimed(seed, replayed.end);
+        let plan = saved.retimed(seed);
         let trial = trial::run(&saved.network, &plan)?;
         if let Some(violation) = trial.broken.clone() {
             let (network, run) =

@@ -71,8 +71,10 @@ pub(super) fn in_scenario(
     if trial.end > Time::ZERO + scenario.length {
         when += "; the run continued past its end without new traffic";
     }
+    let is_own = scenario.policy().own_invariants().contains(&violation.law);
+    let invariants = if is_own { "own" } else { "all" };
     let command = format!(
-        "replay    {} {} {}",
+        "replay    {} {} {} --invariants {invariants}",
         format::command("trace"),
         run_arguments(&suite.file, seed, &suite.options(variant)),
         story_options(&scenario.policy())

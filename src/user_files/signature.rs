@@ -187,6 +187,7 @@ fn varies(variation: &str, key: &str) -> bool {
     assignments.any(|(varied, _)| varied == key)
 }
 
+#[expect(clippy::zero_sized_map_values, reason = "only a map can be read from a JSON object")]
 fn is_object(path: &Path, required: &str, optional: &str) -> io::Result<bool> {
     let mut object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
     for key in optional.split(',') {

@@ -86,6 +86,9 @@ fn warn_of_unused_nodes(subcommand: &str) {
     for name in external::unused_policies() {
         let advice = match subcommand {
             "replay" => "the log names another policy".to_owned(),
+            "test" => {
+                format!("select it with --policy {name}, or give it the name that a saved log has")
+            }
             _ => format!("select it with --policy {name}"),
         };
         let _ = writeln!(

@@ -188,7 +188,7 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
             return refuse("holds the runs of a study; choose another folder");
         }
         return refuse(&format!(
-            "contains {other}, which faxsim did not write, so it will not be overwritten; choose another folder"
+            "contains {other}, which faxsim did not write or which was edited, so it will not be overwritten; choose another folder"
         ));
     }
     let is_changed = |name: &&String| {

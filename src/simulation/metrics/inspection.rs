@@ -11,7 +11,7 @@ use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::calls::CallKind;
 use crate::systems::DynNode;
-use crate::units::{Octets, Time};
+use crate::units::{Octets, Span, Time};
 
 /// The true state of a job, independent of what the servers believe.
 #[derive(Clone, Copy, Debug)]
@@ -157,6 +157,10 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
         self.state.servers.node_states()
+    }
+
+    pub(crate) const fn longest_own_timer(&self) -> Span {
+        self.state.step_state.longest_own_timer
     }
 
     /// Returns the earliest time at which `job` may be sent.

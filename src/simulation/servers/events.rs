@@ -37,6 +37,8 @@ pub(crate) struct StepState {
     /// Whether the protocol is a custom one, whose steps are guarded and logged.
     is_custom: bool,
     loop_guard: LoopGuard,
+    /// The longest delay for which a custom protocol has set a timer of its own.
+    pub(in crate::simulation) longest_own_timer: Span,
     /// The actions being executed. Like `effects`, they form a stack.
     actions: Vec<DispatcherAction>,
     /// The effects being applied. They form a stack, because applying one effect can trigger a
@@ -61,6 +63,7 @@ impl StepState {
             recorded_choices: record_choices.then(Vec::new),
             is_custom: rules.is_custom(),
             loop_guard: LoopGuard::default(),
+            longest_own_timer: Span::ZERO,
             actions,
             effects,
         }
@@ -212,6 +215,14 @@ impl Core<'_, '_> {
         self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
         step_log::end_step(self.servers.node(server));
         self.check_addresses(first_action);
+        let StepState { actions, longest_own_timer, .. } = &mut self.step_state;
+        for action in &actions[first_action..] {
+            if let DispatcherAction::At(_, output @ Output::Arm { span, .. }) = action
+                && output.is_custom()
+            {
+                *longest_own_timer = (*longest_own_timer).max(*span);
+            }
+        }
     }
 
     /// Panics if one of the actions from index `first` upwards has a wrong address.

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use super::coverage_points::CoveragePoint;
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
-use super::trial::TrialResult;
 use crate::engine::RandomStreams;
 use crate::scenario::{ActionLog, LoadedScenario, NetworkHeader, Overrides, ScenarioError};
-use crate::units::Time;
+use crate::units::Span;
 
 /// The key of a fault that strikes within a step.
 const CRASH_POINT_KEY: &str = "before-output";
+/// The most by which a fault is moved is one of these.
+const SHIFTS_MS: [u32; 6] = [100, 2_000, 10_000, 30_000, 60_000, 300_000];
 
 pub(crate) struct SavedRun {
     pub(crate) network: BaseNetwork,
@@ -57,26 +57,29 @@ impl SavedRun {
         Ok(Self { network, overrides: set, plan, skipped })
     }
 
-    /// Returns whether a disturbance met no message in `trial`, or a crash point was not reached.
-    pub(crate) fn has_idle_action(&self, trial: &TrialResult) -> bool {
-        let actions = self.plan.actions.iter();
-        let crash_points = actions.filter(|action| action.keys.contains_key(CRASH_POINT_KEY));
-        trial.disturbed.contains(&0)
-            || crash_points.count() > trial.marks.count(CoveragePoint::StoppedWithinStep) as usize
+    /// Returns whether the plan has a fault, drain or disturbance.
+    pub(crate) fn has_fault(&self) -> bool {
+        self.plan.actions.iter().any(is_fault)
     }
 
-    /// Returns the plan with some of its faults, drains and disturbances at other times before `end`.
-    pub(crate) fn retimed(&self, seed: u64, end: Time) -> FuzzPlan {
+    /// Returns the plan with some of its faults earlier or later, by milliseconds up to minutes.
+    pub(crate) fn retimed(&self, seed: u64) -> FuzzPlan {
         let mut random = RandomStreams::new(seed, 0).stream("retiming");
-        let millis = u32::try_from(end.as_nanos() / 1_000_000).unwrap_or(u32::MAX);
         let mut plan = self.plan.clone();
-        for PlanAction { kind, keys } in &mut plan.actions {
-            if matches!(kind, PlanActionKind::Set | PlanActionKind::Traffic) || random.below(2) == 0
-            {
+        let mut faults: Vec<_> =
+            plan.actions.iter_mut().filter(|action| is_fault(action)).collect();
+        let always_moved = random.below(faults.len() as u32) as usize;
+        for (index, PlanAction { keys, .. }) in faults.iter_mut().enumerate() {
+            if index != always_moved && random.below(3) > 0 {
                 continue;
             }
-            if let Some(at) = keys.get_mut("at") {
-                *at = format!("{} s", f64::from(random.below(millis.max(1))) / 1e3).into();
+            if let Some(at) = keys.get_mut("at")
+                && let Some(Ok(time)) = at.as_str().map(str::parse::<Span>)
+            {
+                let reach = SHIFTS_MS[random.below(SHIFTS_MS.len() as u32) as usize];
+                let latest_ms = time.as_nanos() / 1_000_000 + u64::from(reach);
+                *at = format!("{} ms", latest_ms.saturating_sub(random.below(2 * reach).into()))
+                    .into();
             }
             if let Some(toml::Value::Integer(output)) = keys.get_mut(CRASH_POINT_KEY) {
                 *output = 1 + i64::from(random.below((*output as u32).max(1)));
@@ -84,6 +87,10 @@ impl SavedRun {
         }
         plan
     }
+}
+
+const fn is_fault(action: &PlanAction) -> bool {
+    !matches!(action.kind, PlanActionKind::Set | PlanActionKind::Traffic)
 }
 
 /// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one

@@ -6,7 +6,7 @@
 
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
-use super::trial::{self, MarkedTrial, STALL_TIMEOUT, Settling};
+use super::trial::{self, MarkedTrial, Settling};
 use crate::protocol::PropertyKind;
 use crate::scenario::Scenario;
 use crate::simulation::Progress;
@@ -116,7 +116,7 @@ impl Checker<'_> {
         let (mut deadline, mut settling, mut unsettled) =
             (last_progress, Settling::default(), None);
         loop {
-            deadline = deadline + STALL_TIMEOUT;
+            deadline = deadline + trial::stall_timeout(run);
             while self.advance(run, monitor, deadline)? {
                 if run.observer().is_all_repaired() && settling.is_complete(run) {
                     return Ok(());

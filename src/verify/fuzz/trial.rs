@@ -128,6 +128,12 @@ fn catch_panic<T>(operation: impl FnOnce() -> T) -> Result<T, Violation> {
     crash::catch(operation).map_err(|crash| Violation::of_crash(&crash))
 }
 
+/// Returns how long `run` may stand still, which allows for the protocol's own timers.
+pub(super) fn stall_timeout(run: &ObservedRun<'_>) -> Span {
+    const LONGEST_TIMER: Span = Span::from_secs(365 * 86_400);
+    STALL_TIMEOUT.max(run.longest_own_timer().min(LONGEST_TIMER) * 3)
+}
+
 /// Decides when a run whose faults have ended is over.
 #[derive(Default)]
 pub(super) struct Settling {
@@ -184,6 +190,7 @@ fn run_to_quiescence(
     let last_action_at = last_action_time(scenario);
     let mut end = last_action_at.max(Time::ZERO + scenario.length.saturating_sub(STALL_TIMEOUT));
     let (mut previously_unsettled, mut settling) = (None, Settling::default());
+    let mut waited = Span::ZERO;
     loop {
         while advance(run, monitor, end)? {
             run.audit();
@@ -194,10 +201,11 @@ fn run_to_quiescence(
         }
         monitor.check_restored_jobs_survive(run)?;
         let unsettled = Some(invariants::unsettled_jobs(run));
-        if unsettled == previously_unsettled {
+        if unsettled == previously_unsettled && waited == stall_timeout(run) {
             return invariants::check_quiescent_with(run, &mut monitor.exemptions);
         }
-        (previously_unsettled, end) = (unsettled, end + STALL_TIMEOUT);
+        waited = stall_timeout(run);
+        (previously_unsettled, end) = (unsettled, end + waited);
     }
 }
 

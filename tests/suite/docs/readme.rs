@@ -143,7 +143,7 @@ const SUBSTITUTIONS: [(&str, &str); 5] = [
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
     // Each command has a shell of its own.
-    ("faxsim check --node \"ring=", "cd my-ring; faxsim check --node \"ring="),
+    ("faxsim test --node \"ring=", "cd my-ring; faxsim test --node \"ring="),
 ];
 
 /// Returns the indented `faxsim` commands in `text`, with continuation lines joined.

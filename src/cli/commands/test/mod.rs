@@ -109,6 +109,11 @@ impl Test {
         }
         let command = self.command_line(&suites);
         let report = self.report.start(&command)?;
+        if let Some(path) = self.junit.as_ref().filter(|path| path.is_file() && !path.is_symlink())
+        {
+            // If this command ends early, the results of an earlier one must not pass for its own.
+            let _ = fs::remove_file(path);
+        }
         let (mut checks, durations, culprit_faxes) =
             test_runner::run_checks(&self.host(), &suites, self.bless)?;
         external::audit()?;
@@ -168,6 +173,10 @@ impl Test {
         }
         let names =
             test_runner::filter_checks(&mut suites, self.filter.as_deref(), failed.as_ref());
+        if !self.set.is_empty() && suites.iter().flat_map(TestSuite::saved_logs).next().is_some() {
+            let note = "--policy and --set do not apply to saved logs, which name their own policy and settings";
+            scenario_notes::print_new(&[note.to_owned()]);
+        }
         for suite in &suites {
             let scenarios = suite.scenarios_to_run();
             scenario_notes::print(&scenarios);

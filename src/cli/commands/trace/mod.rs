@@ -56,6 +56,9 @@ pub(in crate::cli) struct Trace {
     /// error
     #[arg(long, requires = "format")]
     states: bool,
+    /// Check the protocol's own invariants or all, as `test` does, and end at the first violation
+    #[arg(long, value_name = "WHICH", value_parser = ["own", "all"], conflicts_with = "report")]
+    invariants: Option<String>,
     #[command(flatten)]
     report: ReportArguments,
 }
@@ -127,12 +130,8 @@ impl Trace {
         let loaded = self.scenario.load()?;
         let run = ScenarioRun::new(&loaded.scenario, &ConsoleDriver);
         let job = self.job.map(JobId);
-        let is_story = matches!(self.format, RunFormat::Common(TraceFormat::Story));
         let items_shown = match (self.report.folder(), self.format) {
-            _ if self.states => {
-                check_states_option(is_story, &loaded.scenario.policy())?;
-                print_story_with_states(&run, job)?
-            }
+            _ if self.states || self.invariants.is_some() => self.print_checked(&run, job)?,
             (Some(_), _) => self.write_report(&loaded)?,
             (None, RunFormat::Common(format)) => print_trace(&run, job, format)?,
             (None, RunFormat::Chrome) => chrome::write(&run, job, &mut screen::stream())?,
@@ -142,6 +141,34 @@ impl Trace {
             Err(self.empty_trace_failure(&run)?)
         } else {
             self.report.open_if_requested()
+        }
+    }
+
+    /// If the protocol crashes or violates an invariant, this prints the trace up to there, and fails.
+    fn print_checked(&self, run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
+        if self.states {
+            let is_story = matches!(self.format, RunFormat::Common(TraceFormat::Story));
+            check_states_option(is_story, &run.scenario().policy())?;
+        }
+        let (scope, exit) = match self.invariants.as_deref() {
+            None => (Scope::None, Exit::Usage),
+            Some("own") => (Scope::Own, Exit::CheckFailed),
+            Some(_) => (Scope::All, Exit::CheckFailed),
+        };
+        let checked = scenario_trial::run(run.scenario(), scope, &mut |_| true);
+        let trial = checked.ok_or_else(Failure::interrupted)?.trial.result;
+        let Some(violation) = &trial.broken else { return self.print(run, job) };
+        self.print(&CheckedRun::as_written(run.scenario(), &trial), job)?;
+        Err(Failure::new(exit, &violation.what))
+    }
+
+    fn print(&self, source: &impl TraceSource, job: Option<JobId>) -> Result<u64, Failure> {
+        match self.format {
+            _ if self.states => print_story(source, job, StepLog::start(Detail::StandardError)),
+            RunFormat::Common(format) => print_trace(source, job, format),
+            RunFormat::Chrome | RunFormat::Animation => {
+                Err(Failure::new(Exit::Usage, "--invariants needs another --format, such as story"))
+            }
         }
     }
 
@@ -185,16 +212,6 @@ pub(super) fn print_story(
     let lines = story::lines_with_steps(source, job, steps)?;
     screen::print(&lines.iter().flat_map(|line| [line, "\n"]).collect::<String>())?;
     Ok(lines.len() as u64)
-}
-
-/// If the protocol crashes, this prints the story up to the crash, and then fails.
-fn print_story_with_states(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
-    let checked = scenario_trial::run(run.scenario(), Scope::None, &mut |_| true);
-    let trial = checked.ok_or_else(Failure::interrupted)?.trial.result;
-    let steps = StepLog::start(Detail::StandardError);
-    let Some(crash) = &trial.broken else { return print_story(run, job, steps) };
-    print_story(&CheckedRun::as_written(run.scenario(), &trial), job, steps)?;
-    Err(Failure::new(Exit::Usage, &crash.what))
 }
 
 /// Runs `source` and prints its trace in `format`. Returns the number of rows in the trace,

@@ -121,10 +121,10 @@ fn version_1_record_is_compared_without_engine_counters() {
     assert!(text.contains("  seen      differs in outcome\n  first     unknown: "), "{text}");
     dir.faxsim("test --filter golden --bless").expect_verdict(0);
     assert!(fs::read_to_string(dir.path("office.golden")).unwrap().contains("\nversion = 2\n"));
-    let future_version = golden.replace("events", "version = 3\nevents");
+    let future_version = golden.replace("events", "version = 99\nevents");
     fs::write(dir.path("office.golden"), future_version).unwrap();
     let text = dir.faxsim("test --filter golden").expect_verdict(2);
-    assert!(text.contains("this faxsim cannot read records of version 3; "), "{text}");
+    assert!(text.contains("this faxsim cannot read records of version 99; "), "{text}");
 }
 
 #[test]

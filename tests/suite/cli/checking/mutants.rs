@@ -21,7 +21,7 @@ fn check_prints_the_shortest_counterexample_for_a_mutant() {
     assert_eq!((output.code, output.stderr.as_str()), (1, "error: an invariant is violated\n"));
     let rest =
         output.stdout.strip_prefix(COUNTEREXAMPLE).unwrap_or_else(|| panic!("{}", output.stdout));
-    assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 4, "{rest}");
+    assert!(rest.contains(" states (search incomplete), ") && rest.lines().count() == 5, "{rest}");
 }
 
 /// Each mutant comes with model-checker options that expose its bug. Options on the command line

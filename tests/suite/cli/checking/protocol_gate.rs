@@ -162,3 +162,45 @@ fn built_in_invariants_judge_the_runs_of_a_scenario() {
     assert_result(&dir.faxsim(test), 1, "no undetected duplicates");
     assert_result(&dir.faxsim(&format!("{test} --policy hardened")), 0, "under hardened");
 }
+
+fn with_lease_of(seconds: u32) -> String {
+    STEAL.replace("\"Lease\", \"delay\": 20", &format!("\"Lease\", \"delay\": {seconds}"))
+}
+
+#[test]
+fn eventually_waits_for_long_timers_and_needs_a_run_that_settles() {
+    let scenario = expecting("invariants = true\nfuzz = { runs = 3 }");
+    let Some(dir) = with_steal(&scenario) else { return };
+    fs::write(dir.path("steal.py"), with_lease_of(3 * 86_400)).unwrap();
+    assert_result(&dir.run_steal("", "test office.toml"), 0, "\"eventually\" was tested");
+    let permanent_fault = "invariants = true\n[[faults]]\npart = \"s3\"\nat = \"30 min\"";
+    fs::write(dir.path("office.toml"), expecting(permanent_fault)).unwrap();
+    assert_result(&dir.run_steal("", "test office.toml"), 4, "settles, under steal: never reached");
+}
+
+#[test]
+fn changed_timing_does_not_pass_for_a_fix() {
+    let Some(dir) = with_steal(&expecting("counterexamples = \"found\"")) else { return };
+    assert_eq!(dir.run_steal("stale-lease", "fuzz office.toml --runs 5").code, 1);
+    fs::write(dir.path("steal.py"), with_lease_of(2)).unwrap();
+    assert_result(&dir.run_steal("stale-lease", "test office.toml"), 1, "still holds a lease");
+    assert_result(&dir.run_steal("", "test office.toml"), 0, "at other times");
+}
+
+#[test]
+fn suggested_trace_ends_at_the_violation() {
+    let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
+    let failure = dir.run_steal("two-leases", "test office.toml").stdout;
+    let options = failure.split("two-leases\" ").nth(1).unwrap().lines().next().unwrap();
+    let trace = dir.run_steal("two-leases", &format!("trace {options}"));
+    assert!(trace.code == 1 && trace.stdout.ends_with("several leases.\n"), "{trace:?}");
+}
+
+#[test]
+fn aborted_command_leaves_no_earlier_results() {
+    let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
+    for (bug, has_results) in [("", true), ("global-state", false)] {
+        dir.run_steal(bug, "test office.toml --junit results.xml");
+        assert_eq!(dir.path("results.xml").exists(), has_results);
+    }
+}
