@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::io::Write;
 
-use super::dates::format_to_second;
+use super::input::dates::format_to_second;
 use super::{Call, CallLog, CallOutcome, Direction, LogServers};
 use crate::ordering::StableSort as _;
 use crate::units::Date;

@@ -9,19 +9,19 @@ pub(crate) struct StringId(u32);
 
 /// Stores each distinct string of a log once.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct StringInterner {
-    pub(super) strings: Vec<Arc<str>>,
+pub(crate) struct StringInterner {
+    pub(crate) strings: Vec<Arc<str>>,
     ids: HashMap<Arc<str>, StringId>,
 }
 
 impl StringId {
-    pub(super) fn index(self) -> usize {
+    pub(crate) fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 impl StringInterner {
-    pub(super) fn intern(&mut self, text: &str) -> StringId {
+    pub(crate) fn intern(&mut self, text: &str) -> StringId {
         if let Some(&id) = self.ids.get(text) {
             return id;
         }
@@ -31,11 +31,11 @@ impl StringInterner {
         id
     }
 
-    pub(super) fn resolve(&self, id: StringId) -> &str {
+    pub(crate) fn resolve(&self, id: StringId) -> &str {
         &self.strings[id.index()]
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (StringId, &str)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (StringId, &str)> {
         (0..).map(StringId).zip(self.strings.iter().map(AsRef::as_ref))
     }
 }

@@ -2,12 +2,12 @@
 
 use tz::{LocalTimeType, TimeZone};
 
-use super::columns::CallField;
-use super::date_order::DateOrder;
-use super::dates::to_utc;
-use super::results::{CallStatus, STATUS_NAMES};
-use super::values::{CallDirection, INCOMING, OUTGOING};
-use super::words;
+use super::detection::columns::CallField;
+use super::input::date_order::DateOrder;
+use super::input::dates::to_utc;
+use super::input::results::{CallStatus, STATUS_NAMES};
+use super::input::values::{CallDirection, INCOMING, OUTGOING};
+use super::input::words;
 use crate::units::{Date, Span};
 
 /// Options for reading a call log.

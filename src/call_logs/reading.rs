@@ -1,7 +1,8 @@
 //! Records how a log was read: which column held what, and what became of each row.
 
 use super::error::CallLogError;
-use super::{Call, CallLog, words};
+use super::input::words;
+use super::{Call, CallLog};
 
 // Skip reasons: the labels under which rows that did not become a fax call are counted.
 /// A row that also occurs in an earlier file.

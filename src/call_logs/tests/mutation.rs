@@ -84,7 +84,7 @@ fn random_options(random: &mut ChaCha8Rng) -> ReadOptions {
         3 | 4 => {
             let mut mappings = vec!["start=1", "caller=3", "start=1+2", "end=5"];
             mappings.truncate(random.random_range(0..=4));
-            let (_, field) = columns::CallField::ALL.choose(random).unwrap();
+            let (_, field) = detection::columns::CallField::ALL.choose(random).unwrap();
             let extra = format!("{field}={}", random.random_range(0..12));
             for mapping in mappings.into_iter().chain([&*extra]) {
                 options.add_column_mapping(mapping).unwrap();

@@ -1,0 +1,12 @@
+//! Builds calls from rows, and faxes and servers from calls.
+
+pub(super) mod doubts;
+pub(super) mod faxes;
+pub(super) mod join;
+pub(super) mod leg;
+pub(super) mod outliers;
+pub(super) mod routing;
+pub(super) mod servers;
+pub(super) mod sessions;
+pub(super) mod start_windows;
+pub(super) mod table;

@@ -1,0 +1,185 @@
+//! Converts a list of calls in JSON, as cloud fax services return it, to CSV.
+//!
+//! The calls are the objects of an array, which may be inside an object, or else one object after
+//! another (JSON Lines). Several responses may follow each other. A nested field gets a heading such
+//! as `from.phoneNumber`.
+
+use std::collections::HashMap;
+
+use serde_json::value::RawValue;
+use serde_json::{Deserializer, Map, Value};
+
+use crate::call_logs::detection::columns::{CallField, field_for_name};
+
+/// How deep within a response the array of calls is searched.
+const MAX_DEPTH: usize = 5;
+/// Lists of these names hold the recipients of one fax, each of whom gets a call.
+const RECIPIENT_LISTS: [&str; 2] = ["recipients", "to"];
+/// An object with a field of one of these names is a call, not a wrapper around calls.
+const CALL_FIELDS: [&str; 6] = ["direction", "duration", "from", "to", "legs", "recipients"];
+/// Further fields are ignored. A list with more is no list of calls.
+const MAX_FIELDS: usize = 500;
+
+/// The line and column of a call's object, both from 1.
+pub(crate) type Place = (u32, u32);
+type Fields = Vec<(String, String)>;
+
+/// Returns whether `content` starts with an object, or with an array of objects.
+pub(crate) fn is_json(content: &[u8]) -> bool {
+    let mut marks = content.iter().filter(|octet| !octet.is_ascii_whitespace());
+    matches!(
+        (marks.next(), marks.next()),
+        (Some(b'{'), Some(b'"')) | (Some(b'['), Some(b'{' | b']'))
+    )
+}
+
+/// Returns the CSV, and the place in `text` of each of its lines. The error is a message for the
+/// user.
+pub(crate) fn to_csv(text: &str) -> Result<(Vec<u8>, Vec<Place>), String> {
+    let invalid = |error: serde_json::Error| format!("the JSON is invalid: {error}");
+    let mut calls = Vec::new();
+    for response in Deserializer::from_str(text).into_iter::<&RawValue>() {
+        let response = response.map_err(invalid)?;
+        calls.extend(find_calls(response, MAX_DEPTH).unwrap_or_else(|| vec![response]));
+    }
+    let (mut table, mut cursor) = (Table::default(), Cursor { offset: 0, place: (1, 1) });
+    let mut places = vec![(1, 1)];
+    for call in calls {
+        let place = cursor.advance_to(text, call.get());
+        let call = serde_json::from_str(call.get()).map_err(|_| {
+            format!(
+                "the list has something other than a call at line {} column {}",
+                place.0, place.1
+            )
+        })?;
+        for fields in rows_of(&call) {
+            table.add_row(fields);
+            places.push(place);
+        }
+    }
+    Ok((table.to_csv(), places))
+}
+
+/// Returns the elements of `value` if it is an array of objects, or else of the longest such array
+/// within it, preferably one with numbers and durations. Returns `None` if `value` is a call.
+fn find_calls<'t>(value: &'t RawValue, depth: usize) -> Option<Vec<&'t RawValue>> {
+    if let Ok(elements) = serde_json::from_str::<Vec<&RawValue>>(value.get()) {
+        if !elements.first().is_none_or(|it| it.get().starts_with('{')) {
+            return None;
+        }
+        // Calls may be grouped, for example by party.
+        let of_group = |group: &&'t RawValue| {
+            find_calls(group, depth.checked_sub(1)?)
+                .filter(|_| !has_field(group, CallField::is_timestamp))
+        };
+        let groups: Option<Vec<_>> = elements.iter().map(of_group).collect();
+        return Some(groups.map_or(elements, |groups| groups.concat()));
+    }
+    let fields: HashMap<String, &RawValue> = serde_json::from_str(value.get()).ok()?;
+    if depth == 0 || CALL_FIELDS.iter().any(|name| fields.contains_key(*name)) {
+        return None;
+    }
+    let lists = fields.iter().filter_map(|(name, it)| Some((name, find_calls(it, depth - 1)?)));
+    // An empty list is a last page only if it has one of the usual names.
+    let lists = lists.filter(|(name, list)| {
+        !list.is_empty() || matches!(name.as_str(), "data" | "faxes" | "records")
+    });
+    lists
+        .max_by_key(|(name, list)| {
+            (
+                list.first().is_some_and(|it| {
+                    has_field(it, CallField::is_party) && has_field(it, CallField::is_duration)
+                }),
+                list.len(),
+                *name,
+            )
+        })
+        .map(|(_, list)| list)
+}
+
+fn has_field(object: &RawValue, is_wanted: fn(CallField) -> bool) -> bool {
+    let fields: HashMap<String, &RawValue> = serde_json::from_str(object.get()).unwrap_or_default();
+    fields.keys().filter_map(|name| field_for_name(name)).any(|(field, _)| is_wanted(field))
+}
+
+/// Returns the fields of `call`, once for each of its recipients.
+fn rows_of(call: &Map<String, Value>) -> Vec<Fields> {
+    let mut shared = Fields::new();
+    for (name, value) in call {
+        flatten(name, value, &mut shared);
+    }
+    let recipients = RECIPIENT_LISTS.iter().find_map(|name| call.get(*name)?.as_array());
+    let Some(recipients) = recipients.filter(|it| !it.is_empty()) else { return vec![shared] };
+    let with_recipient = |recipient: &Value| {
+        let mut fields = shared.clone();
+        flatten("to", recipient, &mut fields);
+        fields
+    };
+    recipients.iter().map(with_recipient).collect()
+}
+
+/// Appends the text of `value` and of its fields to `fields`. Lists are left out.
+fn flatten(name: &str, value: &Value, fields: &mut Fields) {
+    match value {
+        Value::Object(object) => {
+            for (inner_name, inner) in object {
+                flatten(&format!("{name}.{inner_name}"), inner, fields);
+            }
+        }
+        Value::Array(_) | Value::Null => {}
+        Value::String(text) => fields.push((name.to_owned(), text.clone())),
+        Value::Bool(_) | Value::Number(_) => fields.push((name.to_owned(), value.to_string())),
+    }
+}
+
+/// Rows whose columns are in the order in which they first occur.
+#[derive(Default)]
+struct Table {
+    header: Vec<String>,
+    rows: Vec<Vec<String>>,
+}
+
+impl Table {
+    fn add_row(&mut self, fields: Fields) {
+        let mut row = vec![String::new(); self.header.len()];
+        for (name, text) in fields {
+            if let Some(index) = self.header.iter().position(|heading| *heading == name) {
+                row[index] = text;
+            } else if self.header.len() < MAX_FIELDS {
+                self.header.push(name);
+                row.push(text);
+            }
+        }
+        self.rows.push(row);
+    }
+
+    fn to_csv(&self) -> Vec<u8> {
+        let mut writer = csv::Writer::from_writer(Vec::new());
+        for row in [&self.header].into_iter().chain(&self.rows).filter(|_| !self.header.is_empty())
+        {
+            let cell = |index: usize| row.get(index).map_or("", String::as_str);
+            let cells = (0..self.header.len()).map(|index| cell(index).replace(['\r', '\n'], " "));
+            writer.write_record(cells).expect("the rows have equal lengths");
+        }
+        writer.into_inner().expect("writing to memory succeeds")
+    }
+}
+
+/// A position in a text that only moves forward.
+struct Cursor {
+    offset: usize,
+    place: Place,
+}
+
+impl Cursor {
+    /// Moves to the start of `part`, which is a slice of `text`.
+    fn advance_to(&mut self, text: &str, part: &str) -> Place {
+        let offset = part.as_ptr().addr() - text.as_ptr().addr();
+        for character in text[self.offset..offset].chars() {
+            let (line, column) = self.place;
+            self.place = if character == '\n' { (line + 1, 1) } else { (line, column + 1) };
+        }
+        self.offset = offset;
+        self.place
+    }
+}

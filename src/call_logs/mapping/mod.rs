@@ -1,0 +1,3 @@
+//! Describes what the columns and values of a log mean.
+
+pub(super) mod formats;
