@@ -1,4 +1,4 @@
-//! Writes the interpreted calls of a log as CSV, which `formats` also lists as a format to read.
+//! Writes the interpreted calls of a log as CSV, which a shipped mapping reads back.
 
 use std::borrow::Cow;
 use std::io::Write;

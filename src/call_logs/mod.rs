@@ -1,31 +1,23 @@
 //! Reads the call logs of fax servers and telephone systems, and converts every format to [`Call`]
 //! values. Does not depend on scenarios. "The site" is the organisation that keeps the log.
 //!
-//! - `call` defines calls, `interner` stores their strings, `options` holds the user's options, and
-//!   `error` reports invalid logs.
-//! - `text` decompresses and decodes files, and `workbook` and `json` convert other forms to text.
-//! - `hylafax` parses HylaFAX's `xferfaxlog`, and `sessions` joins the rows of one call.
-//! - Any other log is a table of call detail records (CDRs), which `table` takes through these
-//!   stages:
-//!   1. Rows: `rows` and `fixed_width` split lines into cells. `layout` finds the meaning of the
-//!      columns, from the known `formats` or else by guessing (`columns`, `guess`).
-//!   2. Legs: `leg` parses each row, with the help of `dates`, `date_order`, `duration_unit`, `values`,
-//!      `results`, `routing` and `words`.
-//!   3. Calls: `join` merges the legs of a call. `sides` determines which party is the site, and
-//!      which calls are faxes. `doubts` checks that the outcome is plausible.
-//! - `outliers` removes calls that cannot be real, `reading` accounts for every row, and `export`
-//!   writes the calls as CSV.
-//! - `start_windows` narrows down start times that have no seconds, `faxes` groups calls into
-//!   faxes, and `servers` assigns calls to servers.
+//! - `input` turns files into rows and cells, and parses HylaFAX's `xferfaxlog`. Any other log is a
+//!   table of call detail records (CDRs).
+//! - A `mapping` says what the columns and values of such tables mean. `options` edit it.
+//! - `detection` proposes a mapping. Only it may judge the meaning of a row by other rows.
+//! - `assembly` executes a mapping, joins legs into calls, and groups calls into faxes and servers.
+//!   `pipeline` has the order of these steps.
+//! - `reading` accounts for every row, `ambiguity` warns of guesses, and `export` writes the calls.
 //!
 //! Several files, such as rotated logs or the logs of several servers, are read as one log. Rows
 //! may be in any order.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+mod ambiguity;
 mod assembly;
 mod call;
 mod detection;
@@ -35,10 +27,12 @@ mod input;
 mod interner;
 mod mapping;
 mod options;
+mod pipeline;
 mod reading;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use ambiguity::Ambiguity;
 pub(crate) use assembly::faxes::LoggedFax;
 pub(crate) use assembly::servers::LogServers;
 pub use call::Direction;
@@ -49,11 +43,15 @@ pub(crate) use input::rows::field_start_column;
 pub(crate) use input::text::{LogText, MAX_LINE_BYTES, decode_utf16};
 pub(crate) use input::values::{is_phone_number, parse_duration};
 pub(crate) use interner::StringId;
+pub(crate) use mapping::Mapping;
+pub(crate) use mapping::rule::{Aspect, Origin};
 pub(crate) use options::ReadOptions;
-pub(crate) use reading::{FaxRule, Reading};
+pub(crate) use reading::Reading;
 
+use assembly::servers::FileServers;
 use assembly::sessions;
-use assembly::table::CdrTable;
+use assembly::table::TableFile;
+use detection::files;
 use input::hylafax::Row as HylafaxRow;
 use input::{hylafax, values};
 use interner::StringInterner;
@@ -84,6 +82,7 @@ const HYLAFAX_CAPABILITIES: LogCapabilities = LogCapabilities {
 pub(crate) struct CallLog {
     /// The names of the log's files, for error messages.
     files: Vec<String>,
+    file_servers: FileServers,
     /// Fax calls, in chronological order.
     pub(crate) calls: Vec<Call>,
     /// The start and duration of each call that is not a fax.
@@ -109,6 +108,7 @@ impl CallLog {
     fn new() -> Self {
         Self {
             files: Vec::new(),
+            file_servers: FileServers::default(),
             calls: Vec::new(),
             other_calls: Vec::new(),
             capabilities: HYLAFAX_CAPABILITIES,
@@ -132,36 +132,34 @@ impl CallLog {
     fn read(
         paths: &[PathBuf],
         options: &ReadOptions,
-        load: &dyn Fn(&Path) -> Result<LogText, String>,
+        load: &dyn Fn(&Path) -> Result<Vec<LogText>, String>,
     ) -> Result<Self, CallLogError> {
-        let (mut log, mut hylafax_state, mut table) =
-            (Self::new(), HylafaxState::default(), CdrTable::default());
-        let mut earlier_hashes = HashSet::new();
+        let (mut log, mut hylafax_state, mut tables) =
+            (Self::new(), HylafaxState::default(), Vec::new());
+        let mut seen = SeenRows { is_needed: paths.len() > 1, files: HashMap::new() };
+        let mut mapping = options.edited_mapping();
+        let has_columns = !mapping.is_complete && !mapping.tables[0].columns.is_empty();
         for path in paths {
-            let text =
+            let texts =
                 load(path).map_err(|reason| CallLogError::Unreadable(path.clone(), reason))?;
-            let mut line_hashes = HashSet::new();
-            // Rotated files may overlap, so a line is not new if an earlier file has it.
-            let is_new = |line: &str| {
-                if paths.len() == 1 {
-                    return true;
-                }
-                let mut hash = DefaultHasher::new();
-                line.hash(&mut hash);
-                line_hashes.insert(hash.finish());
-                !earlier_hashes.contains(&hash.finish())
-            };
+            let has_sheets = texts.len() > 1;
+            seen.is_needed |= has_sheets;
             // A log that was just rotated is empty.
-            if text.lines().next().is_none() {
-                continue;
+            for mut text in texts.into_iter().filter(|text| text.lines().next().is_some()) {
+                let (index, mut name) =
+                    (log.files.len() as u32, path.to_string_lossy().into_owned());
+                if has_sheets && let Some(sheet) = text.take_sheet_name() {
+                    name = format!("{name}[{}]", input::words::shorten(&sheet));
+                }
+                log.files.push(name);
+                if !has_columns && is_hylafax_log(&text) {
+                    log.add_hylafax_file(&text, &mut hylafax_state, |line| {
+                        seen.is_new(index, line)
+                    });
+                } else {
+                    tables.push(TableFile { index, text });
+                }
             }
-            log.files.push(path.to_string_lossy().into_owned());
-            if options.columns.is_empty() && is_hylafax_log(&text) {
-                log.add_hylafax_file(&text, &mut hylafax_state, is_new);
-            } else {
-                log.add_table_file(&text, &mut table, options, is_new)?;
-            }
-            earlier_hashes.extend(line_hashes);
         }
         if log.files.is_empty() {
             let names =
@@ -171,7 +169,15 @@ impl CallLog {
                 "the log is empty; use a log that contains calls".to_owned(),
             ));
         }
-        log.finish(hylafax_state, table, options)
+        let table_files: Vec<_> = tables.iter().map(|file| file.index).collect();
+        log.finish_hylafax(hylafax_state)?;
+        if tables.is_empty() {
+            log.check_bad_rows()?;
+            mapping.tables.clear();
+        } else {
+            log.read_tables(tables, &mut mapping, options, &mut seen)?;
+        }
+        log.finish(&table_files, mapping, options)
     }
 
     /// Builds a log from calls observed in a simulation, given in any order.
@@ -179,7 +185,9 @@ impl CallLog {
         calls: impl Iterator<Item = ObservedCall>,
         capabilities: LogCapabilities,
     ) -> Self {
-        let mut log = Self { capabilities, files: vec![String::new()], ..Self::new() };
+        let file_servers = FileServers { names: vec![String::new()], indices: vec![0] };
+        let mut log =
+            Self { capabilities, files: vec![String::new()], file_servers, ..Self::new() };
         let unknown_party = CallParty { name: log.interner.intern(""), column: 1 };
         let calls = calls.map(|observed| Call {
             start: observed.start,
@@ -295,36 +303,42 @@ impl CallLog {
         });
     }
 
-    /// Completes the log after all files have been read.
-    fn finish(
-        mut self,
-        state: HylafaxState,
-        mut table: CdrTable,
-        options: &ReadOptions,
-    ) -> Result<Self, CallLogError> {
-        self.check_bad_rows()?;
-        let has_hylafax_rows = !state.has_date.is_empty();
-        if has_hylafax_rows {
+    /// Completes the calls of HylaFAX files after all have been read.
+    fn finish_hylafax(&mut self, state: HylafaxState) -> Result<(), CallLogError> {
+        if !state.has_date.is_empty() {
             self.fill_missing_dates(state.has_date)?;
             self.formats.push("HylaFAX xferfaxlog".to_owned());
             self.fields = vec!["date", "duration", "sender", "number", "pages", "reason"];
         }
         self.capabilities.has_submissions = !state.submitted.is_empty();
         self.assign_submission_times(state.submitted);
-        if !table.legs.is_empty() {
-            self.add_table(&mut table, options, has_hylafax_rows)?;
-        }
+        Ok(())
+    }
+
+    /// Completes the log. `table_files` are the indices of the files that `mapping` has read.
+    fn finish(
+        mut self,
+        table_files: &[u32],
+        mut mapping: Mapping,
+        options: &ReadOptions,
+    ) -> Result<Self, CallLogError> {
         self.remove_outliers();
         self.check_bad_rows()?;
         if self.calls.is_empty() {
-            let message = if table.has_files() {
-                self.describe_empty_table()
-            } else {
+            let message = if table_files.is_empty() {
                 "this log has no SEND or RECV records; use a log that contains some"
+            } else {
+                self.describe_empty_table(&mapping.rules)
             };
             return Err(CallLogError::in_file(&self.files.join(", "), message.to_owned()));
         }
-        self.list_fax_numbers(&table);
+        self.list_fax_numbers(table_files);
+        self.file_servers = files::assign_servers(&self, &mapping.servers, table_files);
+        self.note_unused(&options.mapping, &mapping);
+        if self.files.len() > 1 {
+            mapping.servers = files::list_servers(&self);
+        }
+        self.reading_mut().mapping = Mapping { is_complete: true, ..mapping };
         self.calls.stable_sort_by_key(|call| call.start);
         debug_assert!(self.is_fully_accounted(), "{:?} {:?}", self.reading, self.skipped_rows);
         Ok(self)
@@ -391,6 +405,10 @@ impl CallLog {
         self.error_at(call.file, call.line, party.column, message)
     }
 
+    pub(crate) fn file_count(&self) -> usize {
+        self.files.len()
+    }
+
     /// Returns the text of an interned string.
     pub(crate) fn resolve(&self, id: StringId) -> &str {
         self.interner.resolve(id)
@@ -430,6 +448,26 @@ pub(crate) struct ObservedCall {
     pub(crate) job: u32,
     /// The index of the server and the index of its telephone line.
     pub(crate) server_and_line: (u32, u32),
+}
+
+/// The rows read so far. Rotated files and pages may overlap.
+pub(crate) struct SeenRows {
+    /// Whether the log has several files.
+    is_needed: bool,
+    /// For the hash of each row, the index of the first file that has it.
+    files: HashMap<u64, u32>,
+}
+
+impl SeenRows {
+    /// Returns whether no file before `file` has `row`.
+    fn is_new(&mut self, file: u32, row: &str) -> bool {
+        if !self.is_needed {
+            return true;
+        }
+        let mut hasher = DefaultHasher::new();
+        row.hash(&mut hasher);
+        *self.files.entry(hasher.finish()).or_insert(file) == file
+    }
 }
 
 /// Data collected from HylaFAX rows that can only be applied once all files have been read.

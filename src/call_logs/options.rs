@@ -2,25 +2,25 @@
 
 use tz::{LocalTimeType, TimeZone};
 
-use super::detection::columns::CallField;
 use super::input::date_order::DateOrder;
 use super::input::dates::to_utc;
-use super::input::results::{CallStatus, STATUS_NAMES};
-use super::input::values::{CallDirection, INCOMING, OUTGOING};
-use super::input::words;
+use super::mapping::column::ColumnSpec;
+use super::mapping::field::CallField;
+use super::mapping::pattern::{Comparison, Patterns};
+use super::mapping::rule::{Aspect, Meaning, Origin, Rule, Subject};
+use super::mapping::{Mapping, TableMapping, by_name, list_names};
 use crate::units::{Date, Span};
 
 /// Options for reading a call log.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ReadOptions {
-    /// Maps fields to columns, each given by its header name or its 1-based position.
-    pub(super) columns: Vec<(CallField, String)>,
-    /// The meanings of result words, each as `words::lookup_key` returns it.
-    pub(super) results: Vec<(String, CallStatus)>,
-    /// Likewise for the words in a direction column.
-    pub(super) directions: Vec<(String, CallDirection)>,
+    /// The user's mapping, which the other options edit.
+    pub(crate) mapping: Mapping,
+    pub(super) columns: Vec<ColumnSpec>,
+    /// The meanings of words for results and directions.
+    pub(super) words: Vec<Rule>,
     /// The fax numbers of the site (the organisation that keeps the log).
-    pub(crate) fax_numbers: Vec<String>,
+    pub(super) fax_numbers: Vec<String>,
     /// If `None`, the order is inferred.
     pub(super) date_order: Option<DateOrder>,
     /// The year of the first call, for dates that have none. If `None`, the year is inferred.
@@ -33,10 +33,7 @@ pub(crate) struct ReadOptions {
 impl ReadOptions {
     /// Parses and adds a column mapping such as `start=1` or `caller=From`.
     pub(crate) fn add_column_mapping(&mut self, text: &str) -> Result<(), String> {
-        let names = || {
-            let names: Vec<_> = CallField::ALL.iter().map(|(_, name)| *name).collect();
-            names.join(", ")
-        };
+        let names = || list_names(&CallField::NAMES);
         let Some((field, column)) = text.split_once('=') else {
             return Err(format!(
                 "`{text}` is not a column mapping; write FIELD=COLUMN, such as start=1 or caller=From. The \
@@ -44,35 +41,62 @@ impl ReadOptions {
                 names()
             ));
         };
-        let entry = CallField::ALL.iter().find(|(_, name)| *name == field.trim());
-        let (field, _) = entry
+        let field = by_name(&CallField::NAMES, field.trim())
             .ok_or_else(|| format!("`{field}` is not a known field; use one of {}", names()))?;
-        self.columns.push((*field, column.trim().to_owned()));
+        self.columns.push(ColumnSpec { field, text: column.trim().to_owned(), location: None });
         Ok(())
     }
 
     /// Parses and adds the meaning of a word for a result or a direction, such as
     /// `Levererat=completed` or `Inkommande=incoming`.
     pub(crate) fn add_result(&mut self, text: &str) -> Result<(), String> {
-        let directions =
-            [("incoming", INCOMING), ("outgoing", OUTGOING), ("internal", CallDirection::Internal)];
-        if let Some((word, name)) = text.rsplit_once('=')
-            && let Some((_, direction)) = directions.iter().find(|it| it.0 == name.trim())
-        {
-            self.directions.push((words::lookup_key(word), *direction));
-            return Ok(());
-        }
-        let meaning = text.rsplit_once('=').and_then(|(word, name)| {
-            let (_, status) = STATUS_NAMES.iter().find(|it| it.0 == name.trim())?;
-            Some((words::lookup_key(word), *status))
+        let rule = text.rsplit_once('=').and_then(|(word, name)| {
+            let meaning = by_name(&Meaning::NAMES, name.trim())?;
+            let subject = match meaning.aspect() {
+                Aspect::Direction => Subject::Direction,
+                Aspect::Result => Subject::Result,
+                Aspect::Kind | Aspect::Exclusion => return None,
+            };
+            Some(Rule::new([subject.is(vec![word])], meaning, Origin::User))
         });
-        self.results.push(meaning.ok_or_else(|| {
+        self.words.push(rule.ok_or_else(|| {
             format!(
                 "`{text}` does not give a result; write WORD=completed, WORD=busy, WORD=no-answer or WORD=failed, \
                  or for a direction WORD=incoming, WORD=outgoing or WORD=internal"
             )
         })?);
         Ok(())
+    }
+
+    /// Adds a fax number, a prefix such as `55501*`, or a range such as `5550100-5550119`.
+    pub(crate) fn add_fax_number(&mut self, text: &str) -> Result<(), String> {
+        Patterns::new(Comparison::PhoneNumber).add(text).map_err(|error| error.to_string())?;
+        self.fax_numbers.push(text.to_owned());
+        Ok(())
+    }
+
+    /// Returns the user's mapping with the other options applied to it.
+    pub(super) fn edited_mapping(&self) -> Mapping {
+        let mut mapping = self.mapping.clone();
+        if mapping.tables.is_empty() {
+            mapping.tables.push(TableMapping::default());
+        }
+        for table in &mut mapping.tables {
+            for new in &self.columns {
+                table.columns.retain(|old| {
+                    old.field != new.field && !old.text.eq_ignore_ascii_case(&new.text)
+                });
+            }
+            table.columns.extend_from_slice(&self.columns);
+            table.date_order = self.date_order.or(table.date_order);
+        }
+        for rule in self.words.iter().rev() {
+            mapping.rules[rule.meaning.aspect()].insert(0, rule.clone());
+        }
+        if !self.fax_numbers.is_empty() {
+            mapping.fax_numbers.clone_from(&self.fax_numbers);
+        }
+        mapping
     }
 
     /// Sets the date order from a name such as `day-first`.

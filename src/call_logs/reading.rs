@@ -2,7 +2,9 @@
 
 use super::error::CallLogError;
 use super::input::words;
-use super::{Call, CallLog};
+use super::mapping::Mapping;
+use super::mapping::rule::{Origin, Rule};
+use super::{Ambiguity, Call, CallLog};
 
 // Skip reasons: the labels under which rows that did not become a fax call are counted.
 /// A row that also occurs in an earlier file.
@@ -16,6 +18,8 @@ pub(super) const EXTRA_LEGS: &str = "legs";
 /// A row for a text message or a data session, as mobile carriers list them.
 pub(super) const MESSAGES: &str = "messages";
 pub(super) const INTERNAL_CALLS: &str = "inside";
+/// A row that a rule leaves out, such as that of an unfinished fax.
+pub(super) const IGNORED_ROWS: &str = "ignored";
 /// A call that is not a fax.
 pub(super) const OTHER_CALLS: &str = "other calls";
 /// A row that cannot be parsed. This reason and the following ones make a row bad.
@@ -45,9 +49,9 @@ pub(crate) struct Reading {
     pub(crate) supplements: u32,
     /// The columns that were used, once for each distinct layout.
     pub(crate) layouts: Vec<Vec<ColumnUse>>,
-    pub(crate) directions: DirectionCounts,
-    /// The way in which faxes were told from voice calls, if the log has a table.
-    pub(crate) fax_rule: Option<FaxRule>,
+    /// The mapping that the log was read by, with the number of calls that each rule took.
+    pub(crate) mapping: Mapping,
+    pub(crate) ambiguity: Option<Ambiguity>,
     /// Doubts about rows that were kept.
     pub(super) warnings: Vec<String>,
     /// The first bad rows.
@@ -56,38 +60,18 @@ pub(crate) struct Reading {
     pub(super) voice_calls: Vec<Call>,
 }
 
+impl Reading {
+    pub(crate) fn has_voice_calls(&self) -> bool {
+        !self.voice_calls.is_empty()
+    }
+}
+
 /// The meaning given to a column.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ColumnUse {
     /// The column's position from 1, and its heading if it has one.
     pub(crate) column: String,
     pub(crate) meaning: String,
-}
-
-/// The number of calls whose direction came from each source.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct DirectionCounts {
-    /// From a direction column.
-    pub(crate) stated: u32,
-    /// From channels, contexts or device types.
-    pub(crate) routed: u32,
-    /// From the site's numbers.
-    pub(crate) by_numbers: u32,
-    /// From nothing: the row has only a remote number, as a carrier's bill does.
-    pub(crate) assumed: u32,
-}
-
-/// The evidence that tells faxes from voice calls.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum FaxRule {
-    /// There is none, so all calls count as faxes.
-    All,
-    /// The fax numbers that the user gave.
-    Numbers,
-    /// A column with the type or the application of each call.
-    Type,
-    /// Names that mention fax.
-    Names,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -165,6 +149,40 @@ impl CallLog {
             )
         };
         Err(self.error_at(place.0, place.1, place.2, &message))
+    }
+
+    /// Notes the parts of the user's mapping `given` that had no effect in `used`.
+    pub(super) fn note_unused(&mut self, given: &Mapping, used: &Mapping) {
+        let given_rules: Vec<&Rule> = given
+            .rules
+            .iter()
+            .filter(|rule| matches!(rule.origin, Origin::User | Origin::Confirmed))
+            .collect();
+        let reason = if self.reading.layouts.is_empty() {
+            "; rules do not apply to HylaFAX logs"
+        } else {
+            ""
+        };
+        // A given rule has no calls yet, so it equals only one that took none.
+        let unused =
+            used.rules.iter().filter(|rule| given_rules.contains(rule)).take(MAX_NAMED_ROWS);
+        let mut notes: Vec<_> = unused
+            .map(|rule| {
+                format!(
+                    "the mapping's rule `{}` took no call{reason}",
+                    words::shorten(&rule.to_string())
+                )
+            })
+            .collect();
+        for (index, (name, _)) in given.servers.iter().enumerate() {
+            if !self.file_servers.indices.contains(&index) {
+                notes.push(format!(
+                    "no file belongs to the mapping's server `{}`",
+                    words::shorten(name)
+                ));
+            }
+        }
+        self.reading_mut().warnings.extend(notes);
     }
 
     /// Returns notes for the user: the bad rows with their places, and other doubts.

@@ -7,8 +7,12 @@ use super::*;
 mod ambiguity;
 mod exports;
 mod generated;
+mod mappings;
+mod meanings;
 mod mutation;
 mod rules;
+mod sites;
+mod systems;
 
 type TestCall = (u32, &'static str, Option<u64>, u64, &'static str, bool);
 
@@ -62,16 +66,36 @@ fn iso(date: Date) -> String {
 
 /// Reads `texts` as one log whose files are called `log0`, `log1` and so on.
 fn read_with(texts: &[&[u8]], options: &ReadOptions) -> Result<CallLog, String> {
-    let paths: Vec<_> =
-        (0..texts.len()).map(|number| PathBuf::from(format!("log{number}"))).collect();
+    let names: Vec<_> = (0..texts.len()).map(|number| format!("log{number}")).collect();
+    read_named(&names, texts, options)
+}
+
+fn read_named(
+    names: &[impl AsRef<Path>],
+    texts: &[&[u8]],
+    options: &ReadOptions,
+) -> Result<CallLog, String> {
+    let paths: Vec<_> = names.iter().map(|name| name.as_ref().to_owned()).collect();
     let load = |path: &Path| {
         let index = paths.iter().position(|it| it == path).expect("one of the paths");
-        LogText::new(texts[index].to_vec())
+        LogText::decode(texts[index].to_vec())
     };
     CallLog::read(&paths, options, &load).map_err(|error| match error {
         CallLogError::Unreadable(_, reason) => reason,
         CallLogError::Content { location, message } => format!("{location}: {message}"),
     })
+}
+
+fn with_mapping(text: &str) -> ReadOptions {
+    let mapping =
+        Mapping::parse("map.toml", text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
+    ReadOptions { mapping, ..ReadOptions::default() }
+}
+
+/// Returns the numbers of sent faxes, received faxes and voice calls.
+fn counts(log: &CallLog) -> [usize; 3] {
+    let sent = rules::outgoing_count(log);
+    [sent, log.calls.len() - sent, log.other_calls.len()]
 }
 
 fn written_calls(log: &CallLog) -> String {

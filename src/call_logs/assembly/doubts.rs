@@ -4,14 +4,16 @@
 use std::ops::RangeInclusive;
 
 use super::leg::Leg;
-use crate::call_logs::detection::columns::CallField;
+use super::matcher::Matcher;
+use super::table::CdrTable;
 use crate::call_logs::detection::layout::TableLayout;
-use crate::call_logs::detection::sides::CallSides;
 use crate::call_logs::input::duration_unit::{self, DurationUnit};
-use crate::call_logs::input::values::{INCOMING, OUTGOING};
+use crate::call_logs::input::values::{self, INCOMING, OUTGOING};
 use crate::call_logs::input::words::shorten;
-use crate::call_logs::reading::{FaxRule, tolerated_count};
-use crate::call_logs::{CallLog, CallLogError, CallOutcome, Direction};
+use crate::call_logs::mapping::field::CallField;
+use crate::call_logs::mapping::rule::{Aspect, Meaning, Origin, Rule, Rules, Subject};
+use crate::call_logs::reading::tolerated_count;
+use crate::call_logs::{CallLog, CallLogError, CallOutcome};
 use crate::units::Span;
 
 /// The median length of completed fax calls, in seconds, outside which there is a warning.
@@ -83,21 +85,29 @@ impl CallLog {
         Ok(())
     }
 
-    /// Returns an error if the direction column divides many of `calls` by a few unknown words, whereas
+    /// Returns an error if the direction column divides many calls by a few unknown words, whereas
     /// their numbers have given them all one direction.
     pub(crate) fn check_directions(
         &self,
-        calls: &[Leg],
-        sides: &[Option<CallSides>],
+        table: &CdrTable,
+        rules: &Rules,
     ) -> Result<(), CallLogError> {
-        let with_word = calls.iter().zip(sides).filter_map(|(call, sides)| {
-            Some((call, call.unknown_direction?, (*sides)?.direction?))
-        });
-        let guessed: Vec<_> = with_word.collect();
+        let (calls, mut guessed) = (&table.legs, Vec::new());
+        for call in calls.iter().filter(|call| !call.is_internal()) {
+            if let (Some(index), Some(direction)) =
+                (call.rule_for(Aspect::Direction), call.direction)
+                && (call.is_direction_inferred
+                    || rules[Aspect::Direction][index].origin == Origin::FaxNumbers)
+                && let Some(word) = table.texts.first(call.labels, Subject::Direction)
+                && !matches!(&*self.resolve(word).to_lowercase(), "" | "local" | "lokal")
+            {
+                guessed.push((call, word, direction));
+            }
+        }
         let mut words: Vec<_> = guessed.iter().map(|it| shorten(self.resolve(it.1))).collect();
         words.sort_unstable();
         words.dedup();
-        let outgoing = guessed.iter().filter(|it| it.2 == Direction::Outgoing).count();
+        let outgoing = guessed.iter().filter(|entry| entry.2 == OUTGOING).count();
         let is_one_way = outgoing.min(guessed.len() - outgoing) <= tolerated_count(guessed.len());
         if !(is_one_way
             && (2..=3).contains(&words.len())
@@ -113,11 +123,65 @@ impl CallLog {
         Err(self.error_at(guessed[0].0.file, guessed[0].0.line, 1, &message))
     }
 
+    /// Returns an error if no call has one of the user's fax `numbers`, although the log has numbers of the site.
+    pub(crate) fn check_fax_numbers(
+        &mut self,
+        table: &CdrTable,
+        numbers: &[String],
+    ) -> Result<(), CallLogError> {
+        let rules = [Subject::Caller, Subject::Callee]
+            .map(|party| Rule::new([party.like(numbers)], Meaning::Fax, Origin::User));
+        let mut matcher = Matcher::new(&rules, &table.texts);
+        if table.legs.iter().any(|call| matcher.find(call).is_some()) {
+            return Ok(());
+        }
+        if !table.legs.iter().any(|call| values::is_digits(table.texts.resolve(call.near()))) {
+            let note =
+                "`fax-numbers` has no effect, because the log does not have the site's own numbers";
+            self.reading_mut().warnings.push(note.to_owned());
+            return Ok(());
+        }
+        let numbers: Vec<_> = numbers.iter().map(|number| shorten(number)).collect();
+        let message = format!(
+            "no call is from or to {}; give the site's fax numbers as they appear in the call records",
+            numbers.join(" or ")
+        );
+        Err(CallLogError::in_file(&self.files.join(", "), message))
+    }
+
+    /// Notes the calls for which the user's fax numbers contradict the record. `rules` are those for the kind.
+    pub(crate) fn note_overruled_types(&mut self, table: &CdrTable, rules: &[Rule]) {
+        let stated: Vec<_> = rules.iter().filter(|rule| rule.origin.is_stated()).cloned().collect();
+        let (mut matcher, mut counts) = (Matcher::new(&stated, &table.texts), [0; 2]);
+        for call in &table.legs {
+            if let Some(rule) = call.rule_for(Aspect::Kind).map(|index| &rules[index])
+                && rule.origin == Origin::FaxNumbers
+                && matcher.find(call).is_some_and(|index| stated[index].meaning != rule.meaning)
+            {
+                counts[usize::from(call.is_fax)] += 1;
+            }
+        }
+        let notes = [
+            "calls marked as faxes count as voice, because `fax-numbers` lacks their number",
+            "calls marked as voice count as faxes, because `fax-numbers` has their number",
+        ];
+        for (note, count) in notes.into_iter().zip(counts).filter(|entry| entry.1 > 0) {
+            self.reading_mut().warnings.push(format!("{note}: {count}"));
+        }
+    }
+
     /// Warns if a direction column was of no use, or if the call types mark hardly any faxes.
-    pub(crate) fn warn_of_doubtful_classes(&mut self, fax_calls: usize, layouts: &[TableLayout]) {
+    pub(crate) fn warn_of_doubtful_classes(
+        &mut self,
+        fax_calls: usize,
+        layouts: &[TableLayout],
+        rules: &Rules,
+    ) {
         let reading = self.reading_mut();
         let has_column = layouts.iter().any(|it| it.has(CallField::Direction));
-        if has_column && reading.directions.stated + reading.directions.routed == 0 {
+        if has_column
+            && rules.calls(Aspect::Direction, &[Origin::User, Origin::Vendor, Origin::Record]) == 0
+        {
             reading.warnings.push(
                 "no word in the direction column is known; give their meaning with `results`, as \
                  WORD=incoming or WORD=outgoing"
@@ -126,7 +190,9 @@ impl CallLog {
         }
         let calls = fax_calls + reading.voice_calls.len();
         let is_users_list = layouts.iter().all(|it| it.format.is_interpreted);
-        if reading.fax_rule == Some(FaxRule::Type)
+        if fax_calls < calls
+            && rules.calls(Aspect::Kind, &[Origin::User, Origin::Confirmed, Origin::FaxNumbers])
+                == 0
             && fax_calls <= tolerated_count(calls)
             && !is_users_list
         {

@@ -1,14 +1,16 @@
 //! Joins legs into calls. A PBX writes a row for each device that it rings and for each transfer,
 //! but the call occupies one channel of the trunk.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
+use super::labels::{LabelsId, Texts};
 use super::leg::Leg;
-use super::routing::{CALLEE, CALLER, Side};
-use crate::call_logs::detection::sides;
-use crate::call_logs::input::values::{CallDirection, INCOMING, OUTGOING};
+use super::routing::{CALLEE, CALLER};
+use super::table::CdrTable;
+use crate::call_logs::input::values::{self, INCOMING, OUTGOING};
 use crate::call_logs::interner::StringInterner;
-use crate::call_logs::mapping::formats::LegRule;
+use crate::call_logs::mapping::LegRule;
+use crate::call_logs::mapping::rule::{Aspect, Subject};
 use crate::units::{Date, Span};
 
 /// The longest pause between two legs of a call, if the log has seconds.
@@ -20,8 +22,10 @@ const MAX_PERIODS_PER_ID: usize = 3;
 const MAX_PAIRS_PER_ID: usize = 12;
 
 /// Replaces the legs of each call with one leg that spans them, at the place of the first.
-/// `has_seconds` tells whether start times are more precise than minutes.
-pub(crate) fn join_legs(legs: &mut Vec<Leg>, has_seconds: bool, interner: &StringInterner) {
+pub(crate) fn join_legs(table: &mut CdrTable) {
+    let has_seconds = table.layouts.iter().any(|layout| layout.has_seconds);
+    let CdrTable { legs, texts, .. } = table;
+    let (interner, mut reused_ids) = (&texts.strings, HashSet::new());
     let mut groups = Groups((0..legs.len()).collect());
     let max_pause = if has_seconds { MAX_PAUSE } else { Span::from_secs(60) };
     let mut by_id: Vec<(u64, Date, usize)> = Vec::new();
@@ -32,15 +36,28 @@ pub(crate) fn join_legs(legs: &mut Vec<Leg>, has_seconds: bool, interner: &Strin
     by_id.sort_unstable();
     for same_id in by_id.chunk_by(|a, b| a.0 == b.0).filter(|it| it.len() > 1) {
         let indices: Vec<_> = same_id.iter().map(|it| it.2).collect();
-        groups.unite_by_id(legs, &indices, max_pause, interner);
+        if !groups.unite_by_id(legs, &indices, max_pause, interner) {
+            reused_ids.insert(same_id[0].0);
+        }
     }
     drop(by_id);
-    // Without links, rows that agree in their times and numbers are the two ends of one call.
+    // Without identifiers, rows that agree in their times and numbers are the two ends of one call.
     let mut first_like = HashMap::new();
     for (index, leg) in legs.iter().enumerate() {
         let is_comparable = !leg.is_guessed || has_remote_number(leg, interner);
-        if leg.rule == LegRule::Timed && !leg.routing.is_linked && is_comparable {
-            let key = (leg.start, leg.duration, leg.caller, leg.callee, leg.job, leg.modem);
+        let has_id = leg.routing.is_linked
+            || leg.routing.ids[0] != 0 && !reused_ids.contains(&leg.routing.ids[0]);
+        if leg.rule == LegRule::Timed && !has_id && is_comparable {
+            let device = texts.first(leg.labels, Subject::CallerDevice);
+            let key = (
+                leg.start,
+                leg.duration,
+                leg.parties(),
+                leg.job,
+                leg.modem,
+                leg.routing.record_id,
+                device,
+            );
             groups.unite(*first_like.entry(key).or_insert(index), index);
         }
     }
@@ -52,7 +69,7 @@ pub(crate) fn join_legs(legs: &mut Vec<Leg>, has_seconds: bool, interner: &Strin
     for call in members.chunk_by(|a, b| a.0 == b.0) {
         call_legs.clear();
         call_legs.extend(call.iter().map(|(_, index)| legs[*index]));
-        legs[call_count] = merge(&call_legs);
+        legs[call_count] = merge(&call_legs, texts);
         call_count += 1;
     }
     legs.truncate(call_count);
@@ -61,7 +78,7 @@ pub(crate) fn join_legs(legs: &mut Vec<Leg>, has_seconds: bool, interner: &Strin
 /// Returns whether the remote party of `leg` is known. Two unknown parties need not be the same.
 fn has_remote_number(leg: &Leg, interner: &StringInterner) -> bool {
     let is_known = [leg.caller, leg.callee].map(|number| !interner.resolve(number).is_empty());
-    match leg.direction.or(leg.is_assumed_outgoing.then_some(OUTGOING)) {
+    match leg.direction {
         Some(INCOMING) => is_known[CALLER],
         Some(OUTGOING) => is_known[CALLEE],
         _ => is_known[CALLER] && is_known[CALLEE],
@@ -80,8 +97,7 @@ fn is_broadcast(
         leg.is_guessed
             && leg.is_answered
             && matches!(leg.direction, None | Some(OUTGOING))
-            && leg.routing.ends[CALLER] != Some(Side::Outside)
-            && sides::is_subscriber_number(interner.resolve(leg.callee))
+            && values::is_subscriber_number(interner.resolve(leg.callee))
     };
     let calls: Vec<_> = indices.iter().map(|index| &legs[*index]).filter(dials_out).collect();
     calls.windows(2).any(|pair| {
@@ -109,14 +125,14 @@ impl Groups {
     }
 
     /// Unites those of the legs at `indices` that follow each other without a pause. They share an
-    /// identifier, and are in the order of their starts.
+    /// identifier, and are in the order of their starts. Returns whether it identifies a call.
     fn unite_by_id(
         &mut self,
         legs: &[Leg],
         indices: &[usize],
         max_pause: Span,
         interner: &StringInterner,
-    ) {
+    ) -> bool {
         let mut busy_until = legs[indices[0]].end();
         let periods: Vec<_> = indices
             .chunk_by(|_, next| {
@@ -138,7 +154,7 @@ impl Groups {
                     self.unite(*first_like.entry(key).or_insert(index), index);
                 }
             }
-            return;
+            return true;
         }
         // A line still carries only one call between the same numbers from the same moment.
         let mut first_like = HashMap::new();
@@ -146,21 +162,19 @@ impl Groups {
             let Leg { start, caller, callee, .. } = legs[index];
             self.unite(*first_like.entry((start, caller, callee)).or_insert(index), index);
         }
+        false
     }
 }
 
 /// Returns the call that `legs` form. They are in the order of the log.
-fn merge(legs: &[Leg]) -> Leg {
+fn merge(legs: &[Leg], texts: &mut Texts) -> Leg {
     if let [only] = legs {
         return *only;
     }
     // The leg that crosses the trunk gives the numbers and the direction.
-    let crosses_trunk = |leg: &Leg| match leg.direction {
-        Some(direction) => direction != CallDirection::Internal,
-        None => leg.routing.ends.contains(&Some(Side::Outside)),
-    };
-    let first =
-        legs.iter().min_by_key(|leg| (!crosses_trunk(leg), leg.routing.is_passed_on, leg.start));
+    let first = legs.iter().min_by_key(|leg| {
+        (!crosses_trunk(leg), leg.routing.is_passed_on, leg.start, leg.rule_for(Aspect::Direction))
+    });
     let mut call = *first.expect("a call has legs");
     // The last leg that was answered gives the result.
     let is_consecutive = call.rule == LegRule::Consecutive;
@@ -172,6 +186,7 @@ fn merge(legs: &[Leg]) -> Leg {
     let last = last.expect("a call has legs");
     (call.is_answered, call.status) = (last.is_answered, last.status);
     call.unknown_result = last.unknown_result;
+    call.set_rule(Aspect::Result, last.rule_for(Aspect::Result));
     call.final_callee = last.final_callee.or((last.callee != call.callee).then_some(last.callee));
     call.start = legs.iter().map(|leg| leg.start).fold(call.start, Date::min);
     let ends = legs.iter().filter_map(|leg| Some(leg.start.since(call.start) + leg.duration?));
@@ -179,13 +194,41 @@ fn merge(legs: &[Leg]) -> Leg {
     call.duration = ends.max().max(sum.filter(|_| is_consecutive));
     for leg in legs {
         call.did = call.did.or(leg.did);
-        call.is_fax |= leg.is_fax;
-        call.routing.stays_in_pbx &= leg.routing.stays_in_pbx;
         call.pages = call.pages.max(leg.pages);
         call.total_pages = call.total_pages.max(leg.total_pages);
     }
-    // A fax machine that merely rang, or passed the call on, does not make it a fax.
-    call.has_fax_label |= last.has_fax_label;
-    call.has_fax_name[CALLEE] |= last.has_fax_name[CALLEE];
+    call.labels = merge_labels(&call, last, legs, texts);
     call
+}
+
+fn crosses_trunk(leg: &Leg) -> bool {
+    matches!(leg.direction, Some(INCOMING | OUTGOING))
+        && !(leg.routing.is_passed_on && leg.is_direction_inferred)
+}
+
+/// Returns the labels of `first`, with the callee of `last` and the types of all `legs`. A fax
+/// machine that merely rang, or passed the call on, does not make it a fax.
+fn merge_labels(first: &Leg, last: &Leg, legs: &[Leg], texts: &mut Texts) -> LabelsId {
+    let mut labels = texts.labels(first.labels).to_vec();
+    labels.retain(|label| label.subject != Subject::CalleeDevice);
+    for leg in legs {
+        // The last device may be behind a `Local` channel, in a leg of its own.
+        let is_last = (leg.is_answered, leg.end()) == (last.is_answered, last.end())
+            && (leg.is_answered || leg.line == last.line);
+        for label in texts.labels(leg.labels) {
+            let is_kept = match label.subject {
+                Subject::Kind | Subject::Application => true,
+                Subject::CalleeDevice
+                | Subject::CalleeType
+                | Subject::CalleeName
+                | Subject::Name
+                | Subject::Context => is_last,
+                _ => false,
+            };
+            if is_kept && !labels.contains(label) {
+                labels.push(*label);
+            }
+        }
+    }
+    texts.store(labels)
 }

@@ -2,21 +2,23 @@
 //! row describes.
 
 use std::borrow::Cow;
-use std::collections::HashMap;
 
-use super::routing::{CALLEE, CALLER, Routing, Side};
+use super::labels::{LabelsId, RowLabels, Texts};
+use super::routing::{CALLEE, CALLER, Routing};
 use crate::call_logs::ReadOptions;
 use crate::call_logs::call::CallOutcome;
-use crate::call_logs::detection::columns::CallField;
-use crate::call_logs::detection::layout::{Column, TableLayout};
-use crate::call_logs::input::date_order::{DateOrder, DateRules, DayCount};
+use crate::call_logs::detection::layout::TableLayout;
 use crate::call_logs::input::dates::{self, Timestamp, to_utc};
 use crate::call_logs::input::results::{self, CallStatus};
 use crate::call_logs::input::rows::Row;
-use crate::call_logs::input::values::{self, CallDirection, DirectionWord, INCOMING, OUTGOING};
+use crate::call_logs::input::values::{self, CallDirection, INCOMING};
 use crate::call_logs::input::words::{self, mentions_fax, shorten};
 use crate::call_logs::interner::{StringId, StringInterner};
-use crate::call_logs::mapping::formats::LegRule;
+use crate::call_logs::mapping::LegRule;
+use crate::call_logs::mapping::column::Column;
+use crate::call_logs::mapping::field::CallField;
+use crate::call_logs::mapping::pattern::FAX_WORD;
+use crate::call_logs::mapping::rule::{Aspect, Rules, Subject};
 use crate::call_logs::options::SiteTimeZone;
 use crate::units::{Date, Span};
 
@@ -44,7 +46,11 @@ pub(crate) struct Leg {
     pub(crate) duration: Option<Span>,
     /// Whether the duration includes the time before the answer, if the row says so itself.
     pub(crate) includes_setup: Option<bool>,
+    /// Whether the row has an answer time or talk time, if the table has such a column.
+    pub(crate) has_answer: Option<bool>,
     pub(crate) is_answered: bool,
+    /// Whether the reason for the call's end mentions a busy number.
+    pub(crate) says_busy: bool,
     pub(crate) status: Option<CallStatus>,
     /// The text of the result, if the status is unknown.
     pub(crate) unknown_result: Option<StringId>,
@@ -54,37 +60,75 @@ pub(crate) struct Leg {
     pub(crate) did: Option<StringId>,
     /// The number to which the call was last passed on, if it was.
     pub(crate) final_callee: Option<StringId>,
-    /// The direction that the row states.
+    /// The numbers in columns that do not depend on the direction.
+    pub(crate) own: Option<StringId>,
+    pub(crate) remote: Option<StringId>,
+    /// Whether the rules for the direction have been applied.
+    pub(crate) is_oriented: bool,
     pub(crate) direction: Option<CallDirection>,
-    /// The text of the direction, if it is not known.
-    pub(crate) unknown_direction: Option<StringId>,
-    /// Whether the row has a remote number but no direction, and is therefore taken as outgoing.
-    pub(crate) is_assumed_outgoing: bool,
+    pub(crate) is_direction_inferred: bool,
+    pub(crate) labels: LabelsId,
+    /// For each aspect, the index of the rule that decided it.
+    pub(super) rules: [Option<u32>; 4],
     pub(crate) routing: Routing,
     pub(crate) rule: LegRule,
     /// Whether faxsim wrote the row, so that nothing needs to be inferred.
     pub(crate) is_interpreted: bool,
     /// Whether the row is from a table of an unknown system.
     pub(crate) is_guessed: bool,
-    /// Whether the call type column marks the call as a fax.
     pub(crate) is_fax: bool,
     /// Whether the row is no call at all, but a text message or a data session.
     pub(crate) is_message: bool,
-    /// Whether the names of the caller and the callee mention fax.
-    pub(crate) has_fax_name: [bool; 2],
-    /// Whether another label in the row, such as a device's or an account's name, mentions fax.
-    pub(crate) has_fax_label: bool,
+    /// For a call without a result, whether it has neither pages nor a duration.
+    pub(crate) is_empty: bool,
+    /// Likewise, whether it transferred fewer pages than its fax has.
+    pub(crate) is_partial: bool,
     pub(crate) pages: Option<u32>,
     pub(crate) total_pages: Option<u32>,
     pub(crate) job: StringId,
     pub(crate) modem: StringId,
     /// Index, among the log's files, of the file that contains the row.
     pub(crate) file: u32,
+    /// The index of that file's layout.
+    pub(crate) layout: u32,
     /// Line number of the row, starting at 1.
     pub(crate) line: u32,
 }
 
 impl Leg {
+    pub(crate) fn parties(&self) -> [StringId; 2] {
+        [self.caller, self.callee]
+    }
+
+    /// Returns the end that is the site. That is the caller if the direction is unknown.
+    pub(crate) fn near_end(&self) -> usize {
+        if self.direction == Some(INCOMING) { CALLEE } else { CALLER }
+    }
+
+    pub(crate) fn near(&self) -> StringId {
+        [self.caller, self.final_callee.unwrap_or(self.callee)][self.near_end()]
+    }
+
+    pub(crate) fn far(&self) -> StringId {
+        self.parties()[1 - self.near_end()]
+    }
+
+    pub(crate) fn is_internal(&self) -> bool {
+        self.direction == Some(CallDirection::Internal)
+    }
+
+    pub(crate) fn has_pages(&self) -> bool {
+        self.pages.max(self.total_pages) > Some(0)
+    }
+
+    pub(crate) fn rule_for(&self, aspect: Aspect) -> Option<usize> {
+        self.rules[aspect as usize].map(|index| index as usize)
+    }
+
+    pub(crate) fn set_rule(&mut self, aspect: Aspect, index: Option<usize>) {
+        self.rules[aspect as usize] = index.map(|index| index as u32);
+    }
+
     pub(crate) fn outcome(&self) -> CallOutcome {
         results::classify_outcome(self.is_answered, self.status)
     }
@@ -104,29 +148,18 @@ pub(crate) struct CellError {
 /// Parses the rows of one table.
 pub(crate) struct LegParser<'l> {
     layout: &'l TableLayout,
-    options: &'l ReadOptions,
+    layout_index: u32,
     file: u32,
     /// The interned empty string, which stands for an unknown number.
     empty: StringId,
     /// The time zone of the site (the organisation that keeps the log), if known.
     time_zone: Option<SiteTimeZone>,
-    date_rules: DateRules,
-    /// The first date, if the dates have no year and the user gave none.
-    pub(crate) assumed_first_day: Option<Date>,
-    /// The direction of all calls, if the headings give it.
-    listed_direction: Option<CallDirection>,
-    /// Whether all start times are whole minutes.
-    is_minute_precision: bool,
     /// The number of cells that a row needs for its times and numbers.
     min_width: usize,
-    /// The meaning of each text seen so far, by column. A few texts fill most cells.
-    statuses: Vec<HashMap<Box<str>, Option<CallStatus>>>,
-    directions: HashMap<Box<str>, Option<DirectionWord>>,
-    /// For each column of an unknown table, whether it has a word for success. A cell that says
-    /// nothing is then no success.
-    names_success: Vec<bool>,
-    /// Whether the table has columns for the caller and for the callee.
-    has_parties: [bool; 2],
+    /// Whether a rule needs the text of names. Nearly every row has new ones, so otherwise only a
+    /// mention of fax is kept.
+    keeps_names: bool,
+    labels: RowLabels,
 }
 
 /// The values parsed from the cells of one row, which only yield a part of the leg together.
@@ -140,91 +173,43 @@ struct CellValues {
     talk_time: Option<Span>,
     ring_time: Option<Span>,
     hold_time: Span,
-    local_number: Option<StringId>,
-    remote_number: Option<StringId>,
-    is_internal: bool,
-    /// The direction column, if its cell is not understood.
-    unknown_direction: Option<Column>,
     /// Whether the row only announces a call that another row describes.
     is_event: bool,
 }
 
 impl<'l> LegParser<'l> {
-    /// Creates a parser. Scans all start times in `text` to determine their date order and
-    /// precision. If the order is ambiguous, returns the error with the row that shows it.
     pub(crate) fn new(
         layout: &'l TableLayout,
-        (file, text): (u32, &'l str),
-        options: &'l ReadOptions,
-        interner: &mut StringInterner,
-    ) -> Result<Self, (CellError, u32, &'l str)> {
-        let date_column = layout.start_column();
-        let mut days: Vec<DayCount> = Vec::new();
-        let (mut reader, mut row) = (layout.rows(text), Row::default());
-        let (mut is_minute_precision, mut first_rows) = (true, Vec::new());
-        let mut statuses = vec![HashMap::new(); layout.width];
-        let mut names_success = vec![false; layout.width];
-        let is_guessed_result =
-            |it: &&Column| it.field == CallField::Result && layout.format.is_unknown();
-        let result_columns: Vec<_> = layout.columns.iter().filter(is_guessed_result).collect();
-        while reader.read(&mut row) {
-            let cell = cell_text(&row, date_column);
-            let Some(timestamp) = Timestamp::parse(&cell) else { continue };
-            for column in &result_columns {
-                let text = row.cell(column.index);
-                let parse = || parse_status(layout, options, column, text);
-                names_success[column.index] = names_success[column.index]
-                    || cached(&mut statuses[column.index], text, parse)
-                        == Some(CallStatus::Success);
-            }
-            is_minute_precision &= timestamp.is_whole_minute();
-            let Timestamp::Text(parsed) = timestamp else { continue };
-            match days.last_mut() {
-                Some((day, rows)) if day.is_same_day(parsed) => *rows += 1,
-                _ => {
-                    days.push((parsed, 1));
-                    first_rows.push((shorten(&cell), row.line, row.source));
-                }
-            }
-        }
-        let order =
-            options.date_order.map_or_else(|| DateOrder::infer(&days), Ok).map_err(|orders| {
-                let (index, doubt) = describe_ambiguity(&days, orders);
-                let (text, line, source) = &first_rows[index];
-                let message = format!("`{text}` {doubt}");
-                (CellError { index: date_column.index, message }, *line, *source)
-            })?;
-        let date_rules = DateRules::new(&days, order, options.year);
-        let yearless = days.iter().filter(|(day, _)| !day.has_year() && options.year.is_none());
-        let assumed_first_day = yearless.filter_map(|(day, _)| day.resolve_by(date_rules)).min();
+        (layout_index, file): (u32, u32),
+        rules: &Rules,
+        options: &ReadOptions,
+        empty: StringId,
+    ) -> Self {
         let is_needed = |field| {
             matches!(field, CallField::Start | CallField::Duration | CallField::TalkTime)
                 || field.is_party()
         };
         let needed = layout.columns.iter().filter(|column| is_needed(column.field));
-        Ok(Self {
+        let mut conditions = rules.iter().flat_map(|rule| &rule.conditions);
+        Self {
             layout,
-            options,
+            layout_index,
             file,
-            empty: interner.intern(""),
+            empty,
             time_zone: options.site_time_zone(),
-            date_rules,
-            assumed_first_day,
-            listed_direction: layout.lists_received_calls().then_some(INCOMING),
-            is_minute_precision,
             min_width: needed.map(|column| column.index + 1).max().unwrap_or(0),
-            statuses,
-            directions: HashMap::new(),
-            names_success,
-            has_parties: [CallField::Caller, CallField::Callee].map(|field| layout.has(field)),
-        })
+            keeps_names: conditions.any(|condition| {
+                condition.subject.is_name() && condition.patterns.texts != [FAX_WORD]
+            }),
+            labels: RowLabels::default(),
+        }
     }
 
     /// Parses a row. Returns `None` if it only announces a call that another row describes.
     pub(crate) fn parse(
         &mut self,
         row: &Row<'_>,
-        interner: &mut StringInterner,
+        texts: &mut Texts,
     ) -> Result<Option<Leg>, CellError> {
         let layout = self.layout;
         self.check_shape(row)?;
@@ -237,7 +222,12 @@ impl<'l> LegParser<'l> {
         }
         let (mut leg, mut cells) = (self.blank_leg(row.line), CellValues::default());
         for column in &layout.columns {
-            self.parse_cell((&mut leg, &mut cells), column, &cell_text(row, column), interner)?;
+            self.parse_cell(
+                (&mut leg, &mut cells),
+                column,
+                &cell_text(row, column),
+                &mut texts.strings,
+            )?;
         }
         // Some formats have no start time, only the answer time and, for unanswered calls, the end
         // time.
@@ -254,7 +244,7 @@ impl<'l> LegParser<'l> {
             *end = *end + crate::call_logs::DAY;
         }
         (leg.start, leg.utc_offset) = self.to_local_time(timestamp);
-        leg.duration = cells.call_duration(self.is_minute_precision).map(|it| it.min(MAX_DURATION));
+        leg.duration = cells.call_duration(!layout.has_seconds).map(|it| it.min(MAX_DURATION));
         let is_reversed =
             cells.start.or(cells.answer).zip(cells.end).is_some_and(|(start, end)| end.0 < start.0);
         if is_reversed && leg.duration.is_none() {
@@ -265,60 +255,58 @@ impl<'l> LegParser<'l> {
         if cells.start.or(cells.answer).is_none() {
             leg.start = self.start_before(leg.start, leg.duration.unwrap_or_default());
         }
-        // A service that does not time its calls may write 0.
-        if leg.status == Some(CallStatus::Success)
-            && leg.pages.max(leg.total_pages) > Some(0)
-            && leg.is_guessed
-        {
-            leg.duration.take_if(|duration| *duration == Span::ZERO);
-            cells.talk_time.take_if(|duration| *duration == Span::ZERO);
+        leg.has_answer = cells.has_answer();
+        leg.is_answered = leg.has_answer.unwrap_or(leg.duration != Some(Span::ZERO));
+        if cells.is_event {
+            return Ok(None);
         }
-        let is_unreached = matches!(leg.status, Some(CallStatus::Busy | CallStatus::NotReached));
-        leg.is_answered =
-            if leg.is_interpreted { !is_unreached } else { cells.is_answered(is_unreached) };
-        let says_busy = |column: &Column| {
-            column.field == CallField::Reason
-                && words::split(row.cell(column.index)).iter().any(|word| word == "busy")
-        };
-        if !leg.is_answered && layout.columns.iter().any(says_busy) {
-            leg.status = Some(CallStatus::Busy);
+        let numbers = leg.parties().map(|number| texts.resolve(number));
+        let did = leg.did.map(|number| texts.resolve(number));
+        leg.routing = Routing::read(&layout.columns, row, numbers, did, &mut self.labels);
+        leg.labels = self.read_labels(row, texts);
+        Ok(Some(leg))
+    }
+
+    /// Returns a leg with only the labels of `row`, which is invalid but may be one to leave out.
+    pub(crate) fn parse_labels(&mut self, row: &Row<'_>, texts: &mut Texts) -> Leg {
+        Leg { labels: self.read_labels(row, texts), ..self.blank_leg(row.line) }
+    }
+
+    fn read_labels(&mut self, row: &Row<'_>, texts: &mut Texts) -> LabelsId {
+        for (position, column) in self.layout.columns.iter().enumerate() {
+            let text = row.cell(column.index);
+            match column.field {
+                CallField::Result => self.labels.add_cell(Subject::Result, position, text),
+                CallField::Direction => self.labels.add_cell(Subject::Direction, position, text),
+                CallField::DialString => {
+                    self.labels.add_cell(Subject::Direction, position, split_dial_string(text).0);
+                }
+                CallField::Folder => {
+                    self.labels.add(Subject::Folder, text.rsplit('/').nth(1).unwrap_or_default());
+                }
+                CallField::Internal => self.labels.add(Subject::Internal, text),
+                CallField::Kind => self.labels.add(Subject::Kind, text),
+                CallField::Application => self.labels.add(Subject::Application, text),
+                CallField::Modem => self.labels.add(Subject::Modem, text),
+                CallField::Caller | CallField::CallerName => {
+                    self.add_name(Subject::CallerName, text);
+                }
+                CallField::Callee | CallField::CalleeName => {
+                    self.add_name(Subject::CalleeName, text);
+                }
+                CallField::Label => self.add_name(Subject::Name, text),
+                _ => {}
+            }
         }
-        if cells.is_internal {
-            leg.direction = Some(CallDirection::Internal);
+        texts.take_row(&mut self.labels)
+    }
+
+    fn add_name(&mut self, subject: Subject, text: &str) {
+        if self.keeps_names {
+            self.labels.add(subject, text);
+        } else if mentions_fax(text) {
+            self.labels.add(subject, "fax");
         }
-        // Without both ends, the numbers cannot stand in for the direction.
-        if let Some(column) = cells.unknown_direction
-            && !cells.is_event
-            && leg.direction.is_none()
-            && self.has_parties.contains(&false)
-        {
-            let word = shorten(row.cell(column.index));
-            let message = format!(
-                "the direction `{word}` is not known; give its meaning with `results`, as {word}=incoming or \
-                 {word}=outgoing"
-            );
-            return Err(CellError { index: column.index, message });
-        }
-        let unknown_word = cells.unknown_direction.map(|column| row.cell(column.index));
-        leg.unknown_direction =
-            unknown_word.filter(|it| !it.is_empty()).map(|it| interner.intern(it));
-        if self.has_parties.contains(&false) {
-            leg.direction = leg.direction.or(self.listed_direction);
-        }
-        leg.is_assumed_outgoing = leg.direction.is_none() && !self.has_parties[CALLER];
-        // In a table with local and remote numbers, the direction decides which is the caller.
-        if let Some(remote) = cells.remote_number
-            && (leg.caller == self.empty || leg.callee == self.empty)
-        {
-            let local = cells.local_number.unwrap_or(self.empty);
-            leg.is_assumed_outgoing = leg.direction.is_none();
-            let is_incoming = leg.direction == Some(INCOMING);
-            (leg.caller, leg.callee) = if is_incoming { (remote, local) } else { (local, remote) };
-        }
-        let numbers = [leg.caller, leg.callee].map(|number| interner.resolve(number));
-        let did = leg.did.map(|number| interner.resolve(number));
-        leg.routing.read(&layout.columns, row, numbers, did);
-        Ok((!cells.is_event).then_some(leg))
     }
 
     /// Checks that the cells of `row` are where the layout expects them.
@@ -364,7 +352,9 @@ impl<'l> LegParser<'l> {
             submitted: None,
             duration: None,
             includes_setup: None,
+            has_answer: None,
             is_answered: false,
+            says_busy: false,
             status: None,
             unknown_result: None,
             caller: self.empty,
@@ -372,28 +362,33 @@ impl<'l> LegParser<'l> {
             did: None,
             final_callee: None,
             direction: None,
-            unknown_direction: None,
-            is_assumed_outgoing: false,
+            is_direction_inferred: false,
+            is_oriented: false,
+            own: None,
+            remote: None,
+            labels: LabelsId::default(),
+            rules: [None; 4],
             routing: Routing::default(),
-            rule: self.layout.format.legs,
+            rule: self.layout.legs,
             is_interpreted: self.layout.format.is_interpreted,
             is_guessed: self.layout.format.is_unknown(),
             is_fax: false,
             is_message: false,
-            has_fax_name: [false; 2],
-            has_fax_label: false,
+            is_empty: false,
+            is_partial: false,
             pages: None,
             total_pages: None,
             job: self.empty,
             modem: self.empty,
             file: self.file,
+            layout: self.layout_index,
             line,
         }
     }
 
     /// Parses the cell `text` of `column` into `leg` or `cells`.
     fn parse_cell(
-        &mut self,
+        &self,
         (leg, cells): (&mut Leg, &mut CellValues),
         column: &Column,
         text: &str,
@@ -425,24 +420,17 @@ impl<'l> LegParser<'l> {
             CallField::RingTime => cells.ring_time = duration()?,
             CallField::HoldTime => cells.hold_time += duration()?.unwrap_or_default(),
             CallField::TimedFrom => leg.includes_setup = Some(text == "start"),
-            CallField::Caller => {
-                leg.caller = number()?;
-                leg.has_fax_name[CALLER] |= mentions_fax(text);
-            }
-            CallField::Callee => {
-                leg.callee = number()?;
-                leg.has_fax_name[CALLEE] |= mentions_fax(text);
-            }
-            CallField::LocalNumber => cells.local_number = Some(number()?),
-            CallField::RemoteNumber => cells.remote_number = Some(number()?),
+            CallField::Caller if leg.caller == self.empty => leg.caller = number()?,
+            CallField::Callee if leg.callee == self.empty => leg.callee = number()?,
+            CallField::LocalNumber => leg.own = Some(number()?),
+            CallField::RemoteNumber => leg.remote = Some(number()?),
             CallField::Did => leg.did = intern_if_number(text, interner),
             CallField::FinalCallee => leg.final_callee = intern_if_number(text, interner),
-            CallField::DialString => parse_dial_string(leg, cells, text, interner),
-            CallField::DialledUri => {
-                cells.remote_number = Some(number()?);
-                leg.direction = Some(if values::is_blank(text) { INCOMING } else { OUTGOING });
+            CallField::DialString => {
+                let (_, remote, did) = split_dial_string(text);
+                leg.did = intern_if_number(did, interner);
+                leg.remote = Some(interner.intern(&values::normalize_phone(remote)));
             }
-            CallField::Folder => leg.direction = direction_of_path(text).or(leg.direction),
             // Panasonic can print a row when a call is received (`RC`) and when it is answered.
             CallField::Condition => match text {
                 "RC" | "AN" => cells.is_event = true,
@@ -452,85 +440,27 @@ impl<'l> LegParser<'l> {
                 }
                 _ => {}
             },
-            CallField::Direction => self.parse_direction((leg, cells), column, text)?,
-            CallField::Internal => cells.is_internal = values::parse_bool(text) == Some(true),
-            CallField::Result => {
-                let parse = || parse_status(self.layout, self.options, column, text);
-                let status = cached(&mut self.statuses[column.index], text, parse)
-                    .or(self.names_success[column.index].then_some(CallStatus::Unknown));
-                if status > leg.status {
-                    leg.status = status;
-                    leg.unknown_result =
-                        (status == Some(CallStatus::Unknown)).then(|| interner.intern(text));
-                }
-            }
             CallField::Pages | CallField::TotalPages => parse_pages_cell(leg, column, text)?,
             CallField::Job => leg.job = interner.intern(text),
             CallField::Modem => leg.modem = interner.intern(text),
-            CallField::Kind => {
-                cells.is_event |= text.is_empty() && leg.rule == LegRule::Untyped;
-                leg.is_fax |= mentions_fax(text)
-                    || column.is_boolean && values::parse_bool(text) == Some(true);
+            // The columns are in the order of their fields, so the modem has been read.
+            CallField::Server if !text.is_empty() => {
+                let name = format!("{}:{}", text.replace(':', "-"), interner.resolve(leg.modem));
+                leg.modem = interner.intern(&name);
             }
-            CallField::CallerName => leg.has_fax_name[CALLER] |= mentions_fax(text),
-            CallField::CalleeName => leg.has_fax_name[CALLEE] |= mentions_fax(text),
-            CallField::Label
-            | CallField::Context
-            | CallField::CallerType
-            | CallField::CalleeType => {
-                leg.has_fax_label |= mentions_fax(text);
+            CallField::Kind => cells.is_event |= text.is_empty() && leg.rule == LegRule::Untyped,
+            CallField::Reason => {
+                leg.says_busy = cells.has_answer() != Some(true)
+                    && words::split(text).iter().any(|word| word == "busy");
             }
-            CallField::Reason
-            | CallField::CallId
-            | CallField::LinkedId
-            | CallField::CallerChannel
-            | CallField::CalleeChannel => {}
-        }
-        Ok(())
-    }
-
-    fn parse_direction(
-        &mut self,
-        (leg, cells): (&mut Leg, &mut CellValues),
-        column: &Column,
-        text: &str,
-    ) -> Result<(), CellError> {
-        let codes = self.layout.format.directions;
-        if let Some((_, direction)) = codes.iter().find(|(code, _)| *code == text) {
-            leg.direction = Some(CallDirection::External(*direction));
-            return Ok(());
-        }
-        match cached(&mut self.directions, text, || {
-            let key = words::lookup_key(text);
-            let given = self.options.directions.iter().find(|it| it.0 == key);
-            given.map(|it| DirectionWord::Direction(it.1)).or_else(|| {
-                values::parse_direction(text, column.is_boolean)
-                    .filter(|_| !(column.has_own_letters && values::is_letter(text)))
-            })
-        }) {
-            Some(DirectionWord::Direction(direction)) => {
-                leg.direction = Some(direction);
-                // Such as `Missed`, whose duration is that of the ringing.
-                let parse = || parse_status(self.layout, self.options, column, text);
-                let status = cached(&mut self.statuses[column.index], text, parse);
-                leg.status = leg.status.max(status.filter(|it| *it > CallStatus::Success));
-            }
-            Some(DirectionWord::Local) if column.is_local_internal => {
-                leg.direction = Some(CallDirection::Internal);
-            }
-            Some(DirectionWord::Tariff) => leg.routing.ends[CALLEE] = Some(Side::Outside),
-            None if !codes.is_empty() => {
-                return Err(invalid_cell(column, text, "type of a finished call"));
-            }
-            None => cells.unknown_direction = Some(*column),
-            Some(DirectionWord::Local) => {}
+            _ => {}
         }
         Ok(())
     }
 
     /// Returns the start of a call of which only the end is logged, at the precision of the log.
     fn start_before(&self, end: Date, duration: Span) -> Date {
-        if !self.is_minute_precision {
+        if self.layout.has_seconds {
             return end - duration;
         }
         let likely_start = end + Span::from_secs(30) - duration;
@@ -552,7 +482,7 @@ impl<'l> LegParser<'l> {
     }
 
     fn parse_date(&self, text: &str, column: &Column) -> Option<ZonedDate> {
-        let (date, utc_offset) = Timestamp::parse(text)?.resolve(self.date_rules)?;
+        let (date, utc_offset) = Timestamp::parse(text)?.resolve(self.layout.date_rules)?;
         Some((date, utc_offset.or(column.is_utc.then_some(0))))
     }
 
@@ -588,92 +518,27 @@ impl CellValues {
         }
     }
 
-    /// `is_unreached` tells whether the result says that the call did not connect.
-    fn is_answered(&self, is_unreached: bool) -> bool {
+    fn has_answer(&self) -> Option<bool> {
         if self.has_answer_column {
-            return self.answer.is_some();
+            Some(self.answer.is_some())
+        } else {
+            self.talk_time.map(|talk| talk > Span::ZERO)
         }
-        if let Some(talk) = self.talk_time {
-            return talk > Span::ZERO;
-        }
-        self.duration != Some(Span::ZERO) && !is_unreached
     }
-}
-
-/// Returns the index of the first of `days` that `orders` read differently, and what to say of it.
-fn describe_ambiguity(days: &[DayCount], orders: [DateOrder; 2]) -> (usize, String) {
-    let readings = |index: usize| {
-        let read = |order| days[index].0.resolve_by(DateRules::in_order(order));
-        let pattern = if days[index].0.has_year() { "%Y-%m-%d" } else { "%-d %B" };
-        orders.map(|order| read(order).map_or(String::new(), |date| date.format(pattern)))
-    };
-    let index =
-        (0..days.len()).find(|index| readings(*index)[0] != readings(*index)[1]).unwrap_or(0);
-    let ([first, second], [one, other]) = (readings(index), orders.map(DateOrder::name));
-    let message = format!(
-        "could be {first} or {second}, and no other date settles the order; set `date-order` to \
-         `{one}` or `{other}`"
-    );
-    (index, message)
-}
-
-fn parse_status(
-    layout: &TableLayout,
-    options: &ReadOptions,
-    column: &Column,
-    text: &str,
-) -> Option<CallStatus> {
-    let key = words::lookup_key(text);
-    let given = options.results.iter().map(|(word, status)| (word.as_str(), *status));
-    let special = layout.format.results.iter().copied();
-    if let Some((_, status)) = given.chain(special).find(|it| it.0 == key) {
-        return Some(status);
-    }
-    // Programs that number their results in their own way agree only on 0 for no error.
-    let is_own_code = !column.has_cause_codes
-        && !column.is_boolean
-        && text.parse::<u32>().is_ok_and(|code| code > 0);
-    if is_own_code {
-        Some(CallStatus::Unknown)
-    } else {
-        results::parse_status(text, column.is_boolean)
-    }
-}
-
-/// Returns the value for `text` in `cache`, and computes it if it is missing.
-fn cached<T: Copy>(cache: &mut HashMap<Box<str>, T>, text: &str, compute: impl FnOnce() -> T) -> T {
-    /// A column of free text must not fill the memory.
-    const MAX_ENTRIES: usize = 10_000;
-    if let Some(value) = cache.get(text) {
-        return *value;
-    }
-    let value = compute();
-    if cache.len() < MAX_ENTRIES {
-        cache.insert(text.into(), value);
-    }
-    value
 }
 
 /// Parses Panasonic's dial number. An incoming call has `<I>` or `<INCOMING>` before the caller's
 /// number and name, and may have `<D>` and the dialled number before that. An intercom call has `EXT`.
-fn parse_dial_string(
-    leg: &mut Leg,
-    cells: &mut CellValues,
-    text: &str,
-    interner: &mut StringInterner,
-) {
+/// Returns a word for the direction, the remote number and the dialled number.
+fn split_dial_string(text: &str) -> (&'static str, &str, &str) {
     let mut markers = ["<I>", "<INCOMING>", "<incoming>"].into_iter();
-    let remote = if let Some((before, caller)) = markers.find_map(|it| text.split_once(it)) {
-        leg.direction = Some(INCOMING);
-        leg.did = before.strip_prefix("<D>").and_then(|did| intern_if_number(did, interner));
-        caller.split_whitespace().next().unwrap_or_default()
-    } else {
-        // The remaining rows without a number report events such as an extension's log-in.
-        cells.is_internal = text.contains("EXT") || !text.contains(|c: char| c.is_ascii_digit());
-        leg.direction = Some(OUTGOING);
-        text
-    };
-    cells.remote_number = Some(interner.intern(&values::normalize_phone(remote)));
+    if let Some((before, caller)) = markers.find_map(|marker| text.split_once(marker)) {
+        let did = before.strip_prefix("<D>").unwrap_or_default();
+        return ("incoming", caller.split_whitespace().next().unwrap_or_default(), did);
+    }
+    // The remaining rows without a number report events such as an extension's log-in.
+    let is_internal = text.contains("EXT") || !text.contains(|c: char| c.is_ascii_digit());
+    (if is_internal { "internal" } else { "outgoing" }, text, "")
 }
 
 fn intern_if_number(text: &str, interner: &mut StringInterner) -> Option<StringId> {
@@ -717,15 +582,6 @@ fn parse_pages_cell(leg: &mut Leg, column: &Column, text: &str) -> Result<(), Ce
         }
     }
     Ok(())
-}
-
-/// Returns the direction of a fax whose file in FusionPBX is at `path`.
-fn direction_of_path(path: &str) -> Option<CallDirection> {
-    match path.rsplit('/').nth(1)? {
-        "inbox" => Some(INCOMING),
-        "temp" | "sent" => Some(OUTGOING),
-        _ => None,
-    }
 }
 
 fn parse_phone_cell(

@@ -1,9 +1,12 @@
 //! Builds calls from rows, and faxes and servers from calls.
 
+pub(super) mod classify;
 pub(super) mod doubts;
 pub(super) mod faxes;
 pub(super) mod join;
+pub(super) mod labels;
 pub(super) mod leg;
+pub(super) mod matcher;
 pub(super) mod outliers;
 pub(super) mod routing;
 pub(super) mod servers;

@@ -1,11 +1,19 @@
 //! Assigns the calls of a log to servers. A modem name may include its server, as in `north.line2`
-//! or `north:ttyS0`. Otherwise each log file is taken to come from its own server, except that
-//! rotated versions of a file share one.
+//! or `north:ttyS0`. Otherwise a call belongs to the server of its file.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use crate::call_logs::input::words;
 use crate::call_logs::{Call, CallLog, StringId};
+
+/// The servers from which the files of a log come.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct FileServers {
+    pub(crate) names: Vec<String>,
+    /// For each file, the index of its server.
+    pub(crate) indices: Vec<usize>,
+}
 
 /// The servers that appear in a log.
 pub(crate) struct LogServers {
@@ -38,10 +46,10 @@ impl LogServers {
                     .entry(call.modem)
                     .or_insert_with(|| index_for(server_name.to_owned(), server_name));
             } else if by_file[file].is_none() {
-                let base_path = strip_rotation_suffix(&log.files[file]);
+                let server = log.file_servers.indices[file];
                 // The slash keeps the key of a file apart from the server names taken from modems.
                 by_file[file] =
-                    Some(index_for(format!("/{base_path}"), server_name_from_path(base_path)));
+                    Some(index_for(format!("/{server}"), &log.file_servers.names[server]));
             }
         }
         servers.by_modem = by_modem;
@@ -82,7 +90,7 @@ fn server_name_from_modem(modem: &str) -> Option<&str> {
 }
 
 /// Removes log rotation suffixes such as `.gz`, `.1` and `-20260302` from `path`.
-fn strip_rotation_suffix(path: &str) -> &str {
+pub(crate) fn strip_rotation_suffix(path: &str) -> &str {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|c| c.is_ascii_digit());
     let mut rest = path;
     loop {
@@ -99,7 +107,10 @@ fn strip_rotation_suffix(path: &str) -> &str {
 
 /// Extracts the server name from a log's path: `north` from `north.xferfaxlog`, `xferfaxlog.north`
 /// or `north/xferfaxlog`.
-fn server_name_from_path(path: &str) -> &str {
+pub(crate) fn server_name_from_path(path: &str) -> &str {
+    if let Some(sheet) = words::sheet_name(path) {
+        return sheet;
+    }
     let mut parts = path.rsplit(['/', '\\']);
     let file = parts.next().unwrap_or_default();
     match file.split_once("xferfaxlog") {

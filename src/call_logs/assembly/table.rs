@@ -1,27 +1,28 @@
-//! Takes tables of call detail records (CDRs) through the stages from rows to calls.
+//! Collects the rows of tables of call detail records (CDRs), and adds the finished calls to a log.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::leg::{CellError, Leg, LegParser};
-use super::{join, routing};
+use super::labels::Texts;
+use super::leg::{Leg, LegParser};
+use super::matcher::Matcher;
 use crate::call_logs::call::{Call, CallOutcome, CallParty, Direction, LogCapabilities};
-use crate::call_logs::detection::columns::CallField;
-use crate::call_logs::detection::layout::{Column, TableLayout};
-use crate::call_logs::detection::sides::{self, CallSides};
-use crate::call_logs::error::CallLogError;
+use crate::call_logs::detection::layout::TableLayout;
 use crate::call_logs::input::date_order::DateOrder;
 use crate::call_logs::input::dates::{Timestamp, add_seconds, second_of_minute, to_utc};
-use crate::call_logs::input::results::CallStatus;
 use crate::call_logs::input::rows::Row;
-use crate::call_logs::input::values::{CallDirection, is_phone_number};
+use crate::call_logs::input::values::{CallDirection, INCOMING, is_phone_number};
 use crate::call_logs::input::words::shorten;
+use crate::call_logs::interner::StringInterner;
+use crate::call_logs::mapping::column::Column;
+use crate::call_logs::mapping::field::CallField;
+use crate::call_logs::mapping::rule::{Aspect, Origin, Rule, Rules, Subject};
 use crate::call_logs::reading::{
-    ColumnUse, DUPLICATE_ROWS, EXTRA_LEGS, FaxRule, INTERNAL_CALLS, INVALID_ROWS, MESSAGES,
+    ColumnUse, DUPLICATE_ROWS, EXTRA_LEGS, IGNORED_ROWS, INTERNAL_CALLS, INVALID_ROWS, MESSAGES,
     TRAILING_ROWS, TRUNCATED_ROW, UNCLEAR_CALLS, tolerated_count,
 };
-use crate::call_logs::{CallLog, LogText, ReadOptions, StringId};
+use crate::call_logs::{CallLog, CallLogError, LogText, ReadOptions, SeenRows, StringId};
 use crate::ordering::{CollectByInsertion as _, StableSort as _};
-use crate::units::{Date, Span};
+use crate::units::Span;
 
 /// How many rows without a date may follow the last call as totals or remarks.
 const MAX_TRAILING_ROWS: usize = 3;
@@ -29,50 +30,81 @@ const MAX_TRAILING_ROWS: usize = 3;
 const MAX_NAMED_RESULTS: usize = 5;
 
 /// The combined rows of a log's CDR files.
-#[derive(Debug, Default)]
 pub(crate) struct CdrTable {
     pub(crate) legs: Vec<Leg>,
-    layouts: Vec<TableLayout>,
-    /// The indices of the files, among those of the log.
-    files: Vec<u32>,
+    /// The layout of each file.
+    pub(crate) layouts: Vec<TableLayout>,
+    pub(crate) texts: Texts,
+}
+
+/// A file that holds a table.
+pub(crate) struct TableFile {
+    /// Its index among the files of the log.
+    pub(crate) index: u32,
+    pub(crate) text: LogText,
+}
+
+impl TableFile {
+    /// Returns the file, the line and the column of the cell with `index` in `row`.
+    pub(crate) fn place(
+        &self,
+        layout: &TableLayout,
+        row: &Row<'_>,
+        index: usize,
+    ) -> (u32, u32, u32) {
+        let (line, column) = self.text.place_of(row.line, index);
+        (
+            self.index,
+            line,
+            column.unwrap_or_else(|| layout.splitter.start_column(row.source, index) as u32),
+        )
+    }
 }
 
 impl CallLog {
-    /// Adds the rows of the log's latest file to `table`, except those for which `is_new` returns
-    /// false.
-    pub(crate) fn add_table_file(
+    /// Adds the new rows of `file`, whose layout has the index `layout_index`, to `table`.
+    pub(crate) fn add_rows(
         &mut self,
-        log_text: &LogText,
         table: &mut CdrTable,
-        options: &ReadOptions,
-        mut is_new: impl FnMut(&str) -> bool,
-    ) -> Result<(), CallLogError> {
-        let (file, text) = (self.files.len() as u32 - 1, log_text.contents());
-        let mut layout = TableLayout::detect(&text, options)
-            .map_err(|reason| CallLogError::in_file(&self.files[file as usize], reason))?;
-        for column in layout.columns.iter_mut().filter(|it| it.field.is_timestamp()) {
-            column.counts_from_1904 = log_text.counts_from_1904();
+        layout_index: usize,
+        file: &TableFile,
+        (rules, options): (&Rules, &ReadOptions),
+        seen: &mut SeenRows,
+    ) {
+        let (layout, log_text, text) =
+            (&table.layouts[layout_index], &file.text, file.text.contents());
+        let name = self.files[file.index as usize].clone();
+        table.texts.start_file(&name, layout.table);
+        if let Some(sheet) = log_text.chosen_sheet().map(shorten) {
+            let note = format!(
+                "only the sheet `{sheet}` of {name} was read, because the others are hidden or have no calls"
+            );
+            self.reading_mut().warnings.push(note);
         }
-        let place = |error: &CellError, line: u32, source: &str| {
-            let in_line = || layout.splitter.start_column(source, error.index) as u32;
-            let (line, column) = log_text.place_of(line, error.index);
-            (file, line, column.unwrap_or_else(in_line))
-        };
-        let mut parser = match LegParser::new(&layout, (file, &text), options, &mut self.interner) {
-            Ok(parser) => parser,
-            Err((error, line, source)) => {
-                let (file, line, column) = place(&error, line, source);
-                return Err(self.error_at(file, line, column, &error.message));
-            }
-        };
-        self.note_assumptions(log_text, parser.assumed_first_day);
+        let mut parser = LegParser::new(
+            layout,
+            (layout_index as u32, file.index),
+            rules,
+            options,
+            table.texts.empty,
+        );
+        // These rules need no cell that could be invalid.
+        let mut exclusions = rules[Aspect::Exclusion].clone();
+        exclusions.retain(|rule| rule.tests(Subject::Result) || rule.tests(Subject::Kind));
         let (mut reader, mut row) = (layout.rows(&text), Row::default());
         let (mut rows, mut is_below_heading) = (0, true);
         // Rows without a date since the last call. They are bad unless they end the file.
         let mut undated: Vec<((u32, u32, u32), String)> = Vec::new();
         while reader.read(&mut row) {
-            let parsed = parser.parse(&row, &mut self.interner);
-            is_below_heading = parsed.is_err() && is_heading(&layout, &row, is_below_heading);
+            let mut parsed = parser.parse(&row, &mut table.texts);
+            // A fax that is still in the queue has no times yet.
+            if parsed.is_err() && !exclusions.is_empty() {
+                let leg = parser.parse_labels(&row, &mut table.texts);
+                if Matcher::new(&exclusions, &table.texts).find(&leg).is_some() {
+                    parsed = Ok(Some(leg));
+                }
+            }
+            is_below_heading = parsed.is_err() && is_heading(layout, &row, is_below_heading);
             if is_below_heading {
                 continue;
             }
@@ -81,10 +113,10 @@ impl CallLog {
             let is_undated = !row.cell(layout.start_column().index).contains(char::is_numeric);
             match parsed {
                 Err(error) if is_undated && !row.has_unclosed_quote => {
-                    undated.push((place(&error, row.line, row.source), error.message));
+                    undated.push((file.place(layout, &row, error.index), error.message));
                     continue;
                 }
-                _ if !is_new(row.source) => self.count_skipped(DUPLICATE_ROWS, 1),
+                _ if !seen.is_new(file.index, row.source) => self.count_skipped(DUPLICATE_ROWS, 1),
                 Ok(Some(leg)) if leg.is_message => self.count_skipped(MESSAGES, 1),
                 Ok(Some(leg)) => {
                     table.legs.push(Leg { line: log_text.place_of(leg.line, 0).0, ..leg });
@@ -96,7 +128,7 @@ impl CallLog {
                 Err(error) => {
                     self.skip_bad_row(
                         INVALID_ROWS,
-                        place(&error, row.line, row.source),
+                        file.place(layout, &row, error.index),
                         &error.message,
                     );
                 }
@@ -113,29 +145,32 @@ impl CallLog {
             self.skip_bad_row(INVALID_ROWS, place, &message);
         }
         self.reading_mut().rows += rows;
-        self.describe_layout(&layout);
-        table.layouts.push(layout.clone());
-        table.files.push(file);
-        Ok(())
+        self.describe_layout(layout);
     }
 
-    /// Notes which sheet of the latest file was read, and which year its dates were given.
-    fn note_assumptions(&mut self, log_text: &LogText, assumed_first_day: Option<Date>) {
-        let file = self.files.last().cloned().unwrap_or_default();
-        let warnings = &mut self.reading_mut().warnings;
-        if let Some(sheet) = log_text.chosen_sheet() {
-            warnings.push(format!(
-                "only the sheet `{}` of {file} was read, because no calls were found in the others",
-                shorten(sheet)
-            ));
-        }
-        if let Some(day) = assumed_first_day {
-            warnings.push(format!(
-                "the dates in {file} have no year, so the first is taken to be {}, which leaves the fewest \
-                 calls on weekends; set `year` if that is wrong",
-                day.format("%A %Y-%m-%d")
-            ));
-        }
+    /// Removes the legs that `rules` leave out.
+    pub(crate) fn remove_ignored(&mut self, table: &mut CdrTable, rules: &mut [Rule]) {
+        let mut matches = table.match_all(rules).into_iter();
+        table.legs.retain(|_| {
+            let Some(index) = matches.next().flatten() else { return true };
+            rules[index].calls += 1;
+            self.count_skipped(IGNORED_ROWS, 1);
+            false
+        });
+    }
+
+    /// Removes the legs that have an unknown word for their direction, and too few numbers to do without it.
+    pub(crate) fn remove_unknown_directions(&mut self, table: &mut CdrTable) {
+        table.legs.retain(|leg| {
+let is_unknown = leg.direction.is_none() && !table.layouts[leg.layout as usize].has_both_parties();
+let Some(word) = table.texts.first(leg.labels, Subject::Direction).filter(|_| is_unknown) else { return true };
+let word = shorten(table.texts.resolve(word));
+let message = format!(
+                "the direction `{word}` is not known; give its meaning with `results`, as {word}=incoming or \
+                 {word}=outgoing"
+            );
+self.skip_bad_row(INVALID_ROWS, (leg.file, leg.line, 1), &message);
+false });
     }
 
     /// Records the format of a table and the meaning of its columns.
@@ -164,49 +199,36 @@ impl CallLog {
         }
     }
 
-    /// Joins the legs of `table` into calls and adds these. `has_hylafax_rows` tells whether the
-    /// log also contains HylaFAX calls.
-    pub(crate) fn add_table(
+    /// Adds the calls of `table`, which `rules` have classified.
+    pub(crate) fn add_calls(
         &mut self,
-        table: &mut CdrTable,
-        options: &ReadOptions,
-        has_hylafax_rows: bool,
+        table: &CdrTable,
+        rules: &Rules,
     ) -> Result<(), CallLogError> {
-        table.unify_utc_offsets();
-        let leg_count = table.legs.len();
-        let has_seconds = table.has_seconds();
-        routing::mark_trunks(&mut table.legs);
-        let names_callee_channels = routing::names_callee_channels(&table.legs);
-        join::join_legs(&mut table.legs, has_seconds, &self.interner);
-        // A fax application on the PBX may send through a device that is named like an extension.
-        for call in table.legs.iter_mut().filter(|it| it.routing.stays_in_pbx && !it.is_fax) {
-            call.direction =
-                call.direction.or(names_callee_channels.then_some(CallDirection::Internal));
+        if table.legs.is_empty() {
+            return Ok(());
         }
-        table.mark_failures();
-        self.count_skipped(EXTRA_LEGS, (leg_count - table.legs.len()) as u32);
         let capabilities = table.capabilities();
-        self.capabilities =
-            if has_hylafax_rows { self.capabilities.intersect(capabilities) } else { capabilities };
-        let classes = sides::classify(&table.legs, &self.interner, &options.fax_numbers)
-            .map_err(|reason| CallLogError::in_file(&self.files.join(", "), reason))?;
-        let reading = self.reading_mut();
-        (reading.directions, reading.fax_rule) = (classes.directions, Some(classes.fax_rule));
-        // A call that never connected cannot have transferred pages. If such a call has a page
-        // count, the pages column must hold each fax's total instead of the pages transferred.
-        let pages_are_totals = table.legs.iter().any(|it| it.pages > Some(0) && !it.is_answered);
+        self.capabilities = if self.calls.is_empty() {
+            capabilities
+        } else {
+            self.capabilities.intersect(capabilities)
+        };
         let mut voice_calls = Vec::new();
-        for (leg, sides) in table.legs.iter().zip(&classes.sides) {
-            match sides {
-                None => self.count_skipped(INTERNAL_CALLS, 1),
-                Some(sides) if !sides.is_fax => {
-                    voice_calls.push(to_call(leg, *sides, pages_are_totals));
-                }
-                Some(CallSides { direction: None, .. }) => {
+        for leg in &table.legs {
+            let mut call = to_call(leg, table.layout_of(leg));
+            // Asterisk's start extension is not a remote number.
+            if self.resolve(call.far.name) == "s" {
+                call.far.name = table.texts.empty;
+            }
+            match leg.direction {
+                Some(CallDirection::Internal) => self.count_skipped(INTERNAL_CALLS, 1),
+                _ if !leg.is_fax => voice_calls.push(call),
+                Some(_) => self.calls.push(call),
+                None => {
                     let message = "cannot tell which end of this call is your site";
                     self.skip_bad_row(UNCLEAR_CALLS, (leg.file, leg.line, 1), message);
                 }
-                Some(sides) => self.calls.push(to_call(leg, *sides, pages_are_totals)),
             }
         }
         self.reading_mut().voice_calls = voice_calls;
@@ -214,20 +236,18 @@ impl CallLog {
             if !self.formats.iter().any(|name| name == layout.format.name) {
                 self.formats.push(layout.format.name.to_owned());
             }
-            for (field, name) in CallField::ALL {
+            for (name, field) in CallField::NAMES {
                 let is_listed = field < CallField::Label && layout.has(field);
                 if is_listed && !self.fields.contains(&name) {
                     self.fields.push(name);
                 }
             }
         }
-        let is_fax = |sides: &Option<CallSides>| sides.is_some_and(|it| it.is_fax);
-        let fax_calls = table.legs.iter().zip(&classes.sides).filter(|it| is_fax(it.1));
-        let fax_calls: Vec<_> = fax_calls.map(|it| it.0).collect();
-        self.check_directions(&table.legs, &classes.sides)?;
+        let fax_calls: Vec<_> = table.legs.iter().filter(|call| call.is_fax).collect();
+        self.check_directions(table, rules)?;
         self.check_results(&fax_calls)?;
         self.check_durations(&fax_calls, &table.layouts)?;
-        self.warn_of_doubtful_classes(fax_calls.len(), &table.layouts);
+        self.warn_of_doubtful_classes(fax_calls.len(), &table.layouts, rules);
         Ok(())
     }
 
@@ -272,13 +292,13 @@ impl CallLog {
         Ok(())
     }
 
-    /// Lists the site's numbers that have fax calls in `table`, busiest first.
-    pub(crate) fn list_fax_numbers(&mut self, table: &CdrTable) {
+    /// Lists the site's numbers that have fax calls in `files`, busiest first.
+    pub(crate) fn list_fax_numbers(&mut self, files: &[u32]) {
         let mut counts: BTreeMap<StringId, usize> = BTreeMap::new();
-        for call in self.calls.iter().filter(|it| table.files.binary_search(&it.file).is_ok()) {
+        for call in self.calls.iter().filter(|call| files.binary_search(&call.file).is_ok()) {
             *counts.entry(call.near.name).or_default() += 1;
         }
-        counts.retain(|number, _| !self.resolve(*number).is_empty());
+        counts.retain(|number, _| !matches!(self.resolve(*number), "" | "s"));
         let named =
             counts.into_iter().map(|(number, count)| (shorten(self.resolve(number)), count));
         self.fax_numbers = named.collect();
@@ -286,21 +306,18 @@ impl CallLog {
     }
 
     /// Explains why a log with tables has no fax calls.
-    pub(crate) fn describe_empty_table(&self) -> &'static str {
-        match self.reading.fax_rule {
-            None => "this table contains no calls; use one that does",
-            Some(_)
-                if self.reading.voice_calls.is_empty()
-                    && self.skipped_rows.contains_key(INTERNAL_CALLS) =>
-            {
-                "all calls in this log are internal, so none needs a line; if some of its short numbers are outside the site, list your own in `fax-numbers`"
-            }
-            Some(FaxRule::Numbers) => {
-                "no call of the numbers in `fax-numbers` leaves or enters the site; list the numbers that use the trunk"
-            }
-            Some(_) => {
-                "no call seems to be a fax that leaves or enters the site; list your fax numbers in `fax-numbers`"
-            }
+    pub(crate) fn describe_empty_table(&self, rules: &Rules) -> &'static str {
+        let has_voice_calls = !self.reading.voice_calls.is_empty();
+        if !has_voice_calls && self.skipped_rows.contains_key(INTERNAL_CALLS) {
+            "all calls in this log are internal, so none needs a line; if some of its short numbers are outside the site, list your own in `fax-numbers`"
+        } else if !has_voice_calls && self.skipped_rows.contains_key(IGNORED_ROWS) {
+            "every call in this log is unfinished, or is ignored by a rule of the mapping"
+        } else if !has_voice_calls {
+            "this table contains no calls; use one that does"
+        } else if rules.calls(Aspect::Kind, &[Origin::FaxNumbers]) > 0 {
+            "no call of the numbers in `fax-numbers` leaves or enters the site; list the numbers that use the trunk"
+        } else {
+            "no call seems to be a fax that leaves or enters the site; list your fax numbers in `fax-numbers`"
         }
     }
 }
@@ -321,7 +338,8 @@ fn is_heading(layout: &TableLayout, row: &Row<'_>, is_below_heading: bool) -> bo
     is_header || !row.source.contains(char::is_alphanumeric) || is_below_heading && is_text
 }
 
-fn to_call(leg: &Leg, sides: CallSides, pages_are_totals: bool) -> Call {
+fn to_call(leg: &Leg, layout: &TableLayout) -> Call {
+    let pages_are_totals = layout.columns.iter().any(|column| column.is_total);
     let outcome = leg.outcome();
     let total_pages = leg.total_pages.or(leg.pages.filter(|_| pages_are_totals));
     let pages = leg.pages.filter(|_| !pages_are_totals);
@@ -330,49 +348,34 @@ fn to_call(leg: &Leg, sides: CallSides, pages_are_totals: bool) -> Call {
         submitted: leg.submitted,
         duration: leg.duration,
         // Only a voice call can lack a direction, which does not matter for its load.
-        direction: sides.direction.unwrap_or(Direction::Outgoing),
+        direction: if leg.direction == Some(INCOMING) {
+            Direction::Incoming
+        } else {
+            Direction::Outgoing
+        },
         outcome,
         pages: pages.or(total_pages.filter(|_| outcome == CallOutcome::Completed)).unwrap_or(0),
         total_pages: total_pages.filter(|pages| *pages > 0),
         modem: leg.modem,
         job: leg.job,
-        near: CallParty { name: sides.near, column: 1 },
-        far: CallParty { name: sides.far, column: 1 },
+        near: CallParty { name: leg.near(), column: 1 },
+        far: CallParty { name: leg.far(), column: 1 },
         file: leg.file,
         line: leg.line,
     }
 }
 
 impl CdrTable {
-    pub(crate) fn has_files(&self) -> bool {
-        !self.files.is_empty()
+    pub(crate) fn new(layouts: Vec<TableLayout>, strings: StringInterner) -> Self {
+        Self { legs: Vec::new(), layouts, texts: Texts::new(strings) }
+    }
+
+    pub(crate) fn layout_of(&self, leg: &Leg) -> &TableLayout {
+        &self.layouts[leg.layout as usize]
     }
 
     fn has_seconds(&self) -> bool {
         self.legs.iter().any(|leg| second_of_minute(leg.start) > 0)
-    }
-
-    /// Marks the calls without a result that transferred nothing as failed, if other calls have
-    /// page counts.
-    fn mark_failures(&mut self) {
-        let has_pages = |call: &Leg| call.pages.max(call.total_pages) > Some(0);
-        let files_where = |is_shown: &dyn Fn(&Leg) -> bool| -> BTreeSet<u32> {
-            self.legs.iter().filter(|it| is_shown(it)).map(|it| it.file).collect_by_insertion()
-        };
-        let (paged, timed) = (files_where(&has_pages), files_where(&|it| it.duration.is_some()));
-        let counts_sent = files_where(&|it| it.pages > Some(0));
-        for call in self.legs.iter_mut().filter(|it| it.status.is_none() && !it.is_interpreted) {
-            let is_empty = paged.contains(&call.file)
-                && !has_pages(call)
-                && timed.contains(&call.file)
-                && call.duration.is_none();
-            let is_short = counts_sent.contains(&call.file)
-                && call.pages.is_some_and(|sent| sent < call.total_pages.unwrap_or(0).max(1));
-            if is_empty || is_short {
-                call.status = Some(CallStatus::Failed);
-                call.is_answered &= call.duration > Some(Span::ZERO) || call.pages > Some(0);
-            }
-        }
     }
 
     /// Returns the information that all the tables provide.
@@ -406,7 +409,12 @@ impl CdrTable {
             includes_ringing: stated_setup(Direction::Incoming).unwrap_or(
                 includes_setup || has(&[CallField::RingTime]) && has(&[CallField::TalkTime]),
             ),
-            has_submissions: has(&[CallField::Submitted]),
+            // A list of received faxes needs none.
+            has_submissions: self.layouts.iter().any(|layout| layout.has(CallField::Submitted))
+                && self.legs.iter().all(|call| {
+                    call.direction == Some(INCOMING)
+                        || self.layout_of(call).has(CallField::Submitted)
+                }),
             is_utc: self.legs.iter().all(|call| call.utc_offset == Some(0)),
         }
     }
@@ -414,7 +422,7 @@ impl CdrTable {
     /// Converts all start times to the most common UTC offset. Leaves them unchanged if the offset
     /// changes only a few times over the log: such changes are due to daylight saving time, so the
     /// times are already local.
-    fn unify_utc_offsets(&mut self) {
+    pub(crate) fn unify_utc_offsets(&mut self) {
         let offsets: BTreeSet<_> =
             self.legs.iter().filter_map(|leg| leg.utc_offset).collect_by_insertion();
         if offsets.len() < 2 {

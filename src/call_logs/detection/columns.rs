@@ -1,4 +1,4 @@
-//! Defines the fields of a call, and maps the headings of an unknown table to them. Only the names
+//! Suggests fields for the headings of an unknown table. Only the names
 //! are considered here. The `guess` module then checks that each column's cells fit the suggested
 //! field.
 //!
@@ -6,167 +6,7 @@
 //! languages.
 
 use crate::call_logs::input::words;
-
-/// The property of a call that a column holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum CallField {
-    /// When the call was dialled or came in. In a log that lists only answered calls, when it was
-    /// answered.
-    Start,
-    /// When the call was answered.
-    Answer,
-    End,
-    /// When the fax was submitted.
-    Submitted,
-    /// Time from start to end.
-    Duration,
-    /// Time from answer to end.
-    TalkTime,
-    /// Time from start to answer.
-    RingTime,
-    Caller,
-    Callee,
-    /// The number of the site (the organisation that keeps the log), regardless of the call's
-    /// direction.
-    LocalNumber,
-    /// The remote party's number, regardless of the call's direction.
-    RemoteNumber,
-    Direction,
-    /// How the call ended, as a status word or a cause code.
-    Result,
-    /// Pages transferred in the call.
-    Pages,
-    /// The page count of the whole fax.
-    TotalPages,
-    /// An identifier shared by all calls for the same fax.
-    Job,
-    /// The call type or application, which marks fax calls with a value such as `Fax` or `RxFAX`.
-    Kind,
-    /// Descriptive text, such as the name of a party, a device or an account. It may contain `Fax`,
-    /// which hints at a fax call.
-    Label,
-    CallerName,
-    CalleeName,
-    /// Time on hold or parked, which the talk time excludes.
-    HoldTime,
-    /// The site's number that an incoming call dialled (direct inward dialling).
-    Did,
-    /// The number to which the call was last passed on.
-    FinalCallee,
-    /// Free text on how the call ended, which only tells whether an unanswered call was busy.
-    Reason,
-    /// An identifier shared by the legs of a call. Several columns form one identifier.
-    CallId,
-    /// The identifier of another leg of the same call.
-    LinkedId,
-    /// A yes/no value that tells whether the call stayed within the site.
-    Internal,
-    /// The type or the name of the calling device, which tells an extension from a trunk.
-    CallerType,
-    CalleeType,
-    /// Asterisk's dialplan context.
-    Context,
-    /// An Asterisk channel, such as `PJSIP/210-0000002a`.
-    CallerChannel,
-    CalleeChannel,
-    /// Panasonic's remote number, with marks for the direction.
-    DialString,
-    /// FusionPBX's dial string, which only an outgoing call has.
-    DialledUri,
-    /// The path of a fax's file, whose folder gives the direction.
-    Folder,
-    /// Panasonic's condition code.
-    Condition,
-    Modem,
-    /// Whether the duration counts from the `start` of the call or from its `answer`.
-    TimedFrom,
-}
-
-impl CallField {
-    /// The fields that the `columns` option can map, with their names.
-    pub(crate) const ALL: [(Self, &str); 21] = [
-        (Self::Start, "start"),
-        (Self::Answer, "answer"),
-        (Self::End, "end"),
-        (Self::Submitted, "submitted"),
-        (Self::Duration, "duration"),
-        (Self::TalkTime, "talk"),
-        (Self::RingTime, "ringing"),
-        (Self::Caller, "caller"),
-        (Self::Callee, "callee"),
-        (Self::LocalNumber, "own"),
-        (Self::RemoteNumber, "remote"),
-        (Self::Direction, "direction"),
-        (Self::Result, "result"),
-        (Self::Pages, "pages"),
-        (Self::TotalPages, "all-pages"),
-        (Self::Job, "job"),
-        (Self::Kind, "kind"),
-        (Self::Label, "name"),
-        (Self::CallId, "call-id"),
-        (Self::Internal, "internal"),
-        (Self::Modem, "modem"),
-    ];
-
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::CallerName => "caller's name",
-            Self::CalleeName => "callee's name",
-            Self::HoldTime => "time on hold",
-            Self::Did => "dialled number",
-            Self::FinalCallee => "final callee",
-            Self::Reason => "reason",
-            Self::LinkedId => "linked leg",
-            Self::CallerType => "caller's device",
-            Self::CalleeType => "callee's device",
-            Self::Context => "context",
-            Self::CallerChannel => "caller's channel",
-            Self::CalleeChannel => "callee's channel",
-            Self::DialString | Self::DialledUri => "remote and direction",
-            Self::Folder => "direction, from the folder",
-            Self::Condition => "condition",
-            Self::TimedFrom => "timed from",
-            _ => Self::ALL.into_iter().find(|(field, _)| *field == self).map_or("", |it| it.1),
-        }
-    }
-
-    pub(crate) fn is_timestamp(self) -> bool {
-        matches!(self, Self::Start | Self::Answer | Self::End | Self::Submitted)
-    }
-
-    pub(crate) fn is_duration(self) -> bool {
-        matches!(self, Self::Duration | Self::TalkTime | Self::RingTime | Self::HoldTime)
-    }
-
-    pub(crate) fn is_party(self) -> bool {
-        matches!(
-            self,
-            Self::Caller | Self::Callee | Self::RemoteNumber | Self::DialString | Self::DialledUri
-        )
-    }
-
-    /// Returns whether a table may have several columns for this field.
-    pub(crate) fn may_repeat(self) -> bool {
-        matches!(self, Self::Result | Self::Kind | Self::Label | Self::CalleeName | Self::HoldTime)
-    }
-
-    /// Returns whether the field serves to join legs, or to place the ends of a call inside or
-    /// outside the site.
-    pub(crate) fn is_routing(self) -> bool {
-        matches!(
-            self,
-            Self::Did
-                | Self::CallId
-                | Self::LinkedId
-                | Self::Internal
-                | Self::CallerType
-                | Self::CalleeType
-                | Self::Context
-                | Self::CallerChannel
-                | Self::CalleeChannel
-        )
-    }
-}
+use crate::call_logs::mapping::field::CallField;
 
 /// Column names that tables borrow from well-known systems, in lower case and without punctuation.
 /// They take precedence over the keywords, which would miss or misread many of them.
@@ -178,7 +18,7 @@ const VENDOR_NAMES: &[(&str, CallField)] = &[
     ("ani", CallField::Caller),
     ("dnis", CallField::Callee),
     ("clid", CallField::CallerName),
-    ("lastapp", CallField::Kind),
+    ("lastapp", CallField::Application),
     ("lastdata", CallField::Label),
     ("dcontext", CallField::Context),
     ("accountcode", CallField::Label),
@@ -247,7 +87,8 @@ const IGNORED_KEYWORDS: &str = "name uuid price cost charge tariff rate preis ko
     coût precio coste costo amount currency währung codec ipaddr ip address mail email country \
     partition location port device gerät channel context node recording file size userid callid \
     ring wait queue hold precedence resolution onbehalfof conversationid fromtype totype \
-    finaltype callertype calleetype sourcetype desttype destinationtype numbertype updated modified header orientation";
+    finaltype callertype calleetype sourcetype desttype destinationtype numbertype updated modified header orientation \
+    delay retry retries timeout viewed imagestatus readstatus";
 
 /// Words that identify each field, in English, German, French, Spanish, Italian, Dutch and
 /// Portuguese. The first entry with a word that occurs in the column name wins.
@@ -261,7 +102,7 @@ const FIELD_KEYWORDS: [(CallField, &str); 16] = [
     (CallField::Pages, "page seite página pagina pagine blatt"),
     (
         CallField::Submitted,
-        "submit submitted submission queued created eingereicht erstellt soumis aufgegeben",
+        "submit submitted submission queued create created creation eingereicht erstellt soumis aufgegeben",
     ),
     (
         CallField::Result,
@@ -311,11 +152,16 @@ const COMPOUND_PARTS: &str = "call fax phone party id no nr num total count code
     anzahl zahl gesamt sende empfang übertragung gesprek";
 /// Endings that a part of a compound may have.
 const ENDINGS: &str = "s e n d ed en ing";
+/// Headings of an identifier that no other call has.
+const RECORD_IDS: &str = "id uuid guid sid callsid calluuid sessionid messageid transactionid";
 /// Longer headings are not column names.
 const MAX_NAME_BYTES: usize = 100;
 
 /// Short names that must match exactly, because they mean something else inside longer names.
-const EXACT_NAMES: [(&str, CallField); 25] = [
+const EXACT_NAMES: [(&str, CallField); 28] = [
+    ("application", CallField::Application),
+    ("received", CallField::Start),
+    ("sent", CallField::Start),
     ("sentat", CallField::Start),
     ("receivedat", CallField::Start),
     ("senton", CallField::Start),
@@ -357,6 +203,9 @@ pub(crate) fn field_for_name(name: &str) -> Option<(CallField, bool)> {
     if let Some((_, field)) = EXACT_NAMES.iter().find(|(exact_name, _)| *exact_name == name) {
         return Some((*field, false));
     }
+    if words::is_in(RECORD_IDS, &name) {
+        return Some((CallField::RecordId, false));
+    }
     // As in `from.phoneNumber`.
     if let [party, rest @ ..] = &words[..]
         && let Some(index) = ["from", "to"].iter().position(|it| it == party)
@@ -378,7 +227,10 @@ pub(crate) fn field_for_name(name: &str) -> Option<(CallField, bool)> {
     if has_any(IGNORED_KEYWORDS) {
         return None;
     }
-    FIELD_KEYWORDS.iter().find(|(_, list)| has_any(list)).map(|(field, _)| (*field, false))
+    let (field, _) = FIELD_KEYWORDS.iter().find(|(_, list)| has_any(list))?;
+    // An identifier such as `connection_id` is a number, but measures nothing.
+    let is_id = words.last().is_some_and(|word| word == "id");
+    (!(is_id && (field.is_timestamp() || field.is_duration()))).then_some((*field, false))
 }
 
 /// Returns, for each byte offset in `word` and for its end, whether a part of the word starts
@@ -471,7 +323,9 @@ mod tests {
                 assert_eq!(found, Some(field_name), "{name}");
             }
         }
-        for name in ["Customer name", "price", "Kosten", "destIpAddr", "uuid", ""] {
+        for name in
+            ["Customer name", "price", "Kosten", "destIpAddr", "domain_uuid", "connection_id", ""]
+        {
             assert_eq!(field_for_name(name), None, "{name}");
         }
     }

@@ -1,22 +1,19 @@
 //! Examines the cells of a table, to check the fields that its headings suggest and to settle what
 //! the headings leave open.
 
-use super::columns::{self, CallField};
-use super::layout::Column;
+use super::columns;
+use super::sample::Sample;
 use crate::call_logs::input::date_order::DateOrder;
 use crate::call_logs::input::dates::{self, ParsedDate, Timestamp};
 use crate::call_logs::input::duration_unit::{self, DurationUnit};
 use crate::call_logs::input::results::{self, CallStatus};
-use crate::call_logs::input::rows::{LineStart, Row, RowReader, Splitter};
 use crate::call_logs::input::values::{self, CallDirection, DirectionWord, INCOMING, OUTGOING};
 use crate::call_logs::input::words;
+use crate::call_logs::mapping::column::Column;
+use crate::call_logs::mapping::field::CallField;
 use crate::ordering::StableSort as _;
 use crate::units::Span;
 
-/// How many rows are sampled at each end of a table.
-const SAMPLE_ROWS: usize = 200;
-/// If this many timestamps or more are all at midnight, they are dates without a time of day.
-const MIN_MIDNIGHTS: usize = 3;
 const MAX_CALL_LENGTH: Span = Span::from_secs(3 * 3_600);
 /// Unlike `type`, these headings can only mean a direction.
 const DIRECTION_HEADINGS: &str =
@@ -27,14 +24,6 @@ const TYPE_HEADINGS: &str = "type typ mode call fax job comm communication trans
 const CALL_PROPERTIES: &str = "ecm ec g sg v fine standard std normal voice data sms video landline \
     fixed festnetz peak offpeak am pm";
 
-/// The first and the last rows of a table.
-pub(crate) struct Sample {
-    /// The rows, each padded to the width of the table.
-    rows: Vec<Vec<String>>,
-    /// The median number of cells in a row.
-    pub(crate) usual_width: usize,
-}
-
 /// A field that a heading suggests for its column.
 pub(crate) struct Suggestion {
     index: usize,
@@ -43,85 +32,19 @@ pub(crate) struct Suggestion {
     is_vendor: bool,
 }
 
-impl Sample {
-    pub(crate) fn new(text: &str, start: LineStart, splitter: &Splitter, width: usize) -> Self {
-        let (mut rows, mut row) = (Vec::new(), Row::default());
-        let mut reader = RowReader::new(text, start, splitter, Some(width));
-        while rows.len() < SAMPLE_ROWS && reader.read(&mut row) {
-            rows.push(row.to_vec());
-        }
-        let tail = text.rmatch_indices('\n').nth(SAMPLE_ROWS).map_or(0, |(offset, _)| offset + 1);
-        reader.position.offset = reader.position.offset.max(tail);
-        while reader.read(&mut row) {
-            rows.push(row.to_vec());
-        }
-        let mut widths: Vec<_> = rows.iter().map(Vec::len).collect();
-        widths.sort_unstable();
-        let usual_width = widths.get(widths.len().saturating_sub(1) / 2).copied().unwrap_or(0);
-        for row in &mut rows {
-            row.resize(row.len().max(width).max(usual_width), String::new());
-        }
-        Self { rows, usual_width }
-    }
-
-    pub(crate) fn rows(&self) -> impl Iterator<Item = &[String]> {
-        self.rows.iter().map(Vec::as_slice)
-    }
-
-    /// Returns the cells of a column that are not empty.
-    fn cells(&self, index: usize) -> impl Iterator<Item = &str> {
-        self.rows
-            .iter()
-            .filter_map(move |row| row.get(index))
-            .map(String::as_str)
-            .filter(|it| !it.is_empty())
-    }
-
-    fn distinct_cells(&self, index: usize) -> Vec<&str> {
-        let mut cells: Vec<_> = self.cells(index).collect();
-        cells.sort_unstable();
-        cells.dedup();
-        cells
-    }
-
-    /// Returns whether a column has non-empty cells and at least half of them satisfy `predicate`.
-    fn mostly(&self, index: usize, predicate: &dyn Fn(&str) -> bool) -> bool {
-        let matching = self.cells(index).filter(|cell| predicate(cell)).count();
-        matching > 0 && matching * 2 >= self.cells(index).count()
-    }
-
-    /// Returns whether `column` holds dates without a time of day.
-    pub(crate) fn has_only_dates(&self, column: &Column) -> bool {
-        let is_date_only = |cell: &str| match Timestamp::parse(cell) {
-            Some(Timestamp::Text(date)) => !date.has_time(),
-            Some(Timestamp::Serial(_)) => cell.len() == 5,
-            Some(Timestamp::Epoch(_)) => false,
-            None => dates::is_day_without_year(cell),
-        };
-        let mut timestamps = self.cells(column.index).filter_map(ParsedDate::parse);
-        let midnights =
-            timestamps.try_fold(0_usize, |count, date| date.is_midnight().then_some(count + 1));
-        column.digit_order.is_some()
-            || self.mostly(column.index, &is_date_only)
-            || midnights >= Some(MIN_MIDNIGHTS)
-    }
-
-    fn digit_order(&self, index: usize, date_order: Option<DateOrder>) -> Option<DateOrder> {
-        DateOrder::of_digits(&self.cells(index).collect::<Vec<_>>(), date_order)
-    }
-
-    fn is_epoch(&self, column: &Column) -> bool {
-        self.mostly(column.index, &|it| matches!(Timestamp::parse(it), Some(Timestamp::Epoch(_))))
-    }
-
-    fn direction_words(&self, column: &Column) -> impl Iterator<Item = DirectionWord> {
-        self.cells(column.index).filter_map(|it| values::parse_direction(it, column.is_boolean))
-    }
-}
-
 /// Returns whether `cell` is a date, given that its column is meant to hold dates.
 pub(crate) fn is_date(cell: &str) -> bool {
     Timestamp::parse(cell).is_some() || dates::is_day_without_year(cell)
+}
+
+/// Returns whether `heading` names the duration `field`, rather than a step on the way to a call.
+pub(super) fn names_call_length(heading: &str, field: CallField) -> bool {
+    columns::field_for_name(heading).is_some_and(|named| named.0 == field)
+        && !words::split(heading).iter().any(|word| words::is_in("setup answer connect dial", word))
+}
+
+fn is_bare_direction(heading: &str) -> bool {
+    words::is_in("sent received", &words::squeeze(heading))
 }
 
 fn has_digits(cell: &str) -> bool {
@@ -156,6 +79,10 @@ pub(crate) fn choose_columns(
     let (mut found, mut vendor_indices, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     for Suggestion { index, field, is_vendor } in suggestions {
         let column = Column::new(field, index, &header[index]);
+        // `Received` may head a time, but also a count or a flag.
+        if is_bare_direction(&header[index]) && !sample.mostly(index, &is_date) {
+            continue;
+        }
         // A direction in unknown words must be reported, not ignored.
         let is_direction = field == CallField::Direction
             && words::split(&header[index]).iter().any(|it| words::is_in(DIRECTION_HEADINGS, it))
@@ -188,6 +115,10 @@ pub(crate) fn choose_columns(
             CallField::Pages | CallField::TotalPages => {
                 usize::from(sample.distinct_cells(it.index) == ["0"])
             }
+            CallField::Start => usize::from(is_bare_direction(&header[it.index])),
+            field if field.is_duration() => {
+                usize::from(!names_call_length(&header[it.index], field))
+            }
             _ => 0,
         };
         (
@@ -206,7 +137,10 @@ pub(crate) fn choose_columns(
     let mut columns: Vec<Column> = Vec::new();
     for (_, column) in ranked {
         let first = columns.iter().find(|it| it.field == column.field);
-        if first.is_none_or(|it| column.field.may_repeat() && is_vendor(it) == is_vendor(&column)) {
+        if first.is_none_or(|first| {
+            column.field.may_repeat() && is_vendor(first) == is_vendor(&column)
+                || are_alternatives(first, &column, sample)
+        }) {
             columns.push(column);
         }
     }
@@ -222,6 +156,13 @@ pub(crate) fn choose_columns(
     drop_unusable_timestamps(&mut columns, sample);
     keep_unreadable_columns(&mut columns, rejected, sample);
     columns
+}
+
+/// Returns whether each row has a party's number in at most one of two columns, as when sent and
+/// received faxes have different fields.
+fn are_alternatives(a: &Column, b: &Column, sample: &Sample) -> bool {
+    matches!(a.field, CallField::Caller | CallField::Callee)
+        && sample.rows().all(|row| row[a.index].is_empty() || row[b.index].is_empty())
 }
 
 /// Pairs each answer or end column that has only times of day with the date of the start.
@@ -432,26 +373,18 @@ pub(crate) fn inspect_cells(
     for column in columns {
         match column.field {
             field if field.is_timestamp() => {
-                column.digit_order = sample.digit_order(column.index, date_order);
+                column.digit_order =
+                    column.digit_order.or_else(|| sample.digit_order(column.index, date_order));
                 if column.time_index.is_none() && sample.has_only_dates(column) {
                     column.time_index = find_time_column(column, header, &duration_indices, sample);
                 }
                 column.meridiem_index = find_meridiem_column(column, sample);
             }
-            field if field.is_duration() => column.groups_digits = groups_digits(column, sample),
+            field if field.is_duration() => column.groups_digits |= groups_digits(column, sample),
             // These are the codes for a normal call in ITU-T Q.850 and in SIP.
             CallField::Result => {
                 column.has_cause_codes |=
                     sample.cells(column.index).any(|it| it == "16" || it == "200");
-            }
-            CallField::Direction => {
-                column.has_own_letters = sample.cells(column.index).any(|it| {
-                    values::is_letter(it)
-                        && values::parse_direction(it, column.is_boolean).is_none()
-                });
-                let has = |word| sample.direction_words(column).any(|it| it == word);
-                column.is_local_internal =
-                    has(DirectionWord::Direction(OUTGOING)) && !has(DirectionWord::Tariff);
             }
             _ => {}
         }
@@ -547,7 +480,7 @@ fn drop_rounded_billing_time(columns: &mut Vec<Column>, header: &[String], sampl
 fn drop_unrelated_statuses(columns: &mut Vec<Column>, sample: &Sample) {
     let has_known_word = |column: &Column| {
         let mut cells = sample.cells(column.index);
-        cells.any(|it| results::parse_status(it, column.is_boolean) > Some(CallStatus::Unknown))
+        cells.any(|cell| results::parse_status(cell, column.is_boolean) > Some(CallStatus::Unknown))
     };
     if columns.iter().any(|it| it.field == CallField::Result && has_known_word(it)) {
         columns.retain(|it| {

@@ -1,22 +1,23 @@
 //! Detects the layout of a table of call detail records (CDRs): how its lines divide into cells,
 //! where its data starts, and which field each column holds.
 //!
-//! The header may be on any of the first lines, for example below a title. The `formats` are
+//! The header may be on any of the first lines, for example below a title. Known systems are
 //! recognised by their header or by their cells. The columns of any other table are guessed from
 //! its header, or mapped with the `columns` option.
 
-use std::borrow::Cow;
-
-use super::columns::CallField;
-use super::guess::{self, Sample};
-use crate::call_logs::ReadOptions;
-use crate::call_logs::input::date_order::DateOrder;
-use crate::call_logs::input::dates::{self, Timestamp};
-use crate::call_logs::input::duration_unit::{self, DurationUnit};
+use super::sample::Sample;
+use super::{binding, guess};
+use crate::call_logs::CallLogError;
+use crate::call_logs::input::date_order::{DateOrder, DateRules};
+use crate::call_logs::input::dates::Timestamp;
 use crate::call_logs::input::rows::{LineStart, Row, RowReader, Splitter};
-use crate::call_logs::input::values::{DirectionWord, INCOMING};
 use crate::call_logs::input::{fixed_width, values, words};
-use crate::call_logs::mapping::formats::{FORMATS, Format, PANASONIC_COLUMN_STARTS, UNKNOWN_TABLE};
+use crate::call_logs::mapping::column::{Column, ColumnSpec};
+use crate::call_logs::mapping::field::CallField;
+use crate::call_logs::mapping::systems::{
+    self, FORMATS, Format, PANASONIC_COLUMN_STARTS, UNKNOWN_TABLE,
+};
+use crate::call_logs::mapping::{LegRule, TableMapping};
 
 /// Candidate field delimiters.
 const DELIMITERS: [u8; 4] = *b",;\t|";
@@ -30,39 +31,6 @@ const UNRECOGNISED_FORMAT: &str = "unrecognised call log format. faxsim reads th
      Panasonic and FRITZ!Box, and tables or JSON lists whose header has columns such as start, duration, caller and callee. \
      For other tables, map the columns with `columns`: start=1,duration=2,caller=3,callee=4";
 
-/// A recognised column of a table.
-#[allow(clippy::struct_excessive_bools)]
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Column {
-    pub(crate) field: CallField,
-    /// The 0-based position of the column.
-    pub(crate) index: usize,
-    /// The index of the column with the time of day, if this column has only the date, or of
-    /// the column with the seconds, if this one has only the minutes of a duration.
-    pub(crate) time_index: Option<usize>,
-    /// The index of the column with `AM` or `PM`, if the time of day lacks it.
-    pub(crate) meridiem_index: Option<usize>,
-    /// The order of year, month and day, if the dates have no separators.
-    pub(crate) digit_order: Option<DateOrder>,
-    pub(crate) unit: DurationUnit,
-    /// Whether the user gave the unit.
-    pub(crate) is_unit_given: bool,
-    /// Whether a comma or a point before three digits separates thousands.
-    pub(crate) groups_digits: bool,
-    /// Whether the column is a yes/no flag, such as `incoming` or `fax_success`.
-    pub(crate) is_boolean: bool,
-    /// Whether serial day numbers count from 1904, as in some workbooks.
-    pub(crate) counts_from_1904: bool,
-    /// Whether the column name marks its timestamps as UTC.
-    pub(crate) is_utc: bool,
-    /// Whether the numbers in a result column are standard cause codes.
-    pub(crate) has_cause_codes: bool,
-    /// Whether `Local` in a direction column means an internal call rather than a tariff zone.
-    pub(crate) is_local_internal: bool,
-    /// Whether a direction column has unknown letters, so that `I` need not mean incoming.
-    pub(crate) has_own_letters: bool,
-}
-
 /// The layout of a CDR table.
 #[derive(Clone, Debug)]
 pub(crate) struct TableLayout {
@@ -75,42 +43,81 @@ pub(crate) struct TableLayout {
     pub(crate) columns: Vec<Column>,
     /// The header cells, or empty if there is no header.
     pub(crate) header: Vec<String>,
+    /// The index of the table in the mapping.
+    pub(crate) table: usize,
+    pub(crate) legs: LegRule,
+    pub(crate) date_rules: DateRules,
+    /// Whether the dates could be read in another order.
+    pub(crate) needs_date_order: bool,
+    pub(crate) has_seconds: bool,
 }
 
 /// One of the first lines of a file, split in one way. The table may start there.
-struct Candidate {
-    splitter: Splitter,
-    cells: Vec<String>,
+pub(super) struct Candidate {
+    pub(super) splitter: Splitter,
+    pub(super) cells: Vec<String>,
     start: LineStart,
     /// The line below the row. Quoted cells may span several lines.
-    next: LineStart,
+    pub(super) next: LineStart,
 }
 
 /// Searches a text for its layout.
-struct Detector<'t> {
+pub(crate) struct Detector<'t> {
     text: &'t str,
-    options: &'t ReadOptions,
+    /// The log's later files, some of which may continue the table.
+    later_texts: &'t [&'t str],
+    given: &'t TableMapping,
     candidates: Vec<Candidate>,
 }
 
 impl TableLayout {
-    /// Detects the layout of `text`. The error explains why it is not a CDR table.
-    pub(crate) fn detect(text: &str, options: &ReadOptions) -> Result<Self, String> {
-        let detector = Detector { text, options, candidates: find_candidates(text) };
-        let layout = if options.columns.is_empty() {
-            detector.recognise().ok_or_else(|| detector.explain_failure())?
-        } else {
-            detector.map_columns()?
-        };
-        let start = layout.start_column();
-        if start.time_index.is_none() && layout.sample(text).has_only_dates(start) {
-            return Err(format!(
-                "column {} has dates, but no column seems to have their time of day, which sizing needs; if one has, map \
-                 both with `columns`, such as start=1+2",
-                start.index + 1
-            ));
+    pub(super) fn new(
+        format: &'static Format,
+        candidate: &Candidate,
+        data_start: LineStart,
+        header: &[String],
+        columns: Vec<Column>,
+        sample: &Sample,
+    ) -> Self {
+        Self {
+            format,
+            splitter: candidate.splitter.clone(),
+            data_start,
+            width: sample.usual_width.max(candidate.cells.len()),
+            columns,
+            header: header.to_vec(),
+            table: 0,
+            legs: systems::shipped(format.mapping).tables[0].legs.unwrap_or_default(),
+            date_rules: DateRules::in_order(DateOrder::Day),
+            needs_date_order: false,
+            has_seconds: true,
         }
-        Ok(layout)
+    }
+
+    /// Returns this layout for `text`, if that has the same header.
+    pub(super) fn moved_to(&self, text: &str) -> Option<Self> {
+        Some(Self { data_start: below_header(text, &self.header, &self.splitter)?, ..self.clone() })
+    }
+
+    pub(super) fn check_time_of_day(
+        &self,
+        file_name: &str,
+        text: &str,
+    ) -> Result<(), CallLogError> {
+        let start = self.start_column();
+        if start.time_index.is_some() || !self.sample(text).has_only_dates(start) {
+            return Ok(());
+        }
+        let message = format!(
+            "column {} has dates, but no column seems to have their time of day, which sizing needs; if one has, map \
+             both with `columns`, such as start=1+2",
+            start.index + 1
+        );
+        Err(CallLogError::in_file(file_name, message))
+    }
+
+    pub(super) fn column_specs(&self) -> Vec<ColumnSpec> {
+        self.columns.iter().map(|column| column.to_spec(&self.header)).collect()
     }
 
     /// Returns the column that gives each call's timestamp: the start time, or else the answer or
@@ -123,10 +130,8 @@ impl TableLayout {
         self.columns.iter().any(|column| column.field == field)
     }
 
-    /// Returns whether the heading of the time says that all calls were received.
-    pub(crate) fn lists_received_calls(&self) -> bool {
-        let heading = self.header.get(self.start_column().index).map_or("", String::as_str);
-        values::parse_direction(heading, false) == Some(DirectionWord::Direction(INCOMING))
+    pub(crate) fn has_both_parties(&self) -> bool {
+        self.has(CallField::Caller) && self.has(CallField::Callee)
     }
 
     /// Returns a reader for the rows of `text` below the header.
@@ -135,80 +140,22 @@ impl TableLayout {
     }
 
     fn sample(&self, text: &str) -> Sample {
-        Sample::new(text, self.data_start, &self.splitter, self.width)
+        Sample::of_ends(text, self.data_start, &self.splitter, self.width)
     }
 }
 
-impl Column {
-    pub(crate) fn new(field: CallField, index: usize, heading: &str) -> Self {
-        let words = words::split(heading);
-        let has = |list: &str| words.iter().any(|word| words::is_in(list, word));
-        let name = words.concat();
-        Self {
-            field,
-            index,
-            time_index: None,
-            meridiem_index: None,
-            digit_order: None,
-            unit: DurationUnit::of_heading(heading),
-            is_unit_given: false,
-            groups_digits: false,
-            counts_from_1904: false,
-            is_boolean: name.contains("success")
-                || words::is_in("incoming fax isfax completed iscompleted", &name),
-            is_utc: has("utc gmt") || name.ends_with("utc") || name.ends_with("gmt"),
-            has_cause_codes: has("sip q isdn error errorcode release") || name.contains("cause"),
-            is_local_internal: false,
-            has_own_letters: false,
-        }
-    }
-
-    /// Returns the column's text in a row, together with the parts that other columns hold. `cell`
-    /// returns the row's cell at an index.
-    pub(crate) fn text<'r>(&self, cell: impl Fn(usize) -> &'r str) -> Cow<'r, str> {
-        if self.counts_from_1904
-            && let Some(serial) = dates::serial_from_1904(cell(self.index))
-        {
-            return self.join_parts(&serial, |index| cell(index)).into_owned().into();
-        }
-        self.join_parts(cell(self.index), cell)
-    }
-
-    fn join_parts<'r>(&self, text: &'r str, cell: impl Fn(usize) -> &'r str) -> Cow<'r, str> {
-        let whole: Cow<'r, str> = match self.time_index.map(&cell) {
-            None if self.groups_digits && duration_unit::has_digit_groups(text) => {
-                text.replace([',', '.'], "").into()
-            }
-            None => text.into(),
-            Some(seconds) if self.field.is_duration() => match (text, seconds) {
-                ("", "") => "".into(),
-                ("", _) => format!("{seconds} s").into(),
-                (_, "") => format!("{text} min").into(),
-                _ => format!("{text} min {seconds} s").into(),
-            },
-            Some(_) if text.is_empty() => text.into(),
-            Some(time) if self.field != CallField::Start && values::is_blank(time) => "".into(),
-            Some(time) => {
-                // Databases add midnight to a date.
-                let own_time = text.find(':').and_then(|colon| text[..colon].rfind([' ', 'T']));
-                let date = &text[..own_time.unwrap_or(text.len())];
-                let iso_date = match self.digit_order {
-                    Some(order) => order.to_iso(date),
-                    None => dates::serial_day_to_iso(date),
-                };
-                format!("{} {time}", iso_date.as_deref().unwrap_or(date)).into()
-            }
-        };
-        match self.meridiem_index.filter(|_| !text.is_empty()) {
-            Some(index) => format!("{whole} {}", cell(index)).into(),
-            None => whole,
-        }
-    }
+/// Returns the line below `header`, if that is among the first rows of `text`.
+fn below_header(text: &str, header: &[String], splitter: &Splitter) -> Option<LineStart> {
+    let (mut reader, mut row) =
+        (RowReader::new(text, LineStart::FIRST, splitter, None), Row::default());
+    let is_found =
+        (0..MAX_CANDIDATE_LINES).any(|_| reader.read(&mut row) && row.cells().eq(header));
+    is_found.then_some(reader.position)
 }
 
 /// Returns the first rows of `text` as each delimiter splits them, followed by the splits into
 /// columns of fixed width.
-fn find_candidates(text: &str) -> Vec<Candidate> {
+pub(super) fn find_candidates(text: &str) -> Vec<Candidate> {
     let mut next_offset = 0;
     let lines = (1..).zip(text.split_inclusive('\n')).map(|(line, content)| {
         let offset = next_offset;
@@ -240,7 +187,34 @@ fn find_candidates(text: &str) -> Vec<Candidate> {
     delimited
 }
 
-impl Detector<'_> {
+impl<'t> Detector<'t> {
+    /// Prepares to examine the first of `texts`. The `given` columns replace the detected ones.
+    pub(crate) fn new(texts: &'t [&'t str], given: &'t TableMapping) -> Self {
+        Self {
+            text: texts[0],
+            later_texts: &texts[1..],
+            given,
+            candidates: find_candidates(texts[0]),
+        }
+    }
+
+    pub(crate) fn detect(&self, file_name: &str) -> Result<TableLayout, CallLogError> {
+        let layout =
+            if self.given.columns.is_empty() { self.recognise() } else { self.map_columns() };
+        let Some(layout) = layout else {
+            let missing = binding::find_missing(
+                file_name,
+                std::slice::from_ref(self.given),
+                &self.candidates,
+            );
+            return Err(
+                missing.unwrap_or_else(|| CallLogError::in_file(file_name, self.explain_failure()))
+            );
+        };
+        layout.check_time_of_day(file_name, self.text)?;
+        Ok(layout)
+    }
+
     fn recognise(&self) -> Option<TableLayout> {
         let with_header = self.headers().filter(|layout| missing_field(&layout.columns).is_none());
         // Prefer the layout with the most columns, and the first one on a tie.
@@ -273,13 +247,16 @@ impl Detector<'_> {
         let format = formats
             .find(|format| format.some_row.is_none_or(|check| sample.rows().any(check)))
             .unwrap_or(&UNKNOWN_TABLE);
-        let guessed = guess::choose_columns(header, suggestions, &sample, self.options.date_order);
+        let guessed = guess::choose_columns(header, suggestions, &sample, self.given.date_order);
         let mut columns = known_columns(format, &names, header);
-        guess::inspect_cells(&mut columns, header, &sample, self.options.date_order);
+        guess::inspect_cells(&mut columns, header, &sample, self.given.date_order);
         guess::drop_unusable_timestamps(&mut columns, &sample);
         if missing_field(&columns).is_some() {
             columns = guessed;
-        } else {
+        } else if !columns
+            .iter()
+            .any(|column| matches!(column.field, CallField::Pages | CallField::TotalPages))
+        {
             // Administrators add columns of their own to the tables of known systems.
             let extras = [CallField::Pages, CallField::TotalPages, CallField::Direction];
             for extra in guessed.into_iter().filter(|it| extras.contains(&it.field)) {
@@ -288,14 +265,7 @@ impl Detector<'_> {
                 }
             }
         }
-        Some(TableLayout {
-            format,
-            splitter: candidate.splitter.clone(),
-            data_start: candidate.next,
-            width: sample.usual_width.max(header.len()),
-            columns,
-            header: header.clone(),
-        })
+        Some(TableLayout::new(format, candidate, candidate.next, header, columns, &sample))
     }
 
     /// Returns the layout if `candidate` is a row of a known format that has no header.
@@ -327,26 +297,29 @@ impl Detector<'_> {
             columns.iter().all(is_valid).then_some((format, columns))
         })?;
         // The rows above the candidate may be damaged calls, which must be accounted for.
-        let sample = Sample::new(self.text, LineStart::FIRST, &candidate.splitter, cells.len());
-        guess::inspect_cells(&mut columns, &[], &sample, self.options.date_order);
-        Some(TableLayout {
-            format,
-            splitter: candidate.splitter.clone(),
-            data_start: LineStart::FIRST,
-            width: sample.usual_width.max(cells.len()),
-            columns,
-            header: Vec::new(),
-        })
+        let sample = Sample::of_ends(self.text, LineStart::FIRST, &candidate.splitter, cells.len());
+        guess::inspect_cells(&mut columns, &[], &sample, self.given.date_order);
+        Some(TableLayout::new(format, candidate, LineStart::FIRST, &[], columns, &sample))
     }
 
+    /// Samples all files that have `candidate` as their header.
     fn sample_below(&self, candidate: &Candidate) -> Sample {
-        Sample::new(self.text, candidate.next, &candidate.splitter, candidate.cells.len())
+        let Candidate { splitter, cells, next, .. } = candidate;
+        let mut parts = vec![(self.text, *next)];
+        parts.extend(
+            self.later_texts
+                .iter()
+                .filter_map(|text| Some((*text, below_header(text, cells, splitter)?))),
+        );
+        let mut sample = Sample::of_ends(self.text, *next, splitter, cells.len());
+        sample.add_variety(&parts, splitter, cells.len());
+        sample
     }
 
     /// Builds the layout from the `columns` option. A mapping without a timestamp or without a
     /// party only corrects the columns that are detected.
-    fn map_columns(&self) -> Result<TableLayout, String> {
-        let fields = || self.options.columns.iter().map(|(field, _)| *field);
+    fn map_columns(&self) -> Option<TableLayout> {
+        let fields = || self.given.columns.iter().map(|spec| spec.field);
         let is_complete = fields().any(CallField::is_party)
             && fields().any(|field| field.is_timestamp() && field != CallField::Submitted);
         let detected = self.recognise();
@@ -355,29 +328,25 @@ impl Detector<'_> {
             detected.clone().map_or_else(|| incomplete.next(), |layout| self.correct(layout))
         };
         let layout = if is_complete { None } else { corrected() };
-        let layout = layout.or_else(|| {
+        layout.or_else(|| {
             let mut layout = self.candidates.iter().find_map(|it| self.with_mapping(it))?;
             // The legs of a known format are still joined by its own rules.
             if let Some(known) = detected.as_ref().filter(|it| it.splitter == layout.splitter)
-                && !known.format.columns.is_empty()
+                && !known.format.is_unknown()
             {
-                layout.format = known.format;
+                (layout.format, layout.legs) = (known.format, known.legs);
                 let is_added =
                     |it: &&Column| it.field.is_routing() && fields().all(|f| f != it.field);
                 layout.columns.extend(known.columns.iter().filter(is_added));
                 for column in layout.columns.iter_mut().filter(|it| !it.is_unit_given) {
-                    column.unit = known.format.unit.unwrap_or(column.unit);
+                    let same = known
+                        .columns
+                        .iter()
+                        .find(|other| other.index == column.index && other.is_unit_given);
+                    column.unit = same.map_or(column.unit, |other| other.unit);
                 }
             }
             Some(layout)
-        });
-        layout.ok_or_else(|| {
-            let requested: Vec<_> =
-                self.options.columns.iter().map(|(_, it)| it.as_str()).collect();
-            format!(
-                "no line has the columns {} with a date in the `start` column",
-                requested.join(", ")
-            )
         })
     }
 
@@ -385,7 +354,7 @@ impl Detector<'_> {
     fn correct(&self, mut layout: TableLayout) -> Option<TableLayout> {
         let mut mapped = self.mapped_columns(&layout.header, layout.width)?;
         let sample = layout.sample(self.text);
-        guess::inspect_cells(&mut mapped, &layout.header, &sample, self.options.date_order);
+        guess::inspect_cells(&mut mapped, &layout.header, &sample, self.given.date_order);
         layout.columns.retain(|old| {
             let is_taken =
                 |new: &Column| new.index == old.index || new.time_index == Some(old.index);
@@ -410,54 +379,35 @@ impl Detector<'_> {
             (cells.clone(), candidate.next)
         };
         let mut columns = self.mapped_columns(&header, cells.len())?;
-        let sample = Sample::new(self.text, data_start, &candidate.splitter, cells.len());
-        guess::inspect_cells(&mut columns, &header, &sample, self.options.date_order);
+        let sample = Sample::of_ends(self.text, data_start, &candidate.splitter, cells.len());
+        guess::inspect_cells(&mut columns, &header, &sample, self.given.date_order);
         let start = find_start_column(&columns)?;
         // A column that the user names by its heading is reported cell by cell if it is unreadable.
         let is_named = header.get(start.index).is_some_and(|heading| {
-            self.options.columns.iter().any(|(_, name)| name.eq_ignore_ascii_case(heading))
+            self.given.columns.iter().any(|spec| spec.text.eq_ignore_ascii_case(heading))
         });
         let has_dates = is_named
             || start.digit_order.is_some()
             || sample.rows().any(|row| guess::is_date(&row[start.index]));
-        has_dates.then(|| TableLayout {
-            format: &UNKNOWN_TABLE,
-            splitter: candidate.splitter.clone(),
-            data_start,
-            width: sample.usual_width.max(cells.len()),
-            columns,
-            header,
+        has_dates.then(|| {
+            TableLayout::new(&UNKNOWN_TABLE, candidate, data_start, &header, columns, &sample)
         })
     }
 
-    /// Resolves the `columns` option, which gives headings or 1-based positions. A timestamp or a
-    /// duration may have two, as in `Date+Time`, and a duration may have a unit, as in `3:ms`.
     fn mapped_columns(&self, header: &[String], width: usize) -> Option<Vec<Column>> {
-        let find = |name: &str| match name.trim().parse::<usize>() {
-            Ok(number) => number.checked_sub(1).filter(|index| *index < width),
-            Err(_) => header.iter().position(|cell| cell.eq_ignore_ascii_case(name.trim())),
-        };
-        let map = |(field, name): &(CallField, String)| {
-            let with_unit = name.rsplit_once(':').and_then(|(name, unit)| {
-                let (_, unit) = DurationUnit::NAMES.iter().find(|it| it.0 == unit.trim())?;
-                field.is_duration().then_some((name, *unit))
-            });
-            let name = with_unit.map_or(name.as_str(), |it| it.0);
-            let may_pair = field.is_timestamp() || field.is_duration();
-            let (index, time_index) = find(name).map(|index| (index, None)).or_else(|| {
-                let (date, time) = name.split_once('+').filter(|_| may_pair)?;
-                Some((find(date)?, Some(find(time)?)))
-            })?;
-            let heading = header.get(index).map_or("", String::as_str);
-            let column = Column::new(*field, index, heading);
-            let unit = with_unit.map_or(column.unit, |it| it.1);
-            Some(Column { time_index, unit, is_unit_given: with_unit.is_some(), ..column })
-        };
-        self.options.columns.iter().map(map).collect()
+        self.given.columns.iter().map(|spec| spec.resolve(header, width)).collect()
     }
 
     /// Returns the error message for a text without a usable layout.
     fn explain_failure(&self) -> String {
+        if !self.given.columns.is_empty() {
+            let requested: Vec<_> =
+                self.given.columns.iter().map(|spec| words::shorten(&spec.text)).collect();
+            return format!(
+                "no line has the columns {} with a date in the `start` column",
+                requested.join(", ")
+            );
+        }
         let explanation = self.headers().max_by_key(|it| it.columns.len()).and_then(|layout| {
             let line = layout.data_start.line - 1;
             if self.text[layout.data_start.offset..].trim().is_empty() {
@@ -480,22 +430,25 @@ impl Detector<'_> {
 /// Returns the columns of `format` that occur among `names`. `header` is empty if there is none.
 fn known_columns(format: &Format, names: &[impl AsRef<str>], header: &[String]) -> Vec<Column> {
     let mut columns: Vec<Column> = Vec::new();
-    for &(wanted, field) in format.columns {
+    for ColumnSpec { field, text, .. } in systems::shipped(format.mapping).tables.remove(0).columns
+    {
+        let (heading, option) = text.split_once(':').unwrap_or((&text, ""));
+        let wanted = words::squeeze(heading);
         let is_free = |index: usize| columns.iter().all(|column| column.index != index);
         let index = (0..names.len()).find(|it| names[*it].as_ref() == wanted && is_free(*it));
         let Some(index) = index else { continue };
-        let may_repeat = field.may_repeat() || field == CallField::CallId;
-        if may_repeat || columns.iter().all(|column| column.field != field) {
-            let column =
-                Column::new(field, index, header.get(index).map_or(wanted, String::as_str));
-            columns.push(Column { unit: format.unit.unwrap_or(column.unit), ..column });
+        if field.takes_list() || columns.iter().all(|column| column.field != field) {
+            let mut column =
+                Column::new(field, index, header.get(index).map_or(heading, String::as_str));
+            column.set_option(option);
+            columns.push(column);
         }
     }
     columns
 }
 
 /// Returns the start time column, or else the answer or end time column.
-fn find_start_column(columns: &[Column]) -> Option<&Column> {
+pub(super) fn find_start_column(columns: &[Column]) -> Option<&Column> {
     let date_fields = [CallField::Start, CallField::Answer, CallField::End];
     date_fields.iter().find_map(|field| columns.iter().find(|column| column.field == *field))
 }

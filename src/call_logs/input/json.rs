@@ -1,24 +1,33 @@
 //! Converts a list of calls in JSON, as cloud fax services return it, to CSV.
 //!
-//! The calls are the objects of an array, which may be inside an object, or else one object after
-//! another (JSON Lines). Several responses may follow each other. A nested field gets a heading such
+//! The calls are the objects of an array or of an object that is keyed by their identifiers, either
+//! of which may be inside an object, or else one object after another
+//! (JSON Lines). Several responses may follow each other. A nested field gets a heading such
 //! as `from.phoneNumber`.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use serde_json::value::RawValue;
 use serde_json::{Deserializer, Map, Value};
 
-use crate::call_logs::detection::columns::{CallField, field_for_name};
+use crate::call_logs::detection::columns::field_for_name;
+use crate::call_logs::mapping::field::CallField;
 
 /// How deep within a response the array of calls is searched.
 const MAX_DEPTH: usize = 5;
 /// Lists of these names hold the recipients of one fax, each of whom gets a call.
 const RECIPIENT_LISTS: [&str; 2] = ["recipients", "to"];
-/// An object with a field of one of these names is a call, not a wrapper around calls.
+/// An object with a field of one of these names is a call, unless it repeats the query for a list.
 const CALL_FIELDS: [&str; 6] = ["direction", "duration", "from", "to", "legs", "recipients"];
 /// Further fields are ignored. A list with more is no list of calls.
 const MAX_FIELDS: usize = 500;
+
+/// The usual names of the list in a response.
+const LIST_NAMES: [&str; 6] = ["data", "faxes", "records", "calls", "items", "result"];
+/// Longer texts are cut. No time, number or result is that long.
+const MAX_CELL_BYTES: usize = 256;
+/// Each recipient repeats the fields of its fax. This limits the memory for those copies.
+const MAX_COPIED_BYTES: usize = 1 << 29;
 
 /// The line and column of a call's object, both from 1.
 pub(crate) type Place = (u32, u32);
@@ -52,10 +61,14 @@ pub(crate) fn to_csv(text: &str) -> Result<(Vec<u8>, Vec<Place>), String> {
                 place.0, place.1
             )
         })?;
-        for fields in rows_of(&call) {
-            table.add_row(fields);
-            places.push(place);
+        table.add_call(&call);
+        if table.copied_bytes > MAX_COPIED_BYTES {
+            return Err(format!(
+                "the faxes up to line {} have too many recipients and fields; split the list",
+                place.0
+            ));
         }
+        places.resize(table.rows.len() + 1, place);
     }
     Ok((table.to_csv(), places))
 }
@@ -76,14 +89,18 @@ fn find_calls<'t>(value: &'t RawValue, depth: usize) -> Option<Vec<&'t RawValue>
         return Some(groups.map_or(elements, |groups| groups.concat()));
     }
     let fields: HashMap<String, &RawValue> = serde_json::from_str(value.get()).ok()?;
-    if depth == 0 || CALL_FIELDS.iter().any(|name| fields.contains_key(*name)) {
+    if depth == 0 {
         return None;
+    }
+    if CALL_FIELDS.iter().any(|name| fields.contains_key(*name)) {
+        return calls_beside_query(value, &fields);
+    }
+    if let Some(calls) = keyed_calls(&fields) {
+        return Some(calls);
     }
     let lists = fields.iter().filter_map(|(name, it)| Some((name, find_calls(it, depth - 1)?)));
     // An empty list is a last page only if it has one of the usual names.
-    let lists = lists.filter(|(name, list)| {
-        !list.is_empty() || matches!(name.as_str(), "data" | "faxes" | "records")
-    });
+    let lists = lists.filter(|(name, list)| !list.is_empty() || is_list_name(name));
     lists
         .max_by_key(|(name, list)| {
             (
@@ -97,25 +114,61 @@ fn find_calls<'t>(value: &'t RawValue, depth: usize) -> Option<Vec<&'t RawValue>
         .map(|(_, list)| list)
 }
 
-fn has_field(object: &RawValue, is_wanted: fn(CallField) -> bool) -> bool {
-    let fields: HashMap<String, &RawValue> = serde_json::from_str(object.get()).unwrap_or_default();
-    fields.keys().filter_map(|name| field_for_name(name)).any(|(field, _)| is_wanted(field))
+fn is_list_name(name: &str) -> bool {
+    LIST_NAMES.iter().any(|usual| name.eq_ignore_ascii_case(usual))
 }
 
-/// Returns the fields of `call`, once for each of its recipients.
-fn rows_of(call: &Map<String, Value>) -> Vec<Fields> {
-    let mut shared = Fields::new();
-    for (name, value) in call {
-        flatten(name, value, &mut shared);
+/// Returns the list of calls in `object`, if those of its `fields` that a call could have, such as
+/// `from` and `to`, only describe that list.
+fn calls_beside_query<'t>(
+    object: &RawValue,
+    fields: &HashMap<String, &'t RawValue>,
+) -> Option<Vec<&'t RawValue>> {
+    let mut lists = Vec::new();
+    for (name, value) in fields {
+        if CALL_FIELDS.contains(&name.as_str()) || !value.get().starts_with(['[', '{']) {
+            continue;
+        }
+        let Some(list) = find_calls(value, 1) else { continue };
+        let is_list = match list.first() {
+            Some(first) => {
+                has_field(first, CallField::is_timestamp)
+                    && (is_list_name(name) && has_field(first, CallField::is_party)
+                        || !has_field(object, CallField::is_timestamp))
+            }
+            None => is_list_name(name) && !has_field(object, CallField::is_timestamp),
+        };
+        lists.extend(is_list.then_some((name, list)));
     }
-    let recipients = RECIPIENT_LISTS.iter().find_map(|name| call.get(*name)?.as_array());
-    let Some(recipients) = recipients.filter(|it| !it.is_empty()) else { return vec![shared] };
-    let with_recipient = |recipient: &Value| {
-        let mut fields = shared.clone();
-        flatten("to", recipient, &mut fields);
-        fields
-    };
-    recipients.iter().map(with_recipient).collect()
+    lists.into_iter().max_by_key(|(name, list)| (list.len(), *name)).map(|(_, list)| list)
+}
+
+/// Returns the calls among `fields` in the order of the text, if most fields are calls.
+fn keyed_calls<'t>(fields: &HashMap<String, &'t RawValue>) -> Option<Vec<&'t RawValue>> {
+    let mut objects: Vec<_> =
+        fields.values().copied().filter(|value| value.get().starts_with('{')).collect();
+    objects.sort_unstable_by_key(|object| object.get().as_ptr());
+    let is_most = |count: usize| count > 1 && count * 2 > fields.len();
+    if !is_most(objects.len()) {
+        return None;
+    }
+    let typical = objects[objects.len() / 2];
+    let mut times = field_names(typical);
+    times.retain(|name| matches!(field_for_name(name), Some((field, _)) if field.is_timestamp()));
+    objects.retain(|object| !field_names(object).is_disjoint(&times));
+    (is_most(objects.len()) && has_field(typical, CallField::is_party)).then_some(objects)
+}
+
+fn field_names(object: &RawValue) -> HashSet<String> {
+    let fields: HashMap<String, &RawValue> = serde_json::from_str(object.get()).unwrap_or_default();
+    fields.into_keys().collect()
+}
+
+fn has_field(object: &RawValue, is_wanted: fn(CallField) -> bool) -> bool {
+    field_names(object)
+        .iter()
+        .filter_map(|name| field_for_name(name))
+        .any(|(field, _)| is_wanted(field))
 }
 
 /// Appends the text of `value` and of its fields to `fields`. Lists are left out.
@@ -127,7 +180,8 @@ fn flatten(name: &str, value: &Value, fields: &mut Fields) {
             }
         }
         Value::Array(_) | Value::Null => {}
-        Value::String(text) => fields.push((name.to_owned(), text.clone())),
+        Value::String(text) => fields
+            .push((name.to_owned(), text[..text.floor_char_boundary(MAX_CELL_BYTES)].to_owned())),
         Value::Bool(_) | Value::Number(_) => fields.push((name.to_owned(), value.to_string())),
     }
 }
@@ -137,11 +191,39 @@ fn flatten(name: &str, value: &Value, fields: &mut Fields) {
 struct Table {
     header: Vec<String>,
     rows: Vec<Vec<String>>,
+    copied_bytes: usize,
 }
 
 impl Table {
-    fn add_row(&mut self, fields: Fields) {
-        let mut row = vec![String::new(); self.header.len()];
+    /// Adds a row for each recipient of `call`, until the copies exceed their limit.
+    fn add_call(&mut self, call: &Map<String, Value>) {
+        let mut fields = Fields::new();
+        for (name, value) in call {
+            flatten(name, value, &mut fields);
+        }
+        let shared = self.fill(Vec::new(), fields);
+        let recipients = RECIPIENT_LISTS.iter().find_map(|name| call.get(*name)?.as_array());
+        let Some(recipients) = recipients.filter(|list| !list.is_empty()) else {
+            return self.rows.push(shared);
+        };
+        self.copied_bytes += shared
+            .iter()
+            .map(|cell| cell.len() + size_of::<String>())
+            .sum::<usize>()
+            .saturating_mul(recipients.len() - 1);
+        if self.copied_bytes > MAX_COPIED_BYTES {
+            return;
+        }
+        for recipient in recipients {
+            let mut fields = Fields::new();
+            flatten("to", recipient, &mut fields);
+            let row = self.fill(shared.clone(), fields);
+            self.rows.push(row);
+        }
+    }
+
+    fn fill(&mut self, mut row: Vec<String>, fields: Fields) -> Vec<String> {
+        row.resize(self.header.len(), String::new());
         for (name, text) in fields {
             if let Some(index) = self.header.iter().position(|heading| *heading == name) {
                 row[index] = text;
@@ -150,7 +232,7 @@ impl Table {
                 row.push(text);
             }
         }
-        self.rows.push(row);
+        row
     }
 
     fn to_csv(&self) -> Vec<u8> {

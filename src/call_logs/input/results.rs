@@ -17,14 +17,6 @@ pub(crate) enum CallStatus {
     Busy,
 }
 
-/// The names of the results in the `results` option and in lists of calls.
-pub(crate) const STATUS_NAMES: [(&str, CallStatus); 4] = [
-    ("completed", CallStatus::Success),
-    ("busy", CallStatus::Busy),
-    ("no-answer", CallStatus::NotReached),
-    ("failed", CallStatus::Failed),
-];
-
 /// Phrases that contain a word for failure, but mean success.
 const NO_ERROR: &str = "no error,no errors,noerror,without error,without errors,kein fehler,\
     keine fehler,ohne fehler,fehlerfrei,sans erreur,aucune erreur,sin error,sin errores,\

@@ -51,19 +51,20 @@ pub(crate) struct Sheet {
 }
 
 impl LogText {
-    /// Reads the file at `path`. The error is a message for the user.
-    pub(crate) fn open(path: &Path) -> Result<Self, String> {
+    /// Reads the file at `path`, which gives one text, or one for each sheet of calls.
+    /// The error is a message for the user.
+    pub(crate) fn open(path: &Path) -> Result<Vec<Self>, String> {
         let read = || {
             let mut content = Vec::new();
             File::open(path)?.take(MAX_BYTES + 1).read_to_end(&mut content)?;
             Ok(content)
         };
         let content = read().map_err(|error: io::Error| error.to_string())?;
-        Self::new(content)
+        Self::decode(content)
     }
 
     /// Decompresses and normalises a file's content. The error is a message for the user.
-    pub(crate) fn new(mut content: Vec<u8>) -> Result<Self, String> {
+    pub(crate) fn decode(mut content: Vec<u8>) -> Result<Vec<Self>, String> {
         if content.starts_with(GZIP_MAGIC) {
             let mut text = Vec::new();
             let mut decoder = MultiGzDecoder::new(&content[..]).take(MAX_BYTES + 1);
@@ -75,17 +76,32 @@ impl LogText {
         if content.len() as u64 > MAX_BYTES {
             return Err("the file contains more than 8 GiB of text; split it".to_owned());
         }
-        let mut origin = Origin::Text;
+
         #[cfg(feature = "cli")]
         if content.starts_with(ZIP_MAGIC) {
-            let (text, sheet) = super::workbook::to_csv(&content)?;
-            (content, origin) = (text.into_bytes(), Origin::Sheet(sheet));
+            let mut texts = Vec::new();
+            for (text, sheet) in super::workbook::to_csv(&content)? {
+                check_line_lengths(text.as_bytes())?;
+                texts.push(Self { bytes: text.into_bytes(), origin: Origin::Sheet(sheet) });
+            }
+            return Ok(texts);
         }
         if let Some((_, message)) =
             UNSUPPORTED_FORMATS.iter().find(|(magic, _)| content.starts_with(magic))
         {
             return Err((*message).to_owned());
         }
+        let mut text = Self::plain(content);
+        if json::is_json(&text.bytes) {
+            let (bytes, places) = json::to_csv(&decode_line(&text.bytes))?;
+            text = Self { bytes, origin: Origin::Json(places) };
+        }
+        check_line_lengths(&text.bytes)?;
+        Ok(vec![text])
+    }
+
+    /// Normalises the encoding and the line endings of a text file.
+    pub(crate) fn plain(mut content: Vec<u8>) -> Self {
         let text = decode_utf16(&content).map(|chars| {
             chars.map(|char| char.unwrap_or(char::REPLACEMENT_CHARACTER)).collect::<String>()
         });
@@ -108,12 +124,17 @@ impl LogText {
                 is_crlf
             });
         }
-        if json::is_json(&content) {
-            let (text, places) = json::to_csv(&decode_line(&content))?;
-            (content, origin) = (text, Origin::Json(places));
-        }
-        check_line_lengths(&content)?;
-        Ok(Self { bytes: content, origin })
+        Self { bytes: content, origin: Origin::Text }
+    }
+
+    pub(crate) fn is_json(&self) -> bool {
+        matches!(self.origin, Origin::Json(_))
+    }
+
+    /// Removes and returns the name of the sheet, for a text that is listed under that name.
+    pub(crate) fn take_sheet_name(&mut self) -> Option<String> {
+        let Origin::Sheet(sheet) = &mut self.origin else { return None };
+        sheet.name.take()
     }
 
     /// Returns the line in the file that the cell with `index` in `line` of the text comes from. Also
@@ -225,8 +246,8 @@ mod tests {
     const TEXT: &str = "Höfen\t1\nHäfen\t2\n";
 
     fn lines(content: &[u8]) -> Vec<(usize, String)> {
-        let text = LogText::new(content.to_vec()).unwrap_or_else(|error| panic!("{error}"));
-        text.lines().map(|(number, line)| (number, line.into_owned())).collect()
+        let text = LogText::decode(content.to_vec()).unwrap_or_else(|error| panic!("{error}"));
+        text[0].lines().map(|(number, line)| (number, line.into_owned())).collect()
     }
 
     fn gzip(text: &[u8]) -> Vec<u8> {
@@ -265,9 +286,9 @@ mod tests {
 
     #[test]
     fn encoding_is_detected_per_line() {
-        let text = LogText::new(b"H\xc3\xb6fen\nH\xf6fen\n".to_vec())
+        let text = LogText::decode(b"H\xc3\xb6fen\nH\xf6fen\n".to_vec())
             .unwrap_or_else(|error| panic!("{error}"));
-        assert_eq!(text.contents(), "H\u{f6}fen\nH\u{f6}fen\n");
+        assert_eq!(text[0].contents(), "H\u{f6}fen\nH\u{f6}fen\n");
     }
 
     #[test]
@@ -278,7 +299,7 @@ mod tests {
 
     #[test]
     fn errors_name_unsupported_or_corrupt_formats() {
-        let error_for = |content: &[u8]| LogText::new(content.to_vec()).map(|_| ()).unwrap_err();
+        let error_for = |content: &[u8]| LogText::decode(content.to_vec()).map(|_| ()).unwrap_err();
         assert!(error_for(b"\xfd7zXZ\0...").contains("`xz -d`"));
         assert!(error_for(b"PK\x03\x04...").contains("as CSV"));
         let compressed = gzip(TEXT.as_bytes());

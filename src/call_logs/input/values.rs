@@ -8,6 +8,13 @@ use super::words;
 use crate::call_logs::call::Direction;
 use crate::units::Span;
 
+/// A number of at most this many digits is an extension, not a subscriber's number.
+const MAX_EXTENSION_DIGITS: usize = 4;
+/// A number of at least this many digits is a subscriber's number.
+const MIN_SUBSCRIBER_DIGITS: usize = 7;
+/// The most characters of a feature code such as `*97`, or of an extension's device name.
+pub(crate) const MAX_CODE_LENGTH: usize = 6;
+
 /// Parses a duration such as `248`, `248,5`, `4:08`, `0:04:08` or `4 min 8 s`. A bare number is
 /// multiplied by `unit_secs`. Returns `None` for empty or invalid text.
 pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
@@ -210,6 +217,27 @@ pub(crate) fn normalize_phone(text: &str) -> Cow<'_, str> {
 pub(crate) fn is_phone_number(text: &str) -> bool {
     let number = normalize_phone(text);
     number.len() >= 3 && number.bytes().all(|octet| octet.is_ascii_digit())
+}
+
+pub(crate) fn is_digits(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Returns whether `text` is an extension, or a feature code such as `*97`.
+pub(crate) fn is_extension_number(text: &str) -> bool {
+    (1..=MAX_EXTENSION_DIGITS).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'*')
+}
+
+/// Returns whether `text` is a device that Asterisk names after an extension, such as `PJSIP/210`.
+pub(crate) fn is_extension_device(text: &str) -> bool {
+    text.split_once('/').is_some_and(|(technology, peer)| {
+        technology != "DAHDI" && peer.len() <= MAX_CODE_LENGTH && is_digits(peer)
+    })
+}
+
+pub(crate) fn is_subscriber_number(text: &str) -> bool {
+    text.len() >= MIN_SUBSCRIBER_DIGITS && is_digits(text)
 }
 
 /// Words that logs write in place of an unknown number.

@@ -41,6 +41,16 @@ pub(crate) fn is_in(list: &str, word: &str) -> bool {
     list.split(' ').any(|entry| entry == word)
 }
 
+/// Returns `path` without its folders.
+pub(crate) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+/// Returns the sheet in a name such as `calls.xlsx[March]`.
+pub(crate) fn sheet_name(path: &str) -> Option<&str> {
+    Some(path.strip_suffix(']')?.rsplit_once('[')?.1)
+}
+
 /// Prepares input for quoting in a message: shortens it and blanks its control characters.
 pub(crate) fn shorten(text: &str) -> String {
     let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });

@@ -1,4 +1,4 @@
-//! Converts an Excel workbook (`.xlsx`) to CSV, with one line for each row of its sheet of calls.
+//! Converts an Excel workbook (`.xlsx`) to CSV, with one line for each row of a sheet of calls.
 
 use std::io::Cursor;
 
@@ -7,8 +7,8 @@ use calamine::{DataRef, ExcelDateTime, Reader as _, SheetVisible, Xlsx, XlsxErro
 use super::dates;
 use super::text::Sheet;
 use super::words::shorten;
-use crate::call_logs::ReadOptions;
-use crate::call_logs::detection::layout::TableLayout;
+use crate::call_logs::detection::layout::Detector;
+use crate::call_logs::mapping::TableMapping;
 use crate::units::{Date, Span};
 
 /// The size of a sheet, from Microsoft's "Excel specifications and limits".
@@ -19,9 +19,10 @@ const MAX_BYTES: usize = 1 << 30;
 
 type Workbook<'c> = Xlsx<Cursor<&'c [u8]>>;
 
-/// Returns the only sheet that has calls. If none is recognised as a table of calls, returns the only
-/// visible one that has content. The error is a message for the user.
-pub(crate) fn to_csv(content: &[u8]) -> Result<(String, Sheet), String> {
+/// Returns the sheets that have calls, without hidden ones if there are others. If none
+/// is recognised as a table of calls, returns the visible ones that have content.
+/// The error is a message for the user.
+pub(crate) fn to_csv(content: &[u8]) -> Result<Vec<(String, Sheet)>, String> {
     let mut workbook = Xlsx::new(Cursor::new(content)).map_err(
         |_| "the file is a zip archive or a damaged workbook; extract it, or save the sheet as CSV",
     )?;
@@ -32,25 +33,22 @@ pub(crate) fn to_csv(content: &[u8]) -> Result<(String, Sheet), String> {
     }
     let has_several = sheets.len() > 1;
     if has_several {
-        let has_calls = |text: &str| TableLayout::detect(text, &ReadOptions::default()).is_ok();
+        let has_calls =
+            |text: &str| Detector::new(&[text], &TableMapping::default()).detect("").is_ok();
         if sheets.iter().any(|(_, text)| has_calls(text)) {
             sheets.retain(|(_, text)| has_calls(text));
-        } else {
+        }
+        if sheets.iter().any(|(sheet, _)| sheet.visible == SheetVisible::Visible) {
             sheets.retain(|(sheet, _)| sheet.visible == SheetVisible::Visible);
         }
     }
-    if let [(first, _), (second, _), ..] = &sheets[..] {
-        return Err(format!(
-            "the workbook has several sheets that may hold calls, such as `{}` and `{}`; save each sheet of \
-             calls as CSV",
-            shorten(&first.name),
-            shorten(&second.name)
-        ));
-    }
-    let (name, text) = sheets.pop().map(|(sheet, text)| (sheet.name, text)).unwrap_or_default();
-    let sheet =
-        Sheet { name: has_several.then_some(name), counts_from_1904: workbook.has_1904_epoch() };
-    Ok((text, sheet))
+    let counts_from_1904 = workbook.has_1904_epoch();
+    Ok(sheets
+        .into_iter()
+        .map(|(sheet, text)| {
+            (text, Sheet { name: has_several.then_some(sheet.name), counts_from_1904 })
+        })
+        .collect())
 }
 
 fn sheet_to_csv(workbook: &mut Workbook<'_>, name: &str) -> Result<String, String> {

@@ -1,3 +1,76 @@
-//! Describes what the columns and values of a log mean.
+//! A mapping says what the columns and values of a log mean. Detection proposes one, the user may
+//! edit it, and assembly executes it.
 
-pub(super) mod formats;
+pub(super) mod column;
+pub(super) mod field;
+mod parse;
+pub(super) mod pattern;
+pub(super) mod rule;
+pub(super) mod systems;
+mod write;
+
+use self::column::ColumnSpec;
+use self::pattern::Patterns;
+use self::rule::Rules;
+use super::input::date_order::DateOrder;
+
+/// The contents of a mapping file.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Mapping {
+    /// Whether the mapping stands alone. Otherwise it edits the detected one.
+    pub(crate) is_complete: bool,
+    /// One entry for each set of columns among the log's files.
+    pub(crate) tables: Vec<TableMapping>,
+    pub(crate) rules: Rules,
+    /// The site's fax numbers, which have yet to become rules.
+    pub(crate) fax_numbers: Vec<String>,
+    /// The name of each server, with its files.
+    pub(crate) servers: Vec<(String, Patterns)>,
+}
+
+/// The part of a mapping that concerns the files with one set of columns.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct TableMapping {
+    pub(crate) system: Option<&'static str>,
+    pub(crate) legs: Option<LegRule>,
+    pub(crate) date_order: Option<DateOrder>,
+    /// Whether the times are more precise than minutes.
+    pub(crate) has_seconds: Option<bool>,
+    pub(crate) columns: Vec<ColumnSpec>,
+}
+
+/// The relation between rows and calls.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum LegRule {
+    /// Each row is a call.
+    None,
+    /// A call may have several rows, each with the start of its own leg.
+    #[default]
+    Timed,
+    /// The legs of a call follow each other, but all have the start of the first.
+    Consecutive,
+    /// A row without a call type is a leg of the call above it, whose row covers the whole call.
+    Untyped,
+}
+
+impl LegRule {
+    const NAMES: [(&str, Self); 4] = [
+        ("none", Self::None),
+        ("timed", Self::Timed),
+        ("consecutive", Self::Consecutive),
+        ("untyped", Self::Untyped),
+    ];
+}
+
+/// Returns the value that has `name` in `names`.
+pub(super) fn by_name<T: Copy>(names: &[(&str, T)], name: &str) -> Option<T> {
+    names.iter().find(|entry| entry.0 == name).map(|entry| entry.1)
+}
+
+fn name_of<T: PartialEq>(names: &[(&'static str, T)], value: &T) -> &'static str {
+    names.iter().find(|entry| entry.1 == *value).map_or("", |entry| entry.0)
+}
+
+pub(super) fn list_names<T>(names: &[(&str, T)]) -> String {
+    names.iter().map(|entry| entry.0).collect::<Vec<_>>().join(", ")
+}

@@ -143,7 +143,13 @@ fn unknown_directions_must_be_explained() {
     }
     assert_noted(&read(&sent("duration,direction", |_| "60,Dit".to_owned())), "direction column");
     let log = read(&table("duration,to", 40, |it| format!("60,{}", 5_560_000 + it)));
-    assert_eq!((outgoing_count(&log), log.reading.directions.assumed), (40, 40));
+    assert_eq!(
+        (
+            outgoing_count(&log),
+            log.reading.mapping.rules.calls(Aspect::Direction, &[Origin::Guessed])
+        ),
+        (40, 40)
+    );
 }
 
 #[test]

@@ -47,7 +47,7 @@ fn samples() -> Vec<Vec<u8>> {
     files.chain(texts).chain(vec![hylafax; 6]).map(first_lines).collect()
 }
 
-fn mutate(content: &mut Vec<u8>, samples: &[Vec<u8>], random: &mut ChaCha8Rng) {
+pub(super) fn mutate(content: &mut Vec<u8>, samples: &[Vec<u8>], random: &mut ChaCha8Rng) {
     let tokens: Vec<_> = TOKENS.split('~').collect();
     let token = tokens.choose(random).unwrap().bytes();
     let at = random.random_range(0..=content.len());
@@ -84,7 +84,7 @@ fn random_options(random: &mut ChaCha8Rng) -> ReadOptions {
         3 | 4 => {
             let mut mappings = vec!["start=1", "caller=3", "start=1+2", "end=5"];
             mappings.truncate(random.random_range(0..=4));
-            let (_, field) = detection::columns::CallField::ALL.choose(random).unwrap();
+            let (field, _) = mapping::field::CallField::NAMES.choose(random).unwrap();
             let extra = format!("{field}={}", random.random_range(0..12));
             for mapping in mappings.into_iter().chain([&*extra]) {
                 options.add_column_mapping(mapping).unwrap();
@@ -96,7 +96,7 @@ fn random_options(random: &mut ChaCha8Rng) -> ReadOptions {
 }
 
 /// Reads `files` and uses the result as the commands do. Returns whether the log was accepted.
-fn exercise(files: &[&[u8]], options: &ReadOptions) -> bool {
+pub(super) fn exercise(files: &[&[u8]], options: &ReadOptions) -> bool {
     let log = match read_with(files, options) {
         Ok(log) => log,
         Err(message) => {
@@ -105,6 +105,7 @@ fn exercise(files: &[&[u8]], options: &ReadOptions) -> bool {
         }
     };
     assert!(log.is_fully_accounted());
+    Mapping::parse("", &log.reading.mapping.to_string()).unwrap();
     assert!(log.notes().iter().all(|note| note.len() < 2_000 && !note.contains(char::is_control)));
     assert!(log.last_date().since(log.first_date()) > Span::ZERO);
     assert_eq!(log.start_windows().len(), log.calls.len());

@@ -115,7 +115,13 @@ fn unclear_direction_is_refused_until_the_fax_numbers_are_given() {
 #[test]
 fn remote_numbers_without_a_direction_are_reported_as_assumed() {
     let log = read(&table("duration,number", 10, |index| format!("60,{}", 5_560_000 + index)));
-    assert_eq!((outgoing_count(&log), log.reading.directions.assumed), (10, 10));
+    assert_eq!(
+        (
+            outgoing_count(&log),
+            log.reading.mapping.rules.calls(Aspect::Direction, &[Origin::Guessed])
+        ),
+        (10, 10)
+    );
 }
 
 #[test]

@@ -24,6 +24,7 @@ pub(in crate::cli) fn describe(kind: &str, plural: &str) -> String {
             format!("other call{plural} (on the site's other numbers, or not logged as fax)")
         }
         "messages" => format!("row{plural} of text messages or mobile data (not calls)"),
+        "ignored" => format!("ignored row{plural} (unfinished, or left out by a rule)"),
         "other rows" => format!("trailing row{plural} (after the last call)"),
         "legs" => format!("extra call leg{plural} (of calls already counted)"),
         "doubles" => format!("duplicate row{plural} (present in two files)"),

@@ -180,7 +180,11 @@ impl Scenario {
         let lacks_submissions = self.traffic.iter().filter(|it| it.active).any(|traffic| {
             extensions.replays.get(&traffic.name).is_some_and(|it| it.lacks_submissions)
         });
-        let warnings = extensions.fit_warnings.iter().map(|it| it.replace(char::is_control, " "));
+        let warnings = extensions
+            .fit_warnings
+            .iter()
+            .chain(&extensions.log_warnings)
+            .map(|text| text.replace(char::is_control, " "));
         warnings.chain(lacks_submissions.then(|| NO_SUBMISSIONS.to_owned())).collect()
     }
 }

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use serde_json::{Value as Json, json};
 
 use super::fax_table::FaxTable;
-use crate::call_logs::{CallLog, CallLogError, LogText, ReadOptions};
+use crate::call_logs::{CallLog, CallLogError, LogText, Mapping, ReadOptions};
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::sections::defaults;
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
@@ -100,7 +100,7 @@ impl LogCache {
                            a page that includes the log";
             return Err(source.error_at(&node.location, message));
         }
-        let options = parse_options(traffic, source)?;
+        let mut options = parse_options(traffic, source)?;
         let read_error = |path: &Path, reason: &str| {
             let subject =
                 if paths.len() > 1 { format!("{}", path.display()) } else { "the log".to_owned() };
@@ -110,9 +110,17 @@ impl LogCache {
             )
         };
         let mut cache = self.0.borrow_mut();
-        let log = cache
-            .entry((paths.clone(), format!("{options:?}")))
-            .or_insert_with(|| TrafficLog::open(&paths, &options, &read_error));
+        let mapping = traffic.get("mapping");
+        let key = (
+            paths.clone(),
+            format!("{options:?} {:?}", mapping.and_then(|node| resolve_paths(node, source))),
+        );
+        let log = cache.entry(key).or_insert_with(|| {
+            if let Some(node) = mapping {
+                options.mapping = read_mapping(node, source)?;
+            }
+            TrafficLog::open(&paths, &options, &read_error)
+        });
         Ok(Some((log.clone()?, node)))
     }
 
@@ -274,7 +282,7 @@ impl TrafficLog {
     ) -> Result<Self, ScenarioError> {
         let first_file =
             LogText::open(&paths[0]).map_err(|reason| read_error(&paths[0], &reason))?;
-        if FaxTable::has_header(&first_file.contents()) {
+        if first_file.first().is_some_and(|text| FaxTable::has_header(&text.contents())) {
             return FaxTable::open(paths, read_error).map(|table| Self::Table(Rc::new(table)));
         }
         drop(first_file);
@@ -323,10 +331,7 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
             Ok::<_, ScenarioError>(())
         };
     apply_key("columns", &mut |options, text| options.add_column_mapping(text))?;
-    apply_key("fax-numbers", &mut |options, text| {
-        options.fax_numbers.push(text.to_owned());
-        Ok(())
-    })?;
+    apply_key("fax-numbers", &mut |options, text| options.add_fax_number(text))?;
     apply_key("results", &mut |options, text| options.add_result(text))?;
     apply_key("date-order", &mut |options, text| options.set_date_order(text))?;
     apply_key("time-zone", &mut |options, text| options.set_time_zone(text))?;
@@ -334,6 +339,22 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
         options.year = i32::try_from(*year).ok().filter(|year| (1970..2199).contains(year));
     }
     Ok(options)
+}
+
+/// Reads the mapping file that `node` names.
+fn read_mapping(node: &Node, source: &ScenarioSource) -> Result<Mapping, ScenarioError> {
+    let Value::Text(path) = &node.value else {
+        return Err(source.error_at(
+            &node.location,
+            format!("expected the path of a mapping, found {}", node.type_name()),
+        ));
+    };
+    Mapping::open(&source.resolve_path(path)).map_err(|error| match error {
+        CallLogError::Unreadable(_, reason) => {
+            source.error_at(&node.location, format!("cannot read the mapping ({reason})"))
+        }
+        error @ CallLogError::Content { .. } => error.into(),
+    })
 }
 
 /// Returns the date at which a run starts: the latest date at or before `first_date` whose weekday

@@ -89,8 +89,9 @@ impl FaxTable {
     ) -> Result<Self, ScenarioError> {
         let mut table = Self::default();
         for path in paths {
-            let text = LogText::open(path).map_err(|reason| read_error(path, &reason))?;
-            table.append_rows(&path.to_string_lossy(), &text.contents())?;
+            for text in LogText::open(path).map_err(|reason| read_error(path, &reason))? {
+                table.append_rows(&path.to_string_lossy(), &text.contents())?;
+            }
         }
         Ok(table)
     }

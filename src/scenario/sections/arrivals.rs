@@ -25,10 +25,11 @@ const ARRIVAL_KEYS: [&str; 7] =
 /// log, whose rows supply the senders and recipients and, in a table of faxes, the documents too.
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
 /// The keys that apply only to traffic replayed from a log.
-pub(in crate::scenario) const LOG_ONLY_KEYS: [&str; 9] = [
+pub(in crate::scenario) const LOG_ONLY_KEYS: [&str; 10] = [
     "terminals",
     "facsimiles",
     "logged-call-times",
+    "mapping",
     "columns",
     "results",
     "fax-numbers",

@@ -87,6 +87,8 @@ pub(crate) struct Extensions {
     pub(super) targets: Vec<String>,
     pub(super) failover: FailoverKeys,
     pub(super) assumed_redundant: Vec<Part>,
+    /// Not a key: the warnings about replayed logs that can be read in two ways.
+    pub(in crate::scenario) log_warnings: Vec<String>,
 }
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
@@ -112,8 +114,9 @@ impl fmt::Debug for Extensions {
             notes,
             targets,
             failover,
-            // No run depends on this.
+            // No run depends on these.
             assumed_redundant: _,
+            log_warnings: _,
         } = self;
         let mut output = f.debug_struct("Extensions");
         output
@@ -153,9 +156,10 @@ impl Extensions {
         let traffic_names = scenario.traffic.iter().map(|traffic| traffic.name.as_str());
         let traffic_tables = traffic_names.zip(root.tables(EntityKind::Traffic.key()));
         let traffic_tables = traffic_tables.collect::<Vec<_>>().into_iter();
-        let mut replays = BTreeMap::new();
+        let (mut replays, mut log_warnings) = (BTreeMap::new(), Vec::new());
         for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
         {
+            log_warnings.extend(replay::read_warning(table, reader)?.filter(|_| traffic.active));
             replays
                 .extend(replay::read_details(table, reader)?.map(|it| (traffic.name.clone(), it)));
         }
@@ -167,6 +171,7 @@ impl Extensions {
         let failover = FailoverKeys::read_fields(root, reader)?;
         Ok(Self {
             replays,
+            log_warnings,
             standbys,
             load_balancers: LoadBalancers::read(scenario, failover.health_check, root, reader)?,
             failover,

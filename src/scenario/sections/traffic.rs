@@ -80,13 +80,17 @@ section! {
         log: Option<()> = LogPathParser, optional;
         /// Like `log`, for HylaFAX activity logs.
         xferfaxlog: Option<()> = LogPathParser, optional;
+        /// The path of a file that says what the log's columns and values mean, as written by
+        /// `faxsim new --write-mapping`. Default: detected.
+        mapping: Option<String> = text(), optional;
         /// Maps log fields (`start`, `duration`, `caller`, `callee` and others) to a column name or
         /// number from 1, as in "start=1". Default: detected.
         columns: Option<Vec<String>> = one_or_many(text()), optional;
         /// Gives the meaning of a log's result words, as in "Levererat=completed". The meanings are
         /// `completed`, `busy`, `no-answer` and `failed`. Default: detected.
         results: Option<Vec<String>> = one_or_many(text()), optional;
-        /// The site's fax numbers in a log; other calls are skipped. Default: detected.
+        /// The site's fax numbers in a log, or prefixes and ranges such as "55501*" and
+        /// "5550100-5550119"; other calls are skipped. Default: detected.
         fax_numbers: Option<Vec<String>> = one_or_many(text()), optional;
         /// Whether log dates such as 03/04/26 are `day-first`, `month-first` or `year-first`.
         /// Default: detected.

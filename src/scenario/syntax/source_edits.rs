@@ -19,7 +19,7 @@ impl LoadedScenario {
 
     /// Returns the user's file with its overrides and the options `set` written into it, for another
     /// folder. `way_back` leads from there to the folder of the original, and goes before each
-    /// relative path of a log or image.
+    /// relative path of a log, mapping or image.
     pub(crate) fn changed_file(
         &self,
         set: &[String],
@@ -28,7 +28,9 @@ impl LoadedScenario {
         let set = [&self.source.set_options, set].concat();
         let changed = parse(&self.source.name, &self.source.text, &Overrides { seed: None, set })?;
         let mut document = changed.edit(&self.source.text, &changed.root);
-        for (section, keys) in [("traffic", &["log", "xferfaxlog"][..]), ("pages", &["file"])] {
+        for (section, keys) in
+            [("traffic", &["log", "xferfaxlog", "mapping"][..]), ("pages", &["file"])]
+        {
             for table in
                 document.as_table_mut().get_mut(section).map(nested_tables).unwrap_or_default()
             {

@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use toml::{Table, Value};
 
-use super::file::check_new;
+use super::file::{check_new, write_new};
 use super::{reading, validation};
-use crate::call_logs::ReadOptions;
+use crate::call_logs::{Ambiguity, CallLogError, Mapping, ReadOptions};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::report::format;
-use crate::scenario::SiteLog;
+use crate::scenario::{ScenarioError, SiteLog};
 use crate::study_store::manifest::write_atomically;
 
 #[derive(Debug, Args)]
@@ -33,6 +33,9 @@ pub(super) struct FromLogArguments {
     /// Keep the server names from the logs instead of numbering the servers
     #[arg(long, requires = "logs")]
     keep_names: bool,
+    /// Read the logs by this mapping, a TOML file that says what their columns and values mean
+    #[arg(long, requires = "logs", value_name = "FILE")]
+    mapping: Option<PathBuf>,
     /// Map fields to columns by name or number if they are not detected, such as
     /// start=1,duration=3,caller=From,callee=To. A duration may have a unit, such as duration=3:ms
     #[arg(long, requires = "logs", value_name = "FIELD=COLUMN", value_delimiter = ',')]
@@ -41,7 +44,8 @@ pub(super) struct FromLogArguments {
     /// For a word in a direction column: WORD=incoming, WORD=outgoing or WORD=internal
     #[arg(long, requires = "logs", value_name = "WORD=RESULT", value_delimiter = ',')]
     results: Vec<String>,
-    /// Your fax numbers, if the log does not distinguish fax calls from voice calls
+    /// Your fax numbers, if the log does not distinguish fax calls from voice calls. Prefixes and ranges
+    /// work too, such as 55501* and 5550100-5550119
     #[arg(long, requires = "logs", value_name = "NUMBER", value_delimiter = ',')]
     fax_numbers: Vec<String>,
     /// Order of ambiguous dates such as 03/04/26: day-first, month-first or year-first
@@ -56,6 +60,9 @@ pub(super) struct FromLogArguments {
     /// Also write the calls, as faxsim understood them, to this new CSV file
     #[arg(long, requires = "logs", value_name = "CSV")]
     write_calls: Option<PathBuf>,
+    /// Also write the mapping, with the number of calls that each rule took, to this new TOML file
+    #[arg(long, requires = "logs", value_name = "FILE")]
+    write_mapping: Option<PathBuf>,
 }
 
 /// A scenario fitted to a call log.
@@ -65,6 +72,7 @@ pub(super) struct FittedScenario {
     comparison: String,
     /// The file for the interpreted calls, if they are wanted.
     calls_path: Option<PathBuf>,
+    mapping_path: Option<PathBuf>,
     /// The scenario as TOML.
     pub(super) text: String,
     /// Whether it has the logged faxes instead of fitted ones.
@@ -78,15 +86,17 @@ impl FromLogArguments {
         if self.logs.is_empty() {
             return Ok(None);
         }
-        self.write_calls.iter().try_for_each(|path| check_new(path))?;
+        self.check_outputs(file)?;
         let site_log = SiteLog::open(&self.logs, &self.log_options()?)?;
         scenario_notes::print_new(&site_log.log.notes());
         let (text, comparison) = if self.replay {
             (site_log.replay_scenario(self.traffic_keys(file)), String::new())
         } else {
             let validation = validation::compare(&site_log, &self.replay_command(&site_log))?;
+            let ambiguity = site_log.log.reading.ambiguity.iter().map(Ambiguity::anonymous_text);
+            let warnings: Vec<_> = ambiguity.chain(validation.warnings).collect();
             (
-                site_log.fit_scenario(self.keep_names, &validation.warnings),
+                site_log.fit_scenario(self.keep_names, &warnings),
                 validation.report + &self.server_legend(&site_log),
             )
         };
@@ -94,9 +104,30 @@ impl FromLogArguments {
             site_log,
             comparison,
             calls_path: self.write_calls.clone(),
+            mapping_path: self.write_mapping.clone(),
             text,
             is_replay: self.replay,
         }))
+    }
+
+    /// Checks, before anything is written, that the files beside the scenario `file` can be created.
+    fn check_outputs(&self, file: Option<&Path>) -> Result<(), Failure> {
+        let mut taken = Vec::from_iter(file.and_then(|path| std::path::absolute(path).ok()));
+        for path in self.write_calls.iter().chain(&self.write_mapping) {
+            check_new(path)?;
+            let absolute =
+                std::path::absolute(path).map_err(|error| Failure::writing(path, error))?;
+            if taken.contains(&absolute) {
+                let message =
+                    format!("{} is named for two outputs; choose another name", path.display());
+                return Err(Failure::new(super::Exit::Usage, message));
+            }
+            if let Some(folder) = absolute.parent() {
+                folder.metadata().map_err(|error| Failure::writing(path, error))?;
+            }
+            taken.push(absolute);
+        }
+        Ok(())
     }
 
     /// Says which server of the log has which number in the model, if there are several.
@@ -138,7 +169,8 @@ impl FromLogArguments {
             absolute.as_ref().unwrap_or(log).to_string_lossy().into_owned()
         };
         let logs = ("log", Value::from(self.logs.iter().map(path).collect::<Vec<_>>()));
-        let keys = [logs].into_iter().chain(self.reading_options());
+        let mapping = self.mapping.as_ref().map(|file| ("mapping", Value::from(path(file))));
+        let keys = [logs].into_iter().chain(mapping).chain(self.reading_options());
         keys.map(|(name, value)| (name.to_owned(), value)).collect()
     }
 
@@ -150,6 +182,9 @@ impl FromLogArguments {
         let logs = if hides_paths { "LOGS".to_owned() } else { paths.join(" ") };
         let mut command =
             format!("faxsim new {} --replay --from-log {logs}", validation::REPLAY_FILE);
+        if let Some(path) = &self.mapping {
+            let _ = write!(command, " --mapping {}", format::path_argument(path));
+        }
         for (name, value) in self.reading_options() {
             let text = match value {
                 _ if name == "fax-numbers" => "NUMBERS".to_owned(),
@@ -166,9 +201,21 @@ impl FromLogArguments {
 
     fn log_options(&self) -> Result<ReadOptions, Failure> {
         let mut options = ReadOptions::default();
-        options.fax_numbers.clone_from(&self.fax_numbers);
+
         options.year = self.year;
         let usage_error = |reason: String| Failure::new(super::Exit::Usage, reason);
+        if let Some(path) = &self.mapping {
+            options.mapping = Mapping::open(path).map_err(|error| match error {
+                CallLogError::Unreadable(_, reason) => {
+                    usage_error(format!("{}: cannot read the mapping: {reason}", path.display()))
+                }
+                error @ CallLogError::Content { .. } => ScenarioError::from(error).into(),
+            })?;
+        }
+        self.fax_numbers
+            .iter()
+            .try_for_each(|number| options.add_fax_number(number))
+            .map_err(usage_error)?;
         self.columns
             .iter()
             .try_for_each(|column| options.add_column_mapping(column))
@@ -190,8 +237,11 @@ impl FromLogArguments {
 }
 
 impl FittedScenario {
-    /// Writes the interpreted calls, if they are wanted.
-    pub(super) fn write_calls(&self) -> Result<(), Failure> {
+    /// Writes the mapping and the interpreted calls, if they are wanted.
+    pub(super) fn write_side_files(&self) -> Result<(), Failure> {
+        if let Some(path) = &self.mapping_path {
+            write_new(path, &self.site_log.log.reading.mapping.to_string())?;
+        }
         let Some(path) = &self.calls_path else { return Ok(()) };
         // The scenario may have been written under the same name.
         check_new(path)?;
@@ -200,7 +250,8 @@ impl FittedScenario {
 
     /// Formats a summary of the log and a comparison of the scenario with it.
     pub(super) fn format_report(&self) -> String {
-        validation::summarize_log(&self.site_log)
+        reading::describe_inference(&self.site_log.log.reading)
+            + &validation::summarize_log(&self.site_log)
             + &reading::summarize(&self.site_log.log)
             + &self.comparison
     }

@@ -2,11 +2,39 @@
 
 use std::fmt::Write;
 
-use crate::call_logs::{CallLog, FaxRule, Reading};
+use crate::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
 use crate::cli::output::skipped_rows;
+use crate::report::capacity::verdict;
 
 /// The width at which the list of columns is wrapped.
 const LINE_WIDTH: usize = 100;
+
+const INFERRED: &[Origin] = &[Origin::Inferred, Origin::Guessed];
+
+/// Says what rests on inference, and warns if the log can be read in two ways.
+pub(super) fn describe_inference(reading: &Reading) -> String {
+    let mut parts = Vec::new();
+    for (aspect, subject) in
+        [(Aspect::Direction, "the direction of"), (Aspect::Kind, "fax or voice for")]
+    {
+        let calls = reading.mapping.rules.calls(aspect, INFERRED);
+        parts.extend(
+            (calls > 0)
+                .then(|| format!("{subject} {calls} call{}", if calls == 1 { "" } else { "s" })),
+        );
+    }
+    if parts.is_empty() {
+        return String::new();
+    }
+    let mut text = format!(
+        "Inferred, since the records do not state it: {}. --write-mapping FILE shows the rules.\n",
+        parts.join(", and ")
+    );
+    if let Some(ambiguity) = &reading.ambiguity {
+        let _ = writeln!(text, "{}\n", verdict::warning(&ambiguity.to_string()));
+    }
+    text
+}
 
 /// Formats the account of `log`, followed by an empty line.
 pub(super) fn summarize(log: &CallLog) -> String {
@@ -17,6 +45,7 @@ pub(super) fn summarize(log: &CallLog) -> String {
         text += &wrap_list("Columns:", entries);
     }
     text += &describe_rules(reading);
+    text += &describe_files(log);
     let [first, last] = [0, log.calls.len() - 1].map(|index| log.calls[index].start.format_day());
     let period =
         if first == last { format!("on {first}") } else { format!("from {first} to {last}") };
@@ -48,32 +77,44 @@ pub(super) fn summarize(log: &CallLog) -> String {
 
 /// Says how directions were found, and how faxes were told from voice calls.
 fn describe_rules(reading: &Reading) -> String {
-    let Some(fax_rule) = reading.fax_rule else { return String::new() };
-    let counts = reading.directions;
-    let sources = [
-        (counts.stated, "as the record states"),
-        (counts.routed, "from channel, context or type"),
-        (counts.by_numbers, "from your numbers"),
-        (
-            counts.assumed,
-            "assumed to be outgoing; if a column gives it, pass --columns direction=N",
-        ),
-    ];
-    let sources: Vec<_> = sources.into_iter().filter(|(count, _)| *count > 0).collect();
-    let describe = |(count, source): &(u32, &str)| {
-        if sources.len() == 1 { (*source).to_owned() } else { format!("{source} ({count})") }
+    let inferred_kind = if reading.has_voice_calls() {
+        "inferred from the marked calls; to correct that, pass --fax-numbers"
+    } else {
+        "taken to be faxes; if some are voice, pass --fax-numbers"
     };
-    let fax_calls = match fax_rule {
-        FaxRule::All => "all, since the record marks none; if some are voice, pass --fax-numbers",
-        FaxRule::Numbers => "those of --fax-numbers",
-        FaxRule::Type => {
-            "those whose type or application says so; to correct that, pass --fax-numbers"
+    let mut text = String::new();
+    for (aspect, label, inferred) in [
+        (Aspect::Direction, "Direction:", "inferred"),
+        (Aspect::Kind, "Fax or voice:", inferred_kind),
+    ] {
+        let sources = [
+            (&[Origin::User, Origin::Confirmed][..], "by your rules"),
+            (&[Origin::FaxNumbers], "from your fax numbers"),
+            (&[Origin::Vendor, Origin::Record], "as the record states"),
+            (INFERRED, inferred),
+        ];
+        let mut entries = Vec::new();
+        for (origins, source) in sources {
+            let calls = reading.mapping.rules.calls(aspect, origins);
+            entries.extend((calls > 0).then(|| format!("{calls} {source}")));
         }
-        FaxRule::Names => {
-            "those of numbers with `Fax` in their name; to correct that, pass --fax-numbers"
+        if !entries.is_empty() {
+            text += &wrap_list(label, entries.into_iter());
         }
-    };
-    wrap_list("Direction:", sources.iter().map(describe)) + &format!("Fax calls: {fax_calls}\n")
+    }
+    text
+}
+
+/// Says how many servers a log of several files has.
+fn describe_files(log: &CallLog) -> String {
+    let (files, servers) = (log.file_count(), LogServers::new(log).names.len());
+    if files == 1 {
+        return String::new();
+    }
+    let plural = if servers == 1 { "" } else { "s" };
+    format!(
+        "Files: {files}, from {servers} server{plural}; to correct that, edit `[servers]` in the mapping\n"
+    )
 }
 
 /// Joins `entries` with commas after `label`, and breaks lines only between entries.

@@ -50,7 +50,7 @@ const EXEMPT: &[Exemption] = &[
     ),
     (
         "[[traffic]]",
-        "log xferfaxlog columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
+        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
         ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),

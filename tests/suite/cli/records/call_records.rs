@@ -522,7 +522,13 @@ fn exports_of_fax_systems_give_their_known_calls() {
         fs::copy(record_fixture(name), dir.path(name)).unwrap();
         let output =
             dir.faxsim(&format!("new site.toml --write-calls list.csv --from-log {arguments}"));
-        assert!(output.code == 0 && !output.stdout.contains("Warning"), "{name}: {output:?}");
+        // Nothing in that journal says whether its faxes were sent or received.
+        let warnings = usize::from(name == "pages-as-fraction.csv");
+        assert_eq!(
+            (output.code, output.stdout.matches("Warning").count()),
+            (0, warnings),
+            "{name}: {output:?}"
+        );
         let mut reader = csv::Reader::from_path(dir.path("list.csv")).unwrap();
         let rows: Vec<BTreeMap<String, String>> =
             reader.deserialize().map(Result::unwrap).collect();

@@ -316,7 +316,8 @@ fn phone_numbers_stay_out_of_the_model() {
     let model = faxsim(folder.path(), "new --from-log Anna.csv");
     assert!(!model.contains("555") && !model.contains("Anna"), "{model}");
     let summary = faxsim(folder.path(), "new site.toml --from-log Anna.csv");
-    assert!(summary.starts_with("Read FreeSWITCH Master.csv (start, answer, end, "), "{summary}");
+    assert!(summary.starts_with("Inferred, since the records do not state it: "), "{summary}");
+    assert!(summary.contains("\nRead FreeSWITCH Master.csv (start, answer, end, "), "{summary}");
     assert!(summary.contains("): 78 faxes, 10 calls to a busy number\n"), "{summary}");
     assert!(
         summary.contains("no significant difference")

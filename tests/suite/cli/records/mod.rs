@@ -6,3 +6,4 @@ mod call_records;
 mod from_log;
 mod hylafax_logs;
 mod log_replay;
+mod mappings;

@@ -1,0 +1,134 @@
+//! The warning that guesses decide too many calls of a log.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Display, Formatter};
+
+use super::CallLog;
+use super::assembly::leg::Leg;
+use super::input::words::shorten;
+use super::mapping::rule::{Aspect, Meaning, Origin, Rule, Rules};
+use crate::ordering::StableSort as _;
+
+/// There is a warning if guesses concern more than one in this many fax calls.
+const CALLS_PER_GUESS: usize = 20;
+/// A longer rule is not printed, since it is easier to edit in the mapping.
+const MAX_RULE_BYTES: usize = 1_000;
+
+/// The calls of a log that can be read in two ways.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Ambiguity {
+    guessed_calls: usize,
+    total_calls: usize,
+    /// The busiest comes first.
+    routes: Vec<Route>,
+}
+
+/// The calls that one guessed rule has taken.
+#[derive(Clone, Debug, PartialEq)]
+struct Route {
+    rule: Rule,
+    /// The place and the numbers of the first call.
+    example: String,
+}
+
+impl Ambiguity {
+    /// Examines `calls`, which `rules` have classified.
+    pub(super) fn find(log: &CallLog, calls: &[Leg], rules: &Rules) -> Option<Self> {
+        let (mut routes, mut guessed_calls, mut doubtful_faxes) = (BTreeMap::new(), 0, 0);
+        for call in calls {
+            let mut is_guessed = false;
+            for aspect in [Aspect::Kind, Aspect::Direction] {
+                let Some(index) = call.rule_for(aspect) else { continue };
+                let rule = &rules[aspect][index];
+                // The direction of a voice call does not matter for its load.
+                if rule.origin == Origin::Guessed
+                    && (aspect == Aspect::Kind || is_guessed || call.is_fax || call.is_internal())
+                {
+                    is_guessed = true;
+                    routes
+                        .entry((aspect as usize, index))
+                        .or_insert_with(|| Route::new(log, rule, call));
+                }
+            }
+            guessed_calls += usize::from(is_guessed);
+            doubtful_faxes += usize::from(is_guessed || call.is_fax && call.direction.is_none());
+        }
+        let mut routes: Vec<_> = routes.into_values().collect();
+        routes.stable_sort_by_key(|route| u32::MAX - route.rule.calls);
+        let is_significant =
+            guessed_calls > 0 && doubtful_faxes * CALLS_PER_GUESS > log.calls.len();
+        is_significant.then_some(Self { guessed_calls, total_calls: calls.len(), routes })
+    }
+
+    fn headline(&self) -> String {
+        format!(
+            "The records allow two readings of {} of {} calls",
+            self.guessed_calls, self.total_calls
+        )
+    }
+
+    /// Returns the warning on one line, without numbers or names from the log, as a scenario has it.
+    pub(crate) fn anonymous_text(&self) -> String {
+        let routes: Vec<_> = self.routes.iter().map(Route::summary).collect();
+        format!(
+            "{} ({}), so the traffic may be wrong. `faxsim new --from-log` shows examples, and the rules that settle it.",
+            self.headline(),
+            routes.join("; ")
+        )
+    }
+}
+
+impl Route {
+    fn new(log: &CallLog, rule: &Rule, call: &Leg) -> Self {
+        let mut parts = vec![format!("{}:{}", log.files[call.file as usize], call.line)];
+        for (preposition, number) in ["from", "to"].into_iter().zip(call.parties()) {
+            let number = shorten(log.resolve(number));
+            parts.extend((!number.is_empty()).then(|| format!("{preposition} {number}")));
+        }
+        Self { rule: rule.clone(), example: parts.join(" ") }
+    }
+
+    fn summary(&self) -> String {
+        let subjects: Vec<_> = self
+            .rule
+            .conditions
+            .iter()
+            .map(|condition| format!("`{}`", condition.subject.name()))
+            .collect();
+        let basis = if subjects.is_empty() { "default".to_owned() } else { subjects.join(" and ") };
+        format!("{} read as {} by {basis}", self.rule.calls, self.rule.meaning.name())
+    }
+
+    /// Returns the rule for the other reading, unless that would leave no faxes.
+    fn answer(&self) -> Rule {
+        let is_remainder = self.rule.meaning == Meaning::Fax && self.rule.conditions.is_empty();
+        let meaning = if is_remainder { Meaning::Fax } else { self.rule.meaning.opposite() };
+        Rule { meaning, origin: Origin::Confirmed, ..self.rule.clone() }
+    }
+}
+
+impl Display for Ambiguity {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}:", self.headline())?;
+        for route in &self.routes {
+            let answer = route.answer();
+            write!(
+                f,
+                "  {}, such as {}. If they are {}, ",
+                route.summary(),
+                route.example,
+                answer.meaning.name()
+            )?;
+            if answer.to_string().len() <= MAX_RULE_BYTES {
+                writeln!(f, "add:\n    {answer},")?;
+            } else {
+                writeln!(f, "say so in their rule, and change its `guessed` to `confirmed`.")?;
+            }
+        }
+        write!(
+            f,
+            "  Save the mapping with `faxsim new --from-log LOG --write-mapping FILE`, add to its `rules`, and pass --mapping FILE.\n  \
+                   If a reading is right, add its rule with that reading as `is`. If the log has your own numbers, --fax-numbers works too."
+        )
+    }
+}

@@ -1,0 +1,198 @@
+//! Finds the layout of each file of a log. Files with the same columns form one table, and are
+//! examined together.
+
+use std::collections::BTreeSet;
+
+use super::layout::{Detector, TableLayout};
+use super::{binding, guess};
+use crate::call_logs::assembly::table::TableFile;
+use crate::call_logs::input::date_order::{DateOrder, DateRules, DayCount};
+use crate::call_logs::input::dates::Timestamp;
+use crate::call_logs::input::rows::Row;
+use crate::call_logs::input::words::shorten;
+use crate::call_logs::mapping::field::CallField;
+use crate::call_logs::mapping::{Mapping, TableMapping};
+use crate::call_logs::{CallLog, CallLogError, ReadOptions};
+use crate::ordering::{CollectByInsertion as _, StableSort as _};
+
+/// Returns the layout of each of `files`, and notes in `log` what was assumed.
+pub(crate) fn find_layouts(
+    log: &mut CallLog,
+    files: &[TableFile],
+    mapping: &Mapping,
+    options: &ReadOptions,
+) -> Result<Vec<TableLayout>, CallLogError> {
+    let contents: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
+    let texts: Vec<&str> = contents.iter().map(AsRef::as_ref).collect();
+    let (mut layouts, mut tables) = (Vec::<TableLayout>::new(), Vec::new());
+    for (position, file) in files.iter().enumerate() {
+        let name = &log.files[file.index as usize];
+        let mut layout = if mapping.is_complete {
+            binding::bind(name, texts[position], file.text.is_json(), &mapping.tables)?
+        } else if let Some(same) = tables
+            .iter()
+            .find_map(|(_, first): &(_, usize)| layouts[*first].moved_to(texts[position]))
+        {
+            same
+        } else {
+            let given = &mapping.tables[0];
+            let mut layout = Detector::new(&texts[position..], given).detect(name)?;
+            layout.legs = given.legs.unwrap_or(layout.legs);
+            layout.columns.stable_sort_by_key(|column| column.field);
+            let key = (layout.format.mapping, layout.column_specs());
+            layout.table = tables.iter().position(|table| table.0 == key).unwrap_or(tables.len());
+            if layout.table == tables.len() {
+                tables.push((key, position));
+                log.reading_mut().warnings.extend(rival_duration(&layout, given));
+            }
+            layout
+        };
+        for column in layout.columns.iter_mut().filter(|column| column.field.is_timestamp()) {
+            column.counts_from_1904 = file.text.counts_from_1904();
+        }
+        layouts.push(layout);
+    }
+    let indices: BTreeSet<_> = layouts.iter().map(|layout| layout.table).collect_by_insertion();
+    for index in indices {
+        let given = &mapping.tables[if mapping.is_complete { index } else { 0 }];
+        let mut times = StartTimes::default();
+        for ((file, text), layout) in
+            files.iter().zip(&texts).zip(&layouts).filter(|entry| entry.1.table == index)
+        {
+            times.scan(file, text, layout);
+        }
+        let date_rules = times.date_rules(log, given, options)?;
+        for layout in layouts.iter_mut().filter(|layout| layout.table == index) {
+            layout.date_rules = date_rules;
+            layout.has_seconds = given.has_seconds.unwrap_or(times.has_seconds);
+            layout.needs_date_order = times.days.iter().any(|(day, _)| day.has_ambiguous_format);
+        }
+        if mapping.is_complete {
+            log.reading_mut().warnings.extend(binding::missing_fields(given, &layouts));
+        }
+    }
+    Ok(layouts)
+}
+
+/// Returns a note if an unused column has as good a claim to be the duration as the detected one.
+fn rival_duration(layout: &TableLayout, given: &TableMapping) -> Option<String> {
+    if !layout.format.is_unknown() || given.columns.iter().any(|spec| spec.field.is_duration()) {
+        return None;
+    }
+    for used in layout
+        .columns
+        .iter()
+        .filter(|column| matches!(column.field, CallField::Duration | CallField::TalkTime))
+    {
+        for (index, heading) in layout.header.iter().enumerate() {
+            let is_used = layout
+                .columns
+                .iter()
+                .any(|column| column.index == index || column.time_index == Some(index));
+            if !is_used && guess::names_call_length(heading, used.field) {
+                return Some(format!(
+                    "the length of a call is read from `{}`; if `{}` has it, set `columns` to {}={}",
+                    shorten(&layout.header[used.index]),
+                    shorten(heading),
+                    used.field.name(),
+                    index + 1
+                ));
+            }
+        }
+    }
+    None
+}
+
+/// Replaces the tables of `mapping` with those that were detected.
+pub(crate) fn record_layouts(layouts: &[TableLayout], mapping: &mut Mapping) {
+    if mapping.is_complete {
+        return;
+    }
+    mapping.tables.clear();
+    for layout in layouts {
+        if layout.table == mapping.tables.len() {
+            mapping.tables.push(TableMapping {
+                system: (!layout.format.is_unknown()).then_some(layout.format.name),
+                legs: Some(layout.legs),
+                date_order: layout.needs_date_order.then_some(layout.date_rules.order),
+                has_seconds: Some(layout.has_seconds),
+                columns: layout.column_specs(),
+            });
+        }
+    }
+}
+
+/// The start times of all rows of a table.
+#[derive(Default)]
+struct StartTimes {
+    days: Vec<DayCount>,
+    /// For each of `days`, its first cell with its file, line and column.
+    first_cells: Vec<(String, (u32, u32, u32))>,
+    has_seconds: bool,
+}
+
+impl StartTimes {
+    fn scan(&mut self, file: &TableFile, text: &str, layout: &TableLayout) {
+        let column = layout.start_column();
+        let (mut reader, mut row) = (layout.rows(text), Row::default());
+        while reader.read(&mut row) {
+            let cell = column.text(|index| row.cell(index));
+            let Some(timestamp) = Timestamp::parse(&cell) else { continue };
+            self.has_seconds |= !timestamp.is_whole_minute();
+            let Timestamp::Text(parsed) = timestamp else { continue };
+            match self.days.last_mut() {
+                Some((day, rows)) if day.is_same_day(parsed) => *rows += 1,
+                _ => {
+                    self.days.push((parsed, 1));
+                    self.first_cells.push((shorten(&cell), file.place(layout, &row, column.index)));
+                }
+            }
+        }
+    }
+
+    fn date_rules(
+        &self,
+        log: &mut CallLog,
+        given: &TableMapping,
+        options: &ReadOptions,
+    ) -> Result<DateRules, CallLogError> {
+        let order = given.date_order.map_or_else(|| DateOrder::infer(&self.days), Ok).map_err(
+            |orders| {
+                let (index, doubt) = describe_ambiguity(&self.days, orders);
+                let (text, (file, line, column)) = &self.first_cells[index];
+                log.error_at(*file, *line, *column, &format!("`{text}` {doubt}"))
+            },
+        )?;
+        let rules = DateRules::new(&self.days, order, options.year);
+        let yearless =
+            self.days.iter().filter(|(day, _)| !day.has_year() && options.year.is_none());
+        if let Some(day) = yearless.filter_map(|(day, _)| day.resolve_by(rules)).min() {
+            let (_, (file, ..)) = self.first_cells[0];
+            let note = format!(
+                "the dates in {} have no year, so the first is taken to be {}, which leaves the fewest \
+                 calls on weekends; set `year` if that is wrong",
+                log.files[file as usize],
+                day.format("%A %Y-%m-%d")
+            );
+            log.reading_mut().warnings.push(note);
+        }
+        Ok(rules)
+    }
+}
+
+/// Returns the index of the first of `days` that `orders` read differently, and what to say of it.
+fn describe_ambiguity(days: &[DayCount], orders: [DateOrder; 2]) -> (usize, String) {
+    let readings = |index: usize| {
+        let read = |order| days[index].0.resolve_by(DateRules::in_order(order));
+        let pattern = if days[index].0.has_year() { "%Y-%m-%d" } else { "%-d %B" };
+        orders.map(|order| read(order).map_or(String::new(), |date| date.format(pattern)))
+    };
+    let index =
+        (0..days.len()).find(|index| readings(*index)[0] != readings(*index)[1]).unwrap_or(0);
+    let ([first, second], [one, other]) = (readings(index), orders.map(DateOrder::name));
+    let message = format!(
+        "could be {first} or {second}, and no other date settles the order; set `date-order` to \
+         `{one}` or `{other}`"
+    );
+    (index, message)
+}
