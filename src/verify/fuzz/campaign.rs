@@ -18,7 +18,7 @@ use crate::verify::own_marks::OwnMarks;
 pub use crate::compat::verify_fuzz_campaign::*;
 
 /// A passing run is repeated to check determinism if its seed is a multiple of this. Failing runs
-/// are always repeated.
+/// are always repeated, and so are a custom protocol's first runs, however short the campaign.
 const REPEAT_INTERVAL: u64 = 8;
 
 /// The size of a batch, in runs per thread. `should_continue` is called before each batch.
@@ -102,7 +102,10 @@ pub(crate) fn run_marked(
             count = count.min(results.runs + 1);
         }
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
-        let batch = in_order::map(&seeds, threads, |&seed| run_and_verify(network, seed));
+        let batch = in_order::map(&seeds, threads, |&own_seed| {
+            let is_early = own_seed - seed < REPEAT_INTERVAL;
+            run_and_verify(network, own_seed, is_early && network.scenario.policy().is_custom())
+        });
         for (seed, run_result) in seeds.into_iter().zip(batch) {
             let (trial, repeated) = run_result?;
             results.runs += 1;
@@ -122,10 +125,15 @@ pub(crate) fn run_marked(
 }
 
 /// Runs the plan for `seed`. Also returns whether the run was repeated to check determinism.
-fn run_and_verify(network: &BaseNetwork, seed: u64) -> Result<(MarkedTrial, bool), ScenarioError> {
+fn run_and_verify(
+    network: &BaseNetwork,
+    seed: u64,
+    must_repeat: bool,
+) -> Result<(MarkedTrial, bool), ScenarioError> {
     let mut trial = trial::run_marked(&network.apply_plan(&generator::plan(network, seed))?);
     let trial_result = &mut trial.result;
-    let should_repeat = trial_result.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
+    let should_repeat =
+        must_repeat || trial_result.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);
     if should_repeat {
         let rerun = run_seed(network, seed)?.trial;
         if (rerun.events, rerun.digest) != (trial_result.events, trial_result.digest) {

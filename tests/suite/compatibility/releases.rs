@@ -393,7 +393,7 @@ fn python_node_of_980094f6_matches_its_golden_record_and_counterexample() {
     let files = ReleaseFiles::new("980094f6");
     let node = "--node ring=python3\u{a0}node.py";
     let passed = files.faxsim(&format!("test ring.toml {node}"), 0);
-    assert!(passed.contains("1 passed"), "{passed}");
+    assert!(passed.contains("ok    ring.toml: golden") && passed.contains("2 passed"), "{passed}");
     let replayed = files.faxsim(&format!("replay ring.log {node}"), 1);
     assert!(replayed.contains("none skipped"), "{replayed}");
 }

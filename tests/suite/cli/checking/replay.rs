@@ -140,7 +140,7 @@ fn impossible_actions_are_skipped_and_reported() {
 edited.log:14: skipped `call job 1`: not possible here
 edited.log:20: skipped `lose s0 > t0 m (result: busy) of job 1 round 0`: not possible here; the closest possible action is \
          `lose s0 > t0 m (result: sent) of job 1 round 0`
-error: no invariant is violated, but part of the log was skipped; correct those lines
+error: no invariant is violated, but part of the log was skipped; correct those lines, or search again with `faxsim test` on this log
 ";
     assert_eq!(stderr, expected);
     let expected = "7 actions replayed, 2 skipped:
