@@ -154,7 +154,7 @@ fn print_usage_error(error: &clap::Error) {
 
 /// Returns the definition of all commands and their options.
 fn definition() -> clap::Command {
-    nodes::with_options(policy_option::with_option(Cli::command()))
+    nodes::with_options(policy_option::with_option(spelling::with_synonyms(Cli::command())))
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {

@@ -13,6 +13,7 @@ use crate::ordering::CollectByInsertion as _;
 use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
+use crate::record::synonyms::WordKind;
 use crate::record::window::{WindowedMetric, has_window};
 use crate::scenario::{
     self, Axis, Combine, Constraint, Overrides, Part, Scenario, ScenarioError, hint, unquote,
@@ -408,10 +409,9 @@ pub fn variations(
     {
         return Err("`seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)".to_owned());
     }
-    if varied_paths.any(|path| path == "rules") {
-        return Err(
-            "`rules` cannot be varied; compare policies with `faxsim compare --policy`".to_owned()
-        );
+    if varied_paths.any(|path| WordKind::Key.older(path) == "rules") {
+        return Err("the policy cannot be varied; compare policies with `faxsim compare --policy`"
+            .to_owned());
     }
     let count = match combine {
         Combine::Cartesian => axes

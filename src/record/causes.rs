@@ -120,7 +120,7 @@ failure_reasons! {
     /// No line was idle, and the queue was full.
     NoLine "queue_full" "no line was idle, and the queue was full (`waiting-room`)",
     /// The fax is larger than a disk on its route.
-    TooLarge "too_large" "too large for the disk (`storage`)",
+    TooLarge "too_large" "too large for the disk (`disk`)",
     /// The fax was lost in a storage failure.
     StorageFailed "disk_failed" "a disk failed",
     /// No server can tell whether the fax was delivered.
@@ -134,7 +134,7 @@ failure_reasons! {
     /// The caller's last call was dropped.
     CallerBroken "caller_dropped" "the caller's last call was dropped (`redials`)",
     /// The server dropped the caller's last call because it could not store the fax.
-    CallerNotStored "caller_not_stored" "the server could not store the pages (`storage`)",
+    CallerNotStored "caller_not_stored" "the server could not store the pages (`disk`)",
     /// An outage used up the permitted call attempts.
     Outage "retries_exhausted" "the retries ran out (`dials`)",
     /// The trunk had no idle channel at the last permitted call attempt.

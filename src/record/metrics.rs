@@ -12,6 +12,7 @@ use std::ops::Deref;
 
 use super::events::Direction;
 use super::service::ServiceRecord;
+use super::synonyms::{self, WordKind};
 use super::{
     BridgeRecord, ExtendedMetrics, LanRecord, Record, Results, ServerRecord, ServiceLevel,
     TrafficRecord, TrunkRecord,
@@ -169,9 +170,7 @@ pub fn better(name: &str) -> Option<Better> {
 pub(crate) fn name_for_term(term: &str) -> Option<String> {
     let (prefix, word) = term.split_at(term.rfind('.').map_or(0, |dot| dot + 1));
     let name = match word {
-        "rejected" => "refused",
-        "failed" => "abandoned",
-        "duplicate" | "duplicates" | "duplicated" => "doubled",
+        "duplicate" | "duplicated" => "duplicates",
         "missed" => "undelivered",
         _ => return None,
     };
@@ -289,12 +288,18 @@ pub fn span(name: &str) -> Option<Span> {
 }
 
 /// Returns a metric's name as [`Results::values`] reports it, with the duration in its shortest
-/// form: `within(60 min)` becomes `within(1 h)`.
+/// form: `within(60 min)` becomes `within(1 h)`. A synonym such as `rejected` becomes `refused`.
 pub fn canonical_name(name: &str) -> String {
     match (split_argument(name), span(name)) {
         (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
-        _ => name.to_owned(),
+        _ => older_name(name),
     }
+}
+
+/// Returns the name of the metric of which `name` is a synonym, or else `name` itself.
+pub(crate) fn older_name(name: &str) -> String {
+    let older = synonyms::respell_metric(name, WordKind::older);
+    if older != name && MetricSpec::find(&older).is_some() { older } else { name.to_owned() }
 }
 
 /// The delivery time limits that every run reports. A scenario can name further limits.

@@ -27,6 +27,7 @@ pub(crate) mod service;
 pub mod sizing;
 pub(crate) mod spans;
 pub mod study;
+pub(crate) mod synonyms;
 pub mod time_series;
 pub(crate) mod timeline;
 pub mod verdict;

@@ -23,6 +23,7 @@ use super::syntax::parsers::{
 };
 use super::syntax::reader::ScenarioReader;
 use super::syntax::section::{Section, section};
+use super::syntax::spelling;
 use super::syntax::tree::{self, Node, Table, Value};
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::record::revision::REVISION;
@@ -229,6 +230,7 @@ impl ActionLog {
         let lines = lines.collect();
         let mut header = tree::parse(&source_for(&text[..header_end]))?;
         let source = source_for(text);
+        spelling::use_older_keys(&mut header, &super::DESCRIPTION, &source)?;
         let revision = take_revision(&mut header, &source)?;
         Ok(Self { source, header, revision, lines })
     }

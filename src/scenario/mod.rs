@@ -95,7 +95,7 @@ use syntax::parsers::ValueParser;
 use syntax::reader::ScenarioReader;
 use syntax::section::{Section, SectionDescription};
 use syntax::tree::Table;
-use syntax::{explain, file, groups, names, overrides, parsers, tree};
+use syntax::{explain, file, groups, names, overrides, parsers, spelling, tree};
 
 #[doc(hidden)]
 #[deprecated]
@@ -236,6 +236,7 @@ pub fn parse(
         let message = "the scenario is empty; `faxsim new` creates a starter scenario";
         return Err(ScenarioError::new(format!("{name}:1:1"), message));
     }
+    spelling::use_older_keys(&mut root, &DESCRIPTION, &source)?;
     policy_names::rename_patent_settings_to_seed(&mut root, &source)?;
     names::assign_default_names(&mut root);
     queues::add_default_queue(&mut root);

@@ -12,7 +12,7 @@ use crate::report::lists;
 use crate::scenario::{self, ScenarioKey};
 
 const EXAMPLES: &str = "  faxsim keys
-  faxsim keys storage
+  faxsim keys disk
   faxsim keys MTBF
   faxsim keys servers. lines";
 
@@ -31,9 +31,13 @@ impl Keys {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let qualified_name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
-        let keys = self.search.filter(scenario::keys(), qualified_name, |key| key.about.clone())?;
+        let both_names = |key: &ScenarioKey| {
+            format!("{} {}", qualified_name(&key.in_preferred_words()), qualified_name(key))
+        };
+        let keys = self.search.filter(scenario::keys(), both_names, |key| key.about.clone())?;
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
+                let key = key.in_preferred_words();
                 let meaning = format!("{} Value: {}.", key.about, key.value);
                 [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
             };

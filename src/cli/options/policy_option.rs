@@ -43,7 +43,7 @@ pub(in crate::cli) fn run(mut command: Command, matches: &ArgMatches) -> Result<
         return command.run();
     };
     if set.iter().any(|option| path_of(option) == "rules") {
-        return Err(usage("--policy and --set rules=... both choose the policy; remove one"));
+        return Err(usage("--policy and --set policy=... both choose the policy; remove one"));
     }
     if policy.contains(',') {
         return Err(usage("--policy takes one policy here; `faxsim compare` compares several"));

@@ -26,7 +26,8 @@ impl SearchTerms {
             .words
             .iter()
             .map(|word| {
-                word.to_lowercase().replace("inbound", "incoming").replace("outbound", "outgoing")
+                let word = word.to_lowercase().replace("router", "bridge");
+                word.replace("inbound", "incoming").replace("outbound", "outgoing")
             })
             .collect();
         let mut name_segments = Vec::new();

@@ -1,19 +1,36 @@
 //! Decides how output names the patent's policy, which has two names: `patent` and `seed`
 //! (unrelated to the random seed). Output uses `seed` if the user wrote that, and otherwise
-//! `patent`. The command line takes precedence over scenario files.
+//! `patent`. The command line takes precedence over scenario files. Also resolves the synonyms in
+//! options.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use clap::ArgMatches;
+use clap::builder::{StringValueParser, TypedValueParser as _};
+use clap::{Arg, ArgMatches, Command};
 use toml::Table;
 
+use crate::record::synonyms::{self, WordKind};
 use crate::report::format::set_use_patent_name;
 use crate::scenario::syntax::equivalence::{POLICY_KEYS, for_each_policy};
 use crate::study_store::manifest::StudyManifest;
 
 /// Whether the command line mentions the patent's policy, and so fixes the spelling.
 static IS_SET_BY_OPTIONS: AtomicBool = AtomicBool::new(false);
+
+/// Makes `--set` and `--part` pass the older words on to their commands.
+pub(in crate::cli) fn with_synonyms(program: Command) -> Command {
+    program.mut_subcommands(|command| command.mut_args(with_older_words))
+}
+
+fn with_older_words(option: Arg) -> Arg {
+    let respell = match option.get_long() {
+        Some("set") => synonyms::older_option,
+        Some("part") => synonyms::older_part,
+        _ => return option,
+    };
+    option.value_parser(StringValueParser::new().map(move |value| respell(&value)))
+}
 
 /// Adopts the spelling used in a command's options.
 pub(in crate::cli) fn adopt_from_options(options: &ArgMatches) {
@@ -24,7 +41,8 @@ pub(in crate::cli) fn adopt_from_options(options: &ArgMatches) {
         raw.into_iter().flatten().filter_map(|value| value.to_str())
     };
     let overrides = values_of_option("set").filter_map(|option| option.split_once('='));
-    let policy_overrides = overrides.filter(|(path, _)| path.trim() == "rules");
+    let policy_overrides =
+        overrides.filter(|(path, _)| WordKind::Key.older(path.trim()) == "rules");
     let override_policies = policy_overrides.map(|(_, name)| name.trim().trim_matches(['"', '\'']));
     let uses_patent_spelling = uses_patent_spelling(
         POLICY_KEYS.into_iter().flat_map(values_of_option).chain(override_policies),

@@ -298,7 +298,7 @@ Bottleneck::QueueCutOff(part) => format!(
         Bottleneck::Channels(None) => {
             "the channels of the working trunks are the bottleneck".to_owned()
         }
-        Bottleneck::Disk(server) => format!("the disk of {server} is too small (`storage`)"),
+        Bottleneck::Disk(server) => format!("the disk of {server} is too small (`disk`)"),
         Bottleneck::SecondCopy => {
             "faxes wait for a server that can keep their second copy (`copies`); add one, or set `accept-one-copy = true`".to_owned()
         }

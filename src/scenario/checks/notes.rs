@@ -12,8 +12,8 @@ use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Value;
 
-const DEFAULT_POLICY: &str = "`rules` is not set, so the policy is `patent`, under which servers \
-    share load; for standalone servers, set `rules = \"conventional\"`";
+const DEFAULT_POLICY: &str = "`policy` is not set, so it is `patent`, under which servers \
+    share load; for standalone servers, set `policy = \"conventional\"`";
 
 /// The notes about one scenario.
 #[derive(Clone, Debug, Default)]

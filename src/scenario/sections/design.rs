@@ -1,6 +1,7 @@
 //! The table `[design]`: the changes that a site can make, and their prices. No run depends on it.
 
 use super::policy_names::PolicyNameParser;
+use crate::record::synonyms::WordKind;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::hints::hint;
@@ -127,6 +128,19 @@ fn overlap(kept: &[String], changed: &[String]) -> bool {
 /// Returns the paths from the root that `path` stands for, or none if it names nothing. A group
 /// stands for each of its members.
 fn full_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
+    // Only the first and the last word can be synonyms, and the name of a part wins over them.
+    let mut words: Vec<_> = path.split('.').collect();
+    let mut paths = literal_paths(root, path);
+    for index in [words.len() - 1, 0] {
+        if paths.is_empty() {
+            words[index] = WordKind::Key.older(words[index]);
+            paths = literal_paths(root, &words.join("."));
+        }
+    }
+    paths
+}
+
+fn literal_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
     let segments: Vec<_> = path.split('.').collect();
     let mut paths = Vec::new();
     for (kind, description) in part_sections() {

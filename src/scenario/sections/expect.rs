@@ -10,6 +10,7 @@ use super::policy_names::PolicyNameParser;
 use super::protocol_checks::ProtocolChecks;
 use super::sequence::MessageParser;
 use crate::record::metrics;
+use crate::record::synonyms::{self, WordKind};
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::kind::EntityKind;
@@ -103,7 +104,7 @@ fn check_expectation(
     if rules.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
         return error_at(
             "set",
-            "`rules` already sets the policy of this expectation; remove it from `set`",
+            "`policy` already sets the policy of this expectation; remove it from `set`",
         );
     }
     let keys_requiring_approx = [
@@ -311,6 +312,12 @@ fn metric_names(reader: &ScenarioReader) -> Vec<String> {
             None => names.push(name.replace("SPAN", "5 min")),
         }
     }
+    for index in 0..names.len() {
+        let synonym = synonyms::respell_metric(&names[index], WordKind::preferred);
+        if synonym != names[index] {
+            names.push(synonym);
+        }
+    }
     names
 }
 
@@ -330,7 +337,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
         return Err(error(text, message.to_owned()));
     };
     let unit = metric_unit(metric, reader).map_err(|message| error(metric, message))?;
-    if unit == "1" && limit.ends_with('%') && metrics::is_count(metric) {
+    if unit == "1" && limit.ends_with('%') && metrics::is_count(&metrics::older_name(metric)) {
         return Err(error(limit, percentage_limit_message(metric, limit, reader)));
     }
     let value = parse_limit(unit, limit).map_err(|message| error(limit, message))?;
@@ -353,7 +360,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
 /// suggests a related metric that is a percentage.
 fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) -> String {
     let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
-    let suggestion = match (prefix, suffix) {
+    let suggestion = match (prefix, WordKind::Metric.older(suffix)) {
         ("", "late") => {
             // `late` counts the faxes whose outcome is still unknown after `late-after`, which
             // defaults to 30 minutes.
@@ -392,7 +399,7 @@ pub(super) fn metric_unit(
             parse_quantity::<Span>(span.trim())?;
             format!("{prefix}(SPAN)")
         }
-        None => metric_name.to_owned(),
+        None => metrics::older_name(metric_name),
     };
     let (prefix, rest) = pattern.split_once('.').unwrap_or((&pattern, ""));
     let entity_pattern = reader.names.find(prefix).and_then(|(kind, _)| {
@@ -637,7 +644,7 @@ mod tests {
         let policy_set_twice =
             "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
         let error = parse_expectations(policy_set_twice).unwrap_err();
-        assert!(error.starts_with("a.toml:8:7: `rules` already sets the policy"), "{error}");
+        assert!(error.starts_with("a.toml:8:7: `policy` already sets the policy"), "{error}");
     }
 
     #[test]

@@ -139,7 +139,7 @@ fn check_domain(
     };
     for (index, (part, node)) in domain.parts.iter().zip(nodes).enumerate() {
         let message = if matches!(part, Part::Line(_) | Part::Hook(_)) {
-            "single lines cannot be in a failure domain; list the server's `.unit`, which has all \
+            "single lines cannot be in a failure domain; list the server's `.modem`, which has all \
              its lines"
         } else if domain.parts[..index].contains(part) {
             "this part is listed twice; list each part only once"

@@ -9,6 +9,7 @@ pub use crate::ids::Part;
 use crate::ids::ServerId;
 use crate::ordering::CollectByInsertion as _;
 use crate::record::findings::Component;
+use crate::record::synonyms::WordKind;
 use crate::scenario::Scenario;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -30,9 +31,9 @@ section! {
         /// Its name. Default: fault1, fault2 and so on.
         name: String = text(), filled;
         /// The component that fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
-        /// `server14.unit` (fax modem), `.line`, `.storage` (disk) or `.imaging` (rendering). With
+        /// `server14.modem`, `.line`, `.disk` or `.imaging` (rendering). With
         /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
-        /// `.storage` fail only under a policy that has one. A failure domain fails all its parts.
+        /// `.disk` fail only under a policy that has one. A failure domain fails all its parts.
         part: Part = FaultTargetParser, required;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
@@ -203,14 +204,16 @@ impl ValueParser for ComponentParser {
     type Output = Part;
 
     fn schema(&self) -> Json {
-        let names: Vec<_> = SERVER_PARTS.iter().map(|(name, _)| *name).collect();
+        let mut names =
+            SERVER_PARTS.map(|(name, _)| [WordKind::Part.preferred(name), name]).concat();
+        names.dedup();
         let pattern = format!(r"^[A-Za-z][A-Za-z0-9_-]*(\.({}))?$", names.join("|"));
         json!({ "type": "string", "pattern": pattern })
     }
 
     fn expected(&self) -> String {
         "a server, LAN, bridge, trunk or remote fax machine, or a component such as \
-         \"server14.unit\""
+         \"server14.modem\""
             .to_owned()
     }
 
@@ -278,16 +281,17 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
         });
     };
     let (kind, index) = reader.names.resolve(server, &[EntityKind::Server, EntityKind::Queue])?;
+    let older_word = WordKind::Part.older(part);
     if kind == EntityKind::Queue {
-        return match part {
+        return match older_word {
             "storage" => Ok(Part::Storage(reader.queue_id())),
-            _ => Err(format!("a queue has no component `{part}`; its only component is `storage`")),
+            _ => Err(format!("a queue has no component `{part}`; its only component is `disk`")),
         };
     }
-    if let Some((_, constructor)) = SERVER_PARTS.iter().find(|(name, _)| *name == part) {
+    if let Some((_, constructor)) = SERVER_PARTS.iter().find(|(name, _)| *name == older_word) {
         return Ok(constructor(index.into()));
     }
-    let names = SERVER_PARTS.map(|(name, _)| name);
+    let names = SERVER_PARTS.map(|(name, _)| WordKind::Part.preferred(name));
     let fallback = || format!("the components of a server are {}", quoted_list(&names));
     Err(format!("a server has no component `{part}`; {}", hint(part, &names, fallback)))
 }

@@ -147,8 +147,8 @@ fn check_assumed_parts(
     let mut distinct = Vec::new();
     for (part, node) in keys.assume_redundant.into_iter().zip(nodes) {
         if matches!(part, Part::Line(_) | Part::Hook(_) | Part::Imaging(_) | Part::Facsimile(_)) {
-            let message = "`faxsim failover` does not fail this part; name a server, its `.storage` or \
-                `.unit`, a LAN, a bridge, a trunk or a queue";
+            let message = "`faxsim failover` does not fail this part; name a server, its `.disk` or \
+                `.modem`, a LAN, a bridge, a trunk or a queue";
             return Err(reader.error_at(&node.location, message));
         }
         if !distinct.contains(&part) {

@@ -334,10 +334,8 @@ fn check_server(
     if server.low_water <= server.storage {
         return Ok(server);
     }
-    let message = format!(
-        "`low-water` ({}) must not exceed `storage` ({})",
-        server.low_water, server.storage
-    );
+    let message =
+        format!("`low-water` ({}) must not exceed `disk` ({})", server.low_water, server.storage);
     Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
 }
 

@@ -6,7 +6,7 @@ use toml::{Table, Value};
 use crate::scenario::sections::policy_names::canonical_policy_name;
 
 /// The scenario keys and command-line options whose values are policy names.
-pub(crate) const POLICY_KEYS: [&str; 2] = ["rules", "baseline"];
+pub(crate) const POLICY_KEYS: [&str; 3] = ["policy", "rules", "baseline"];
 
 /// Returns whether two scenario files differ only in comments, layout, title and the name of the
 /// patent's policy, which may be written `seed` or `patent`. The order of tables matters, because

@@ -2,6 +2,7 @@
 //! section descriptions.
 
 use super::section::{KeyContent, Presence, Section as _, SectionDescription};
+use crate::record::synonyms::WordKind;
 use crate::scenario::sections::root::RootTable;
 
 /// A key of a scenario file, as the reference documents it.
@@ -25,6 +26,17 @@ pub struct ScenarioKey {
 }
 
 impl ScenarioKey {
+    /// Returns the key with the preferred words for its table and its name.
+    #[must_use]
+    pub fn in_preferred_words(&self) -> Self {
+        let section = self.table.trim_matches(['[', ']']).split('.').next().unwrap_or_default();
+        Self {
+            table: self.table.replacen(section, WordKind::Key.preferred(section), 1),
+            name: WordKind::Key.preferred(&self.name).to_owned(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the text for the "default" column: the word `required` for a required key, and
     /// otherwise the default as TOML, or an empty string if there is no fixed default.
     pub(crate) fn default_label(&self) -> &'static str {

@@ -2,7 +2,7 @@
 //!
 //! - `file` reads text in the common encodings, and `tree` holds it as TOML values with their
 //!   source locations. `overrides` applies the command line to the tree, and `groups` expands each
-//!   table with a `count` into its members.
+//!   table with a `count` into its members. `spelling` resolves the synonyms of keys.
 //! - `section` declares a table's keys. `parsers` reads single values, with the context in `reader`
 //!   and `names`. `error`, `hints` and `shorten` describe mistakes.
 //! - `writer` writes a commented file, and `source_edits` changes values in an existing one.
@@ -26,5 +26,6 @@ pub(super) mod reader;
 pub(super) mod section;
 pub(super) mod shorten;
 pub(super) mod source_edits;
+pub(super) mod spelling;
 pub(super) mod tree;
 pub(super) mod writer;

@@ -13,6 +13,7 @@ use super::tree::{Node, Table, Value};
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::page::charts;
 use crate::record::metrics;
+use crate::record::synonyms::WordKind;
 use crate::scenario::sections::strategy_names::is_builtin_strategy;
 
 /// The regular expression for valid names.
@@ -216,7 +217,10 @@ impl NameTable {
             None => {
                 let known = self.of_kinds(kinds);
                 let fallback = || match known.len() {
-                    0 => format!("add a table [{}.NAME] for it", kinds[0].key()),
+                    0 => format!(
+                        "add a table [{}.NAME] for it",
+                        WordKind::Key.preferred(kinds[0].key())
+                    ),
                     _ => format!("the scenario has {}", quoted_list(&known)),
                 };
                 Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, fallback)))

@@ -8,7 +8,9 @@ use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::names::declared_names;
 use super::section::{KeyContent, KeyDescription, SectionDescription};
+use super::spelling::use_older_keys;
 use super::tree::{Node, Table, Value};
+use crate::record::synonyms::WordKind;
 use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::sections::root::UNRESERVED_KEYS;
 
@@ -34,6 +36,8 @@ pub(in crate::scenario) fn apply(
         let location = SourceLocation::SetOption(index);
         apply_set_option(root, description, option, &location)
             .map_err(|message| source.error_at(&location, message))?;
+        // The value may be a table with keys of its own.
+        use_older_keys(root, description, source)?;
     }
     if let Some(seed) = overrides.seed {
         root.set(
@@ -68,6 +72,8 @@ fn apply_set_option(
     if description.key(first).is_some() && !may_name_part {
         return set_in_section(root, description, &path, value);
     }
+    let is_synonym =
+        description.key(first).is_none() && description.key_in_any_spelling(first).is_some();
     // The path may start with the name of an entity. Find its section, such as `servers`.
     let section_key_if_declared = |kind: &EntityKind| {
         let position = declared_names(root, *kind).iter().position(|(name, _)| *name == first);
@@ -77,16 +83,17 @@ fn apply_set_option(
     if let Some(key) =
         EntityKind::ALL.iter().find_map(section_key_if_declared).or_else(group_section_key)
     {
-        let path: Vec<_> = [key, first].into_iter().chain(rest.iter().copied()).collect();
-        return set_in_section(root, description, &path, value);
+        let in_part = [&[key], &path[..]].concat();
+        let result = set_in_section(root, description, &in_part, value.clone());
+        // The default clients are called `clients`, but the path may mean their whole section.
+        if result.is_err() && is_synonym && set_in_section(root, description, &path, value).is_ok()
+        {
+            return Ok(());
+        }
+        return result;
     }
-    if may_name_part {
+    if may_name_part || is_synonym {
         return set_in_section(root, description, &path, value);
-    }
-    if first == "policy" {
-        return Err(
-            "the policy's key is `rules`; write --policy NAME, or --set rules=NAME".to_owned()
-        );
     }
     let entity_names = EntityKind::ALL.iter().flat_map(|kind| declared_names(root, *kind));
     let entity_names: Vec<_> = entity_names.map(|(name, _)| name).collect();
@@ -127,7 +134,7 @@ fn set_in_section(
         let keys = quoted_list(&key_names(description));
         return Err(format!("the path ends at a table; append one of {keys}"));
     };
-    let Some(key) = description.key(first) else {
+    let Some(key) = description.key_in_any_spelling(first) else {
         let known = key_names(description);
         let fallback = || format!("valid keys are {}", quoted_list(&known));
         return Err(format!("unknown key `{first}`; {}", hint(first, &known, fallback)));
@@ -208,12 +215,13 @@ fn set_under_key(
 }
 
 fn key_names(description: &SectionDescription) -> Vec<&str> {
-    description.keys.iter().map(|key| key.name.as_str()).collect()
+    description.keys.iter().map(|key| WordKind::Key.preferred(&key.name)).collect()
 }
 
 /// Returns the index in `names` of the first segment of the path `rest`. `key` is the section that
 /// holds the names, for error messages.
 fn find_named_index(names: &[String], rest: &[&str], key: &str) -> Result<usize, String> {
+    let key = WordKind::Key.preferred(key);
     let list_names = || match names {
         [] => format!("the file has nothing under `{key}`"),
         _ => format!("continue the path with one of {}", quoted_list(names)),

@@ -10,6 +10,7 @@ use super::names::NameTable;
 use super::parsers::ValueParser;
 use super::tree::{Node, Table};
 use crate::ids::ServerId;
+use crate::record::synonyms::WordKind;
 use crate::scenario::calendar::Clock;
 use crate::scenario::logs::cache::LogCache;
 use crate::units::Date;
@@ -109,8 +110,11 @@ impl ScenarioReader<'_> {
                 format!("unknown key `{}`; this table has no keys", entry.key),
             )),
             Some(entry) => {
-                let list_valid_keys = || format!("valid keys are {}", quoted_list(keys));
-                let hint = hint(&entry.key, keys, list_valid_keys);
+                let words: Vec<_> = keys.iter().map(|key| WordKind::Key.preferred(key)).collect();
+                let list_valid_keys = || format!("valid keys are {}", quoted_list(&words));
+                let both: Vec<_> =
+                    words.iter().copied().chain(keys.iter().map(String::as_str)).collect();
+                let hint = hint(&entry.key, &both, list_valid_keys);
                 Err(self.error_at(&entry.location, format!("unknown key `{}`; {hint}", entry.key)))
             }
         }

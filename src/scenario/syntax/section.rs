@@ -13,6 +13,7 @@ use super::names::NAME_PATTERN;
 use super::parsers::ValueParser;
 use super::reader::ScenarioReader;
 use super::tree::{Node, Table};
+use crate::record::synonyms::WordKind;
 
 /// A TOML table with a fixed set of keys.
 pub(in crate::scenario) trait Section: Sized {
@@ -105,10 +106,21 @@ impl SectionDescription {
         self.keys.iter().find(|key| key.name == name)
     }
 
+    /// Like [`Self::key`], but also accepts the key's synonym.
+    pub(in crate::scenario) fn key_in_any_spelling(&self, word: &str) -> Option<&KeyDescription> {
+        self.key(word).or_else(|| self.key(WordKind::Key.older(word)))
+    }
+
     /// Returns the JSON schema of the section.
     pub(in crate::scenario) fn schema(&self) -> Json {
-        let properties: serde_json::Map<_, _> =
-            self.keys.iter().map(|key| (key.name.clone(), key.full_schema())).collect();
+        let mut properties = serde_json::Map::new();
+        for key in &self.keys {
+            let synonym = WordKind::Key.preferred(&key.name);
+            if self.key(synonym).is_none() {
+                properties.insert(synonym.to_owned(), key.full_schema());
+            }
+            properties.insert(key.name.clone(), key.full_schema());
+        }
         let required_keys: Vec<_> =
             self.keys.iter().filter(|key| key.presence == Presence::Required).collect();
         let mut schema = json!({

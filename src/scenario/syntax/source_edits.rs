@@ -7,9 +7,10 @@ use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::error::{ScenarioError, SourceLocation};
 use super::kind::EntityKind;
+use super::spelling::use_spelling_of_file;
 use super::tree::{Entry, Node, Table, Value};
 use crate::scenario::sections::policy_names::PATENT;
-use crate::scenario::{LoadedScenario, Overrides, parse};
+use crate::scenario::{DESCRIPTION, LoadedScenario, Overrides, parse};
 
 impl LoadedScenario {
     /// Returns [`Self::text`] with the overrides written into it.
@@ -50,7 +51,9 @@ impl LoadedScenario {
         // A new server would get default clients, and with them a part of the traffic.
         for lists_clients in [false, true] {
             let Ok(mut document) = text.parse::<DocumentMut>() else { break };
-            write_overrides(document.as_item_mut(), &with_needed_defaults(root, lists_clients));
+            let mut changed = with_needed_defaults(root, lists_clients);
+            use_spelling_of_file(&mut changed, &DESCRIPTION, &self.source.text);
+            write_overrides(document.as_item_mut(), &changed);
             let reloaded = parse(&self.source.name, &document.to_string(), &Overrides::default());
             if reloaded.is_ok_and(|reloaded| reloaded.scenario == self.scenario) {
                 return document;
@@ -247,8 +250,8 @@ mod tests {
         );
         for line in [
             "\"1 h\" # short\nload = 1.5\n",
-            "[servers.fax] # one\nlines = 4\nstorage = \"4 MiB\"\n",
-            "other = { lines = 2, storage = \"8 MiB\" }",
+            "[servers.fax] # one\nlines = 4\ndisk = \"4 MiB\"\n",
+            "other = { lines = 2, disk = \"8 MiB\" }",
             "\"20 /h\"\nredials = 1\n",
         ] {
             assert!(text.contains(line), "{line}\n\n{text}");

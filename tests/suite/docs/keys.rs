@@ -46,7 +46,11 @@ fn published_reference_lists_every_key_and_metric() {
     };
     let mut text = String::new();
     // The columns are: TOML table, key, default, type of value, and meaning.
-    let keys = list_rows(&["keys"]);
+    let mut keys = list_rows(&["keys"]);
+    for (row, key) in keys.iter_mut().zip(faxsim::scenario::keys()) {
+        let key = key.in_preferred_words();
+        (row[0], row[1]) = (key.table, key.name);
+    }
     for table_keys in keys.chunk_by(|left, right| left[0] == right[0]) {
         let table =
             if table_keys[0][0].is_empty() { "Top level" } else { &as_code(&table_keys[0][0]) };

@@ -206,7 +206,7 @@ impl SiteParameters {
         writer
             .key("title", self.title())
             .key_with_note(
-                "rules",
+                "policy",
                 "conventional",
                 "standalone servers; \"hardened\" adds load sharing",
             )
@@ -358,7 +358,7 @@ impl SiteParameters {
         };
         writer
             .key_with_note("lines", lines_per_server, lines_note)
-            .key_with_note("storage", "20 GiB", "spool for faxes in progress (assumed)")
+            .key_with_note("disk", "20 GiB", "spool for faxes in progress (assumed)")
             .key_with_note(
                 "imaging-rate",
                 "400 Mbit/s",

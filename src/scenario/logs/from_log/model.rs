@@ -72,7 +72,7 @@ impl SiteLog {
 
     pub(super) fn write_policy(writer: &mut ScenarioWriter) {
         writer.key_with_note(
-            "rules",
+            "policy",
             "conventional",
             "standalone servers; \"hardened\" adds load sharing",
         );
@@ -138,7 +138,7 @@ impl SiteLog {
         for (index, (name, lines)) in names.iter().zip(self.lines.iter().copied()).enumerate() {
             writer.table(&["servers", name]).key("lan", "lan");
             writer.key_with_note("lines", i64::from(lines), note);
-            writer.key_with_note("storage", "1000 GiB", "assumed").key_with_note(
+            writer.key_with_note("disk", "1000 GiB", "assumed").key_with_note(
                 "imaging-rate",
                 "1 Gbit/s",
                 "assumed",
@@ -171,7 +171,7 @@ impl SiteLog {
                 }
             }
             writer
-                .table(&["terminals", &clients_name(name)])
+                .table(&["clients", &clients_name(name)])
                 .key("lan", "lan")
                 .key("server", name.as_str());
         }

@@ -47,13 +47,6 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
 }
 
 #[test]
-fn setting_policy_names_the_option_and_the_key() {
-    let error =
-        TestDir::new(OFFICE).faxsim("run office.toml --set policy=hardened").expect_error(2);
-    assert!(error.contains("--policy NAME, or --set rules=NAME"), "{error}");
-}
-
-#[test]
 fn without_a_command_the_help_is_shown() {
     let dir = TestDir::new(OFFICE);
     let help = dir.faxsim("").expect_error(2);

@@ -9,5 +9,6 @@ mod page_images;
 mod policies;
 mod scenario_notes;
 mod send_windows;
+mod synonyms;
 mod targets;
 mod v34;

@@ -8,8 +8,8 @@ use faxsim::statistics::erlang;
 use super::{Dials, fault, metric, run_with, twelve_calls};
 use crate::support::programs;
 
-const UNEQUAL_PATH: &str = "tests/fixtures/failover/unequal-servers.toml";
-const UNEQUAL: &str = include_str!("../../../fixtures/failover/unequal-servers.toml");
+const UNEQUAL_PATH: &str = "scenarios/failover/unequal-servers.toml";
+const UNEQUAL: &str = include_str!("../../../../scenarios/failover/unequal-servers.toml");
 
 /// The first two values are from a separate simulation of 200,000 calls.
 #[test]

@@ -1,0 +1,77 @@
+//! The words that pages and guides use for some keys, parts and metrics. Input may have either such a
+//! word or the older one. The code and machine-readable output have only the older one.
+
+/// What a word names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WordKind {
+    Key,
+    /// The part of a server, after the dot.
+    Part,
+    Metric,
+}
+
+/// Each preferred word with the older one.
+const SYNONYMS: [(WordKind, &str, &str); 9] = [
+    (WordKind::Key, "policy", "rules"),
+    (WordKind::Key, "clients", "terminals"),
+    (WordKind::Key, "load-balancers", "hunt-groups"),
+    (WordKind::Key, "disk", "storage"),
+    (WordKind::Part, "disk", "storage"),
+    (WordKind::Part, "modem", "unit"),
+    (WordKind::Metric, "rejected", "refused"),
+    (WordKind::Metric, "failed", "abandoned"),
+    (WordKind::Metric, "duplicates", "doubled"),
+];
+
+impl WordKind {
+    /// Returns the older word for `word`, or else `word` itself.
+    pub(crate) fn older(self, word: &str) -> &str {
+        let row = SYNONYMS.iter().find(|&&(kind, preferred, _)| kind == self && preferred == word);
+        row.map_or(word, |&(_, _, older)| older)
+    }
+
+    /// Returns the preferred word for `word`, or else `word` itself.
+    pub(crate) fn preferred(self, word: &str) -> &str {
+        let row = SYNONYMS.iter().find(|&&(kind, _, older)| kind == self && older == word);
+        row.map_or(word, |&(_, preferred, _)| preferred)
+    }
+}
+
+/// Turns `fax1.disk` into `fax1.storage`.
+pub(crate) fn older_part(path: &str) -> String {
+    respell_part(path, WordKind::older)
+}
+
+/// Turns `fax1.storage` into `fax1.disk`.
+pub(crate) fn preferred_part(path: &str) -> String {
+    respell_part(path, WordKind::preferred)
+}
+
+fn respell_part(path: &str, respell: fn(WordKind, &str) -> &str) -> String {
+    match path.split_once('.') {
+        Some((owner, part)) => format!("{owner}.{}", respell(WordKind::Part, part)),
+        None => path.to_owned(),
+    }
+}
+
+/// Respells the words of a metric's name. One before the first dot may be the user's name for a part.
+pub(crate) fn respell_metric(name: &str, respell: fn(WordKind, &str) -> &str) -> String {
+    let mut words: Vec<_> = name.split('.').collect();
+    for word in words.iter_mut().skip(name.contains('.').into()) {
+        *word = respell(WordKind::Metric, respell(WordKind::Part, word));
+    }
+    words.join(".")
+}
+
+/// Turns the override `policy=NAME` into `rules=NAME`, which commands look for. Other paths depend on
+/// the names of a scenario's parts, and are resolved as it is loaded.
+pub(crate) fn older_option(option: &str) -> String {
+    match option.split_once('=') {
+        Some((path, value))
+            if path.trim() == WordKind::Key.preferred("rules") && !value.contains('{') =>
+        {
+            format!("rules={value}")
+        }
+        _ => option.to_owned(),
+    }
+}

@@ -1,0 +1,138 @@
+//! Tests that the preferred and the older words for keys, parts and metrics mean the same.
+
+use std::fs;
+
+use faxsim::scenario::{self, Overrides};
+use faxsim::verify::fuzz::generator;
+use faxsim::verify::fuzz::plan::BaseNetwork;
+
+use crate::cli::TestDir;
+
+const SITE: &str = r#"
+policy = "conventional"
+length = "2 h"
+assume-redundant = ["fax2.disk"]
+targets = ["rejected < 1", "outgoing.failed < 1"]
+[servers.fax]  # both
+count = 2
+disk = "1 MiB"
+[load-balancers.main]
+servers = ["fax"]
+[clients.pc]
+server = "fax1"
+number = "main"
+[failure-domains.cards]
+parts = ["fax.modem"]
+[[traffic]]
+rate = "20 /h"
+[[faults]]
+part = "fax.disk"
+at = "1 h"
+repair-after = "1 min"
+[design]
+keep = ["fax.disk", "clients", "policy"]
+[study]
+policy = ["conventional", "hardened"]
+metrics = ["duplicates", "fax1.disk.max"]
+[[expect]]
+that = "duplicates == 0"
+set = ["policy=hardened", "fax.disk=2 MiB"]
+"#;
+
+const WORDS: [(&str, &str); 8] = [
+    ("policy", "rules"),
+    ("clients", "terminals"),
+    ("load-balancers", "hunt-groups"),
+    ("disk", "storage"),
+    (".modem", ".unit"),
+    ("rejected", "refused"),
+    ("failed", "abandoned"),
+    ("duplicates", "doubled"),
+];
+
+fn in_older_words(text: &str) -> String {
+    WORDS.iter().fold(text.to_owned(), |text, (word, older)| text.replace(word, older))
+}
+
+fn load(text: &str, set: &[&str]) -> Result<scenario::Scenario, String> {
+    let overrides = Overrides { seed: None, set: set.iter().map(ToString::to_string).collect() };
+    let loaded = scenario::parse("a.toml", text, &overrides);
+    loaded.map(|loaded| loaded.scenario).map_err(|error| error.to_string())
+}
+
+#[test]
+fn generated_scenarios_are_equal_in_both_spellings() {
+    let example = include_str!("../../../../scenarios/two-data-centres.toml");
+    let network =
+        BaseNetwork::new("a", &scenario::parse("a", example, &Overrides::default()).unwrap());
+    for seed in 0..50 {
+        let older = network.text(&generator::plan(&network, seed), "generated");
+        let text =
+            WORDS.iter().fold(older.clone(), |text, (word, older)| text.replace(older, word));
+        let text = text.replace("disk-rate", "storage-rate");
+        assert!(text != older && load(&text, &[]).unwrap() == load(&older, &[]).unwrap(), "{text}");
+    }
+}
+
+#[test]
+fn commands_print_the_same_data_in_both_spellings() {
+    let (dir, older_dir) = (TestDir::new(SITE), TestDir::new(&in_older_words(SITE)));
+    for command in [
+        "run office.toml --json --set policy=hardened --set clients.pc.server=fax2 --set fax1.disk=3MiB",
+        "run office.toml --json --set servers.more={disk='2MiB'} --set load-balancers.main.overflow=false",
+        "compare office.toml --replications 2 --format csv",
+        "compare office.toml --replications 2 --format csv --metric incoming.rejected,takeovers.modem",
+        "plan office.toml --json --choose fax.lines=1..2 --target duplicates<1 --replications 3",
+        "failover office.toml --json --part fax1.modem,fax1.disk --for 10min --replications 2",
+    ] {
+        let (output, older) = (dir.faxsim(command), older_dir.faxsim(&in_older_words(command)));
+        assert!(output.code != 2 && !output.stdout.is_empty(), "{command}: {output:?}");
+        assert_eq!(
+            (output.code, output.stdout, output.stderr),
+            (older.code, older.stdout, older.stderr)
+        );
+    }
+    assert!(dir.faxsim("test office.toml --policy patent").stdout.contains("1 passed"));
+}
+
+#[test]
+fn name_of_a_part_wins_over_a_new_key() {
+    let site = "servers.policy = {}\nservers.disk = {}\nterminals.clients.server = 'disk'\ntraffic = [{ rate = '1 /h' }]";
+    let set = [
+        "policy.lines=7",
+        "disk.disk=1 GiB",
+        "clients.server=policy",
+        "policy=hardened",
+        "clients.pc={server='disk'}",
+    ];
+    let older = [
+        "servers.policy.lines=7",
+        "servers.disk.storage=1 GiB",
+        "terminals.clients.server=policy",
+        "rules=hardened",
+        "terminals.pc={server='disk'}",
+    ];
+    assert!(load(site, &set).unwrap() == load(site, &older).unwrap());
+}
+
+#[test]
+fn sections_may_mix_the_spellings_but_a_value_has_one() {
+    let site = "[servers.s]\n[clients.a]\n[terminals.b]\n[clients.c]\n[[traffic]]\nrate = '1 /h'\n";
+    assert!(load(site, &[]).unwrap() == load(&in_older_words(site), &[]).unwrap());
+    assert!(load(&site.replace(".b]", ".a]"), &[]).unwrap_err().starts_with("a.toml:3:"));
+    let error = load(&format!("policy = 'patent'\nrules = 'hardened'\n{site}"), &[]).unwrap_err();
+    assert!(error.starts_with("a.toml:2:1: `policy` and `rules` are the same key"), "{error}");
+}
+
+#[test]
+fn proposal_keeps_the_spelling_of_its_file() {
+    let command = "failover office.toml --part fax2 --for 10min --propose new.toml --set fax.storage=5MiB --set fax2.disk=6MiB";
+    let [text, older] = [SITE, &in_older_words(SITE)].map(|site| {
+        let dir = TestDir::new(site);
+        dir.faxsim(command);
+        let text = fs::read_to_string(dir.path("new.toml")).unwrap();
+        text.trim_end().rsplit_once('\n').expect("the last line is a checksum").0.to_owned()
+    });
+    assert!(text.contains("# both") && !text.contains("storage"), "{text}");
+    assert_eq!(in_older_words(&text), older);
+}
