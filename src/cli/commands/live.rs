@@ -31,10 +31,10 @@ use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
 use crate::verify::fuzz::trial::{self, TrialResult};
 
-const EXAMPLES: &str = "  faxsim live scenarios/seed/embodiment-1.toml
-  faxsim live office.toml --set rules=hardened --stop server1:25
-  faxsim live office.toml --set rules=hardened --stop server1:1-200 --keep live-run
-  faxsim live office.toml --set rules=hardened --sweep
+const EXAMPLES: &str = "  faxsim live office.toml
+  faxsim live office.toml --stop server1:25
+  faxsim live office.toml --stop server1:1-200 --keep live-run
+  faxsim live office.toml --sweep
   faxsim replay live-run --format story";
 
 /// The name of the scenario file in a live run's folder.

@@ -24,10 +24,9 @@ use crate::cli::output::{screen, what_if};
 use crate::report::format;
 use crate::scenario::template;
 
-const EXAMPLES: &str = "  faxsim new
-  faxsim new office.toml
-  faxsim new site.toml --example office-1993
+const EXAMPLES: &str = "  faxsim new site.toml --example two-data-centres
   faxsim new my.toml --servers 2 --lines 8 --faxes 3000/day --pages 2.5
+  faxsim new office.toml
   faxsim new site.toml --from-log /var/spool/hylafax/etc/xferfaxlog*
   faxsim new site.toml --from-log Master.csv --fax-numbers 5550100
   faxsim new my-protocol --protocol mine

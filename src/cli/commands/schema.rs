@@ -8,10 +8,11 @@ use crate::cli::output::screen;
 use crate::{external, scenario};
 
 const EXAMPLES: &str = "  faxsim schema > faxsim.schema.json
-      then add `#:schema faxsim.schema.json` as the first line of a scenario
   faxsim schema --node-format";
 
 /// Print the JSON Schema of scenario files, for editors
+///
+/// Save it as faxsim.schema.json, and start a scenario with the line `#:schema faxsim.schema.json`.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Schema {

@@ -5,43 +5,57 @@ use std::fmt::Write as _;
 
 use clap::Command;
 
+use super::short_help;
 use crate::cli::exit::Exit;
 use crate::report::format::wrap;
 
-/// The heading of each group, with the names of its commands.
-const GROUPS: [(&str, &[&str]); 6] = [
-    ("Describe a site", &["new", "explain"]),
-    ("Simulate it", &["run", "trace"]),
-    ("Size lines, test failures and compare policies", &["plan", "failover", "compare", "merge"]),
-    ("Test scenarios and protocols", &["test", "check", "fuzz", "replay", "mutants", "live"]),
+/// The commands that most people need, in the order in which they need them.
+const MAIN_COMMANDS: [&str; 6] = ["new", "run", "plan", "failover", "compare", "test"];
+
+/// The heading of each further group, with the names of its commands.
+const GROUPS: [(&str, &[&str]); 4] = [
+    ("Look closer", &["explain", "trace", "merge"]),
+    ("Test protocols", &["check", "fuzz", "replay", "mutants", "live"]),
     ("Look things up", &["keys", "metrics", "facts", "man", "help"]),
     ("Set up editors and shells", &["schema", "completions"]),
 ];
 
+const EXAMPLES: &str = "  faxsim new site.toml --example two-data-centres
+  faxsim failover site.toml --report decision --open";
+
 /// The width in characters of the column of command names, including its indentation.
 const NAME_WIDTH: usize = 15;
-const LINE_WIDTH: usize = 100;
+const LINE_WIDTH: usize = 80;
 
-/// Gives `program` a help template that lists the subcommands by group.
+/// Gives `program` its overview of the commands, and each of these its short help.
 pub(in crate::cli) fn with_grouped_help(program: Command) -> Command {
+    let main_list = list_commands(&program, "Main commands", &MAIN_COMMANDS);
+    let other_lists =
+        GROUPS.map(|(title, names)| list_commands(&program, title, names)).join("\n\n");
+    let pointer = "`--help` lists all commands, and `--version` prints the version.";
+    let options = "Options:\n  -h, --help     Print help\n  -V, --version  Print the version";
+    program
+        .help_template(format!(
+            "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{main_list}{{after-help}}"
+        ))
+        .after_help(format!("Examples:\n{EXAMPLES}\n\n{pointer}"))
+        .after_long_help(format!("{other_lists}\n\n{options}\n\n{}", help_footer(EXAMPLES)))
+        .mut_subcommands(short_help::shorten)
+}
+
+fn list_commands(program: &Command, title: &str, names: &[&str]) -> String {
     let heading_style = *program.get_styles().get_header();
     let literal_style = *program.get_styles().get_literal();
-    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
-    for (title, names) in GROUPS {
-        let _ = writeln!(template, "\n{heading_style}{title}:{heading_style:#}");
-        for name in names {
-            // `help` is not found here, because clap adds that subcommand later.
-            let about = program.find_subcommand(name).and_then(Command::get_about);
-            let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
-            let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
-            let about =
-                wrap(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
-            let _ = writeln!(template, "  {literal_style}{name}{literal_style:#}{padding}{about}");
-        }
+    let mut list = format!("{heading_style}{title}:{heading_style:#}");
+    for name in names {
+        // `help` is not found here, because clap adds that subcommand later.
+        let about = program.find_subcommand(name).and_then(Command::get_about);
+        let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
+        let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
+        let about = wrap(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
+        let _ = write!(list, "\n  {literal_style}{name}{literal_style:#}{padding}{about}");
     }
-    let _ =
-        write!(template, "\n{heading_style}Options:{heading_style:#}\n{{options}}{{after-help}}");
-    program.help_template(template)
+    list
 }
 
 /// Formats the end of a command's help: examples, then the exit codes.
@@ -61,6 +75,7 @@ mod tests {
         program.build();
         let mut commands: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
         let mut listed: Vec<_> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
+        listed.extend(MAIN_COMMANDS);
         commands.sort_unstable();
         listed.sort_unstable();
         assert_eq!(listed, commands);

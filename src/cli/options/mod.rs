@@ -7,4 +7,5 @@ pub(super) mod nodes;
 pub(super) mod policy_names;
 pub(super) mod policy_option;
 pub(super) mod search_terms;
+mod short_help;
 pub(super) mod spelling;

@@ -18,7 +18,7 @@ const WASM_MODULE: &[u8] = &[];
 /// Options that add sliders to the what-if page.
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct SliderArguments {
-    /// Add a slider to what-if.html, such as server1.storage="2..32:2 MiB"; can be repeated
+    /// Add a slider to what-if.html, such as server1.disk="2..32:2 MiB"; can be repeated
     #[arg(long, value_name = "PATH=VALUES", requires = "report")]
     pub(in crate::cli) vary: Vec<String>,
 }

@@ -79,7 +79,7 @@ pub(in crate::cli) struct Compare {
     #[arg(long, value_name = "POLICY")]
     baseline: Option<String>,
     /// Vary a scenario value over a list such as load=0.5,1,2, or a range such as server1.lines=1..8
-    /// or answers.rate=10..60:10 /h. If repeated, all combinations are run
+    /// or answers.rate="10..60:10 /h". If repeated, all combinations are run
     #[arg(long, value_name = "PATH=VALUES")]
     vary: Vec<String>,
     /// The varied key on the x axis; other keys form the curves [default: the traffic, or else the last numeric key]

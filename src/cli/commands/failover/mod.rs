@@ -47,8 +47,8 @@ use crate::units::Span;
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
   faxsim failover office.toml --propose better.toml
   faxsim failover old.toml new.toml
-  faxsim failover office.toml --at 14:00 --for \"4 h\" --target \"recovery_time < 1 h\"
-  faxsim failover office.toml --part server1 --part sip --pairs
+  faxsim failover office.toml --at 09:00 --for \"2 h\" --target \"recovery_time < 1 h\"
+  faxsim failover office.toml --part server1 --part server2.disk --pairs
   faxsim failover office.toml --policy conventional,patent,hardened
   faxsim failover office.toml --pairs --out study --shard 0/4   # then faxsim merge study";
 

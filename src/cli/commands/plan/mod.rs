@@ -30,10 +30,7 @@ use crate::units::Span;
 const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
   faxsim plan office.toml --also \"40 % more\" --also \"server down at 10:00\"
   faxsim plan office.toml --target \"late < 1\" --choose server1.lines=1..8
-  faxsim plan office.toml --target \"blocked < 1 %\" --choose server1.lines=1..48 --policy conventional
-  faxsim plan office.toml --target \"delivery_time.p95 < 10 min\" --choose server1.storage=2..32:2 MiB
-  faxsim plan office.toml --target \"late < 1\" --target \"refused < 1\" --choose server1.lines=1..8 \\
-      --survive-server=\"4 h\"
+  faxsim plan office.toml --target \"rejected < 1\" --choose server1.disk=\"2..32:2 MiB\"
   faxsim plan site.toml --choose fax.count=2..6 --choose fax.lines=1..20 --also \"server down\" \\
       --server-cost 100 --line-cost 20";
 
@@ -77,6 +74,7 @@ pub(in crate::cli) struct Plan {
         clippy::option_option,
         reason = "the option is absent, given without a duration, or given with one"
     )]
+    #[arg(hide = true)]
     survive_server: Option<Option<Span>>,
     #[command(flatten)]
     prices: PriceOptions,
@@ -88,7 +86,8 @@ pub(in crate::cli) struct Plan {
     replications: Option<u32>,
     #[command(flatten)]
     study: StudyArguments,
-    /// Write a one-page report to this folder: index.html, and what-if.html, where readers can change the inputs
+    /// Write a one-page report to this folder: index.html. A build with the feature `what-if` adds
+    /// what-if.html, where readers can change the inputs
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
     #[command(flatten)]

@@ -55,7 +55,7 @@ pub(in crate::cli) struct Run {
     #[arg(long, value_name = "DIR", group = "place")]
     out: Option<PathBuf>,
     /// Write the files of --out plus a report: index.html (summary and charts), film.html (an animation of the run),
-    /// what-if.html (where readers can change the inputs), and each chart as SVG with its data as CSV
+    /// what-if.html (in a build with the feature `what-if`), and each chart as SVG with its data as CSV
     #[arg(long, value_name = "DIR", group = "place")]
     report: Option<PathBuf>,
     #[command(flatten)]
