@@ -22,7 +22,7 @@ scenarios:
     - bin/faxsim check --out found
     - bin/faxsim check --copies 2 --delivery at-most-once --out found
     # Bugs that need many faxes, more faults or full disks. Name the scenario whose network you want to fuzz.
-    - bin/faxsim fuzz scenarios/office.toml --set rules=hardened --for "2 min" --out found
+    - bin/faxsim fuzz scenarios/office.toml --policy hardened --for "2 min" --out found
   artifacts:
     when: always
     reports:

@@ -40,6 +40,10 @@ jobs:
         timeout-minutes: 2
         run: faxsim test scenarios --junit results.xml --report report
 
+      # To keep a design passing in every failure, name its file here.
+      # - name: Fail each part of the site
+      #   run: faxsim failover scenarios/site.toml
+
       # Bugs that need one fax and two servers: every ordering of messages and timers, with one fault and one loss.
       - name: Search small systems
         if: ${{ !cancelled() }}
@@ -52,7 +56,7 @@ jobs:
       - name: Fuzz
         if: ${{ !cancelled() }}
         timeout-minutes: 3
-        run: faxsim fuzz scenarios/office.toml --set rules=hardened --for "2 min" --out found
+        run: faxsim fuzz scenarios/office.toml --policy hardened --for "2 min" --out found
 
       - name: Upload the results
         if: ${{ !cancelled() }}

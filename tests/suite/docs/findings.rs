@@ -54,7 +54,7 @@ fn published_findings_for_the_office() {
     );
     let text = format!(
         "At the office's usual load, its three standalone servers reject {rejected_standalone} faxes a day. With load sharing under \
-         `hardened`, rejections fall by {fewer_rejected} a day ([40 runs](reports/office-1993-study), with 95 % confidence intervals)."
+         `hardened`, rejections fall by {fewer_rejected} a day ([40 runs](../reports/office-1993-study), with 95 % confidence intervals)."
     );
-    doc_figures::check_section("README.md", "findings", &text);
+    doc_figures::check_section("docs/policies.md", "findings", &text);
 }

@@ -2,6 +2,8 @@
 
 mod examples;
 mod findings;
+#[cfg(unix)]
+mod help;
 mod keys;
 mod layers;
 #[cfg(unix)]

@@ -5,25 +5,27 @@
 //! output. A line `...` matches any number of lines.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::support::{programs, repository};
+use tempfile::TempDir;
 
-/// Returns the line number, arguments and expected output of each command in the transcripts of
-/// `text`.
-fn parse_transcripts(text: &str) -> Vec<(usize, String, String)> {
-    let mut commands: Vec<(usize, String, String)> = Vec::new();
-    let mut in_transcript = false;
-    for (index, line) in text.lines().enumerate() {
+use crate::support::{doc_figures, programs, repository};
+
+/// Returns the `faxsim` commands of a page in order, each with the lines of its expected output.
+fn parse_commands(text: &str) -> Vec<(&str, Vec<&str>)> {
+    let (mut commands, mut in_transcript) = (Vec::new(), false);
+    for line in text.lines() {
         match (in_transcript, line) {
             (false, "```console") => in_transcript = true,
             (true, "```") => in_transcript = false,
-            (true, _) => match (line.strip_prefix("$ faxsim "), commands.last_mut()) {
-                (Some(command), _) => commands.push((index + 1, command.to_owned(), String::new())),
-                (None, Some((_, _, output))) => output.extend([line, "\n"]),
-                (None, None) => panic!("line {}: a transcript begins with `$ faxsim`", index + 1),
+            (true, _) => match line.strip_prefix("$ ") {
+                Some(command) => commands.push((command, Vec::new())),
+                None => commands.last_mut().expect("a transcript begins with `$`").1.push(line),
             },
+            _ if line.starts_with("    faxsim ") || line.starts_with("    cd ") => {
+                commands.push((line.trim(), vec!["..."]))
+            }
             (false, _) => {}
         }
     }
@@ -43,28 +45,80 @@ fn matches_transcript(expected: &[&str], printed: &[&str]) -> bool {
     }
 }
 
-/// Runs faxsim through a shell with `arguments`, and returns its standard output. Exit code 1 is
-/// accepted too, because some examples show a failing check.
-fn output_of(arguments: &str) -> String {
-    let script = format!("\"$0\" {arguments}");
-    let mut shell = Command::new("sh");
-    let output = shell
-        .current_dir(repository())
-        .args(["-c", &script, programs::faxsim_path()])
-        .output()
-        .expect("the shell starts");
-    assert!(matches!(output.status.code(), Some(0 | 1)), "faxsim {arguments}: {output:?}");
-    String::from_utf8(output.stdout).expect("the output is UTF-8")
+/// Runs documented commands in a temporary folder.
+pub(super) struct Shell {
+    _folder: TempDir,
+    working_folder: PathBuf,
 }
 
-#[test]
-fn readme_examples_run() {
-    let examples = parse_transcripts(
-        &fs::read_to_string(repository().join("README.md")).expect("the README is readable"),
-    );
-    assert!(!examples.is_empty(), "the README has a transcript");
-    for (line, command, _) in examples {
-        assert!(!output_of(&command).is_empty(), "README.md:{line} prints nothing");
+impl Shell {
+    fn in_empty_folder() -> Self {
+        let folder = TempDir::new().expect("a temporary folder can be created");
+        Self { working_folder: folder.path().to_owned(), _folder: folder }
+    }
+
+    pub(super) fn in_clone() -> Self {
+        let shell = Self::in_empty_folder();
+        for name in ["scenarios", "tests", "benches"] {
+            std::os::unix::fs::symlink(repository().join(name), shell.working_folder.join(name))
+                .expect("the link can be created");
+        }
+        shell
+    }
+
+    /// Returns the standard output of `command`, which must give a result.
+    pub(super) fn run(&self, command: &str) -> String {
+        if TESTED_ELSEWHERE.contains(&command) {
+            return String::new();
+        }
+        let command =
+            SUBSTITUTIONS.iter().fold(command.to_owned(), |text, (original, replacement)| {
+                text.replace(original, replacement)
+            });
+        // A shell function makes every `faxsim` in the command run the binary under test.
+        let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &script, programs::faxsim_path()]).current_dir(&self.working_folder);
+        // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
+        let output = shell.env_remove("CI").output().expect("the shell starts");
+        // Some examples show a failing check (exit code 1), or run only one shard of a distributed
+        // study, which leaves the study incomplete (exit code 5).
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(
+            matches!(output.status.code(), Some(0 | 1 | 5)),
+            "{command}: {} {stderr}",
+            output.status
+        );
+        String::from_utf8(output.stdout).expect("the output is UTF-8")
+    }
+
+    /// Runs the commands of `page` in order. Transcripts are excerpts, so `FAXSIM_BLESS=1` does not
+    /// rewrite them: edit a stale one by hand.
+    fn follow(&mut self, page: &Path) {
+        let text = fs::read_to_string(repository().join(page)).expect("the page is readable");
+        for (name, scenario) in named_scenarios(&text) {
+            fs::write(self.working_folder.join(name), scenario)
+                .expect("the scenario can be written");
+        }
+        for (command, expected) in parse_commands(&text.replace("\\\n", "")) {
+            if let Some(folder) = command.strip_prefix("cd ") {
+                self.working_folder.push(folder);
+                continue;
+            }
+            let printed = self.run(command);
+            let lines: Vec<_> = printed.trim_end().lines().collect();
+            assert!(
+                matches_transcript(&expected, &lines),
+                "{}: `{command}` prints\n{printed}",
+                page.display()
+            );
+        }
+    }
+
+    fn check_picture(&self, written: &str, published: &str) {
+        let picture =
+            fs::read(self.working_folder.join(written)).expect("a command has written it");
+        doc_figures::check_image(published, &picture);
     }
 }
 
@@ -76,12 +130,12 @@ fn run_first_command(folder: &Path) -> String {
     let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
     let (command, _) =
         first.and_then(|it| it.split_once("--report ")).expect("the first command writes a report");
-    output_of(&format!("{command} --report '{}'", folder.display()))
+    Shell::in_clone().run(&format!("faxsim {command} --report '{}'", folder.display()))
 }
 
 #[test]
 fn first_command_fits_one_screen_and_prints_report_path() {
-    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
+    let folder = TempDir::new().expect("a temporary folder can be created");
     let printed = run_first_command(folder.path());
     assert!(printed.lines().count() <= 30, "{printed}");
     let page = folder.path().join("index.html");
@@ -93,37 +147,14 @@ fn first_command_fits_one_screen_and_prints_report_path() {
 const FIRST_CHART: &str = "01-refused-means.svg";
 
 #[test]
-#[ignore = "compares a picture in the docs"]
-fn published_chart_of_the_first_command() {
-    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
-    run_first_command(folder.path());
-    let chart = fs::read(folder.path().join(FIRST_CHART)).expect("the report contains the chart");
-    crate::support::doc_figures::check_image("docs/comparison.svg", &chart);
-}
-
-/// Transcripts are excerpts, so `FAXSIM_BLESS=1` does not rewrite them: edit a stale one by hand.
-#[test]
-#[ignore = "compares figures in the docs"]
-fn published_transcripts_match_actual_output() {
-    let docs = fs::read_dir(repository().join("docs"))
-        .expect("docs")
-        .map(|entry| entry.expect("the directory entry is readable").path());
-    let mut pages: Vec<_> =
-        docs.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
-    pages.push(repository().join("README.md"));
-    for page in pages {
-        let text = fs::read_to_string(&page).expect("the page is readable");
-        for (line, command, expected_output) in parse_transcripts(&text) {
-            let printed = output_of(&command);
-            let [expected, actual] = [&expected_output, &printed]
-                .map(|text| text.trim_end().lines().collect::<Vec<_>>());
-            assert!(
-                matches_transcript(&expected, &actual),
-                "{}:{line}: the actual output is\n{printed}",
-                page.display()
-            );
-        }
-    }
+#[ignore = "makes thousands of runs"]
+fn published_readme_and_tutorial_work_in_one_empty_folder() {
+    let mut shell = Shell::in_empty_folder();
+    shell.follow(Path::new("docs/tutorial.md"));
+    shell.check_picture("decision/00-proposed.svg", "docs/proposed.svg");
+    shell.follow(Path::new("README.md"));
+    shell.check_picture("../routing/01-calls.busy-means.svg", "docs/routing.svg");
+    shell.check_picture("bug.svg", "docs/counterexample.svg");
 }
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
@@ -137,31 +168,12 @@ const TESTED_ELSEWHERE: [&str; 4] = [
 
 /// Pairs of text in a documented command and its replacement. They replace arguments that would
 /// take too long, open a browser, or name files that do not exist here.
-const SUBSTITUTIONS: [(&str, &str); 5] = [
+const SUBSTITUTIONS: [(&str, &str); 4] = [
     (" --open", ""),
     ("--runs 1000000", "--runs 1000"),
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
-    // Each command has a shell of its own.
-    ("faxsim test --node \"ring=", "cd my-ring; faxsim test --node \"ring="),
 ];
-
-/// Returns the indented `faxsim` commands in `text`, with continuation lines joined.
-fn indented_commands(text: &str) -> Vec<String> {
-    let mut commands: Vec<String> = Vec::new();
-    let mut is_continued = false;
-    for line in text.lines() {
-        if is_continued || line.starts_with("    faxsim ") {
-            let fragment = line.trim();
-            match commands.last_mut() {
-                Some(command) if is_continued => command.push_str(fragment.trim_end_matches('\\')),
-                _ => commands.push(fragment.trim_end_matches('\\').to_owned()),
-            }
-            is_continued = fragment.ends_with('\\');
-        }
-    }
-    commands
-}
 
 /// Returns the name and text of each TOML block whose first line is a comment with a file name.
 fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
@@ -172,55 +184,19 @@ fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// Runs the commands of `page` in order, in a temporary folder that contains the files they refer
-/// to.
-fn run_page_commands(page: &Path) {
-    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
-    for name in ["scenarios", "tests", "benches"] {
-        std::os::unix::fs::symlink(repository().join(name), folder.path().join(name))
-            .expect("the link can be created");
-    }
-    // The same file that `faxsim new office.toml` writes.
-    fs::write(folder.path().join("office.toml"), faxsim::scenario::template())
-        .expect("the scenario can be written");
-    let text = fs::read_to_string(page).expect("the page is readable");
-    for (name, scenario) in named_scenarios(&text) {
-        fs::write(folder.path().join(name), scenario).expect("the scenario can be written");
-    }
-    let commands = indented_commands(&text);
-    for command in commands.into_iter().filter(|it| !TESTED_ELSEWHERE.contains(&it.as_str())) {
-        let command = SUBSTITUTIONS
-            .iter()
-            .fold(command, |text, (original, replacement)| text.replace(original, replacement));
-        // A shell function makes every `faxsim` in the command run the binary under test.
-        let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &script, programs::faxsim_path()]).current_dir(folder.path());
-        // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
-        shell.env_remove("CI");
-        let output = shell.output().expect("the shell starts");
-        // Some examples show a failing check (exit code 1), or run only one shard of a distributed
-        // study, which leaves the study incomplete (exit code 5).
-        let is_expected_status = matches!(output.status.code(), Some(0 | 1 | 5));
-        let stderr = String::from_utf8_lossy(&output.stderr);
-        assert!(is_expected_status, "{}: {command}: {:?} {stderr}", page.display(), output.status);
-    }
-}
-
 #[test]
 #[ignore = "takes minutes"]
 fn every_documented_command_works() {
-    let pages = fs::read_dir(repository().join("docs"))
-        .expect("docs")
-        .map(|entry| entry.expect("the directory entry is readable").path());
-    let mut pages: Vec<_> =
-        pages.filter(|path| path.extension().is_some_and(|it| it == "md")).collect();
-    // `sizing_guide_commands_print_the_documented_output` runs these, and checks their output too.
-    pages.retain(|page| !page.ends_with("sizing.md"));
-    let half = pages.len() / 2;
-    std::thread::scope(|scope| {
-        for pages_of_thread in [&pages[..half], &pages[half..]] {
-            scope.spawn(move || pages_of_thread.iter().for_each(|page| run_page_commands(page)));
+    // Other tests follow these pages.
+    let skipped = ["sizing.md", "tutorial.md"];
+    for entry in fs::read_dir(repository().join("docs")).expect("docs") {
+        let page = entry.expect("the directory entry is readable").path();
+        if page.extension() == Some("md".as_ref())
+            && !skipped.iter().any(|name| page.ends_with(name))
+        {
+            let mut shell = Shell::in_clone();
+            shell.run("faxsim new office.toml");
+            shell.follow(&page);
         }
-    });
+    }
 }
