@@ -112,13 +112,15 @@ impl Display for Ambiguity {
         writeln!(f, "{}:", self.headline())?;
         for route in &self.routes {
             let answer = route.answer();
-            write!(
-                f,
-                "  {}, such as {}. If they are {}, ",
-                route.summary(),
-                route.example,
-                answer.meaning.name()
-            )?;
+            write!(f, "  {}, such as {}. ", route.summary(), route.example)?;
+            if answer.meaning == route.rule.meaning {
+                write!(
+                    f,
+                    "Some look like voice calls; if so, list all your fax numbers with --fax-numbers. If there are only faxes, "
+                )?;
+            } else {
+                write!(f, "If they are {}, ", answer.meaning.name())?;
+            }
             if answer.to_string().len() <= MAX_RULE_BYTES {
                 writeln!(f, "add:\n    {answer},")?;
             } else {

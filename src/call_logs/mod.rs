@@ -335,7 +335,8 @@ impl CallLog {
         self.list_fax_numbers(table_files);
         self.file_servers = files::assign_servers(&self, &mapping.servers, table_files);
         self.note_unused(&options.mapping, &mapping);
-        if self.files.len() > 1 {
+        // The servers follow from the directions, so they must not outlast a wrong guess.
+        if self.files.len() > 1 && self.reading.ambiguity.is_none() {
             mapping.servers = files::list_servers(&self);
         }
         self.reading_mut().mapping = Mapping { is_complete: true, ..mapping };

@@ -129,10 +129,16 @@ impl CallLog {
         table: &CdrTable,
         numbers: &[String],
     ) -> Result<(), CallLogError> {
-        let rules = [Subject::Caller, Subject::Callee]
-            .map(|party| Rule::new([party.like(numbers)], Meaning::Fax, Origin::User));
-        let mut matcher = Matcher::new(&rules, &table.texts);
-        if table.legs.iter().any(|call| matcher.find(call).is_some()) {
+        if has_call_with(table, numbers) {
+            for prefix in numbers.iter().filter(|number| number.ends_with('*')) {
+                if !has_call_with(table, std::slice::from_ref(prefix)) {
+                    let note = format!(
+                        "no number starts with `{}` of `fax-numbers`; write it as the log has it",
+                        shorten(prefix)
+                    );
+                    self.reading_mut().warnings.push(note);
+                }
+            }
             return Ok(());
         }
         if !table.legs.iter().any(|call| values::is_digits(table.texts.resolve(call.near()))) {
@@ -202,4 +208,11 @@ impl CallLog {
             ));
         }
     }
+}
+
+fn has_call_with(table: &CdrTable, numbers: &[String]) -> bool {
+    let rules = [Subject::Caller, Subject::Callee]
+        .map(|party| Rule::new([party.like(numbers)], Meaning::Fax, Origin::User));
+    let mut matcher = Matcher::new(&rules, &table.texts);
+    table.legs.iter().any(|call| matcher.find(call).is_some())
 }

@@ -314,6 +314,11 @@ false });
             "every call in this log is unfinished, or is ignored by a rule of the mapping"
         } else if !has_voice_calls {
             "this table contains no calls; use one that does"
+        } else if rules[Aspect::Direction]
+            .iter()
+            .any(|rule| rule.tests(Subject::File) && rule.calls == 0)
+        {
+            "the mapping gives directions by `file`, but names other files; use a pattern there, such as \"inbox*\""
         } else if rules.calls(Aspect::Kind, &[Origin::FaxNumbers]) > 0 {
             "no call of the numbers in `fax-numbers` leaves or enters the site; list the numbers that use the trunk"
         } else {

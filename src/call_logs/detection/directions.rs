@@ -166,6 +166,8 @@ pub(crate) fn add_inferred(table: &CdrTable, fax_numbers: &[String], rules: &mut
         routes.update(table, rules);
     }
     trunks::add_stated(table, &routes, rules);
+    routes.update(table, rules);
+    add_originated_calls(table, &routes, rules);
     add_fax_numbers(fax_numbers, rules);
     routes.update(table, rules);
     let (mut open, listed): (Vec<&Leg>, _) =

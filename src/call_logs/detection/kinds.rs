@@ -147,7 +147,7 @@ fn own_device(table: &CdrTable, call: &Leg) -> Option<StringId> {
 
 /// Returns the rules for `calls` in a log without marks.
 fn all_faxes(table: &CdrTable, calls: &[&Leg]) -> Vec<Rule> {
-    let mut odd_numbers = Vec::new();
+    let mut odd_calls = 0;
     for call in
         calls.iter().filter(|call| call.outcome() == CallOutcome::Completed && !call.has_pages())
     {
@@ -155,13 +155,13 @@ fn all_faxes(table: &CdrTable, calls: &[&Leg]) -> Vec<Rule> {
         let is_phone = own_device(table, call)
             .is_some_and(|name| table.texts.resolve(name).starts_with("SEP"));
         if is_phone || call.duration.is_some_and(|duration| !FAX_DURATIONS.contains(&duration)) {
-            odd_numbers.push(call.near());
+            odd_calls += 1;
         }
     }
     let has_several_numbers = calls.iter().any(|call| call.near() != calls[0].near());
-    if has_several_numbers && odd_numbers.len() * CALLS_PER_ODD_CALL > calls.len() {
-        let odd = Subject::Own.is(table.texts.resolve_all(odd_numbers));
-        return vec![Rule::new([odd], Fax, Origin::Guessed), Rule::new([], Fax, Origin::Guessed)];
+    if has_several_numbers && odd_calls * CALLS_PER_ODD_CALL > calls.len() {
+        // The odd calls reveal only some of the telephones, so a rule for their numbers would mislead.
+        return vec![Rule::new([], Fax, Origin::Guessed)];
     }
     let types = table
         .texts

@@ -22,8 +22,7 @@ pub(super) fn infer(table: &CdrTable, legs: &[&Leg]) -> Vec<Rule> {
         if layout.has(CallField::Direction) {
             continue;
         }
-        let path = table.texts.first(file[0].labels, Subject::File).unwrap_or(table.texts.empty);
-        let name = words::file_name(table.texts.resolve(path));
+        let name = words::file_name(path_of(table, file));
         match named_direction(&[words::sheet_name(name).unwrap_or(name)])
             .filter(|_| by_headings(layout).is_none())
         {
@@ -35,9 +34,37 @@ pub(super) fn infer(table: &CdrTable, legs: &[&Leg]) -> Vec<Rule> {
     }
     for (index, legs) in by_table {
         let (meaning, origin) = by_columns(table, &legs);
+        let files: Vec<_> = legs.chunk_by(|a, b| a.file == b.file).collect();
+        if origin == Origin::Guessed && are_concurrent(&files) {
+            // One list may hold the sent faxes and another the received, so each needs its own answer.
+            for file in files {
+                rules.push(Rule::new(
+                    [Subject::File.is(vec![path_of(table, file)])],
+                    meaning,
+                    origin,
+                ));
+            }
+        }
         rules.extend(table.confine(Rule::new([], meaning, origin), &[index]));
     }
     rules
+}
+
+fn path_of<'t>(table: &'t CdrTable, file: &[&Leg]) -> &'t str {
+    table
+        .texts
+        .resolve(table.texts.first(file[0].labels, Subject::File).unwrap_or(table.texts.empty))
+}
+
+/// Returns whether the periods of any two `files` overlap.
+fn are_concurrent(files: &[&[&Leg]]) -> bool {
+    let mut periods = Vec::new();
+    for file in files {
+        let starts = file.iter().map(|leg| leg.start);
+        periods.push((starts.clone().min(), starts.max()));
+    }
+    periods.sort_unstable();
+    periods.windows(2).any(|pair| pair[1].0 < pair[0].1)
 }
 
 fn by_columns(table: &CdrTable, legs: &[&Leg]) -> (Meaning, Origin) {

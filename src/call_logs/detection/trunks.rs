@@ -77,7 +77,18 @@ pub(super) fn add_stated(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<
         .iter()
         .rposition(|rule| Rank::of(rule) <= Rank::CallerOutside)
         .map_or(0, |last| last + 1);
-    rules.splice(index..index, [incoming, outgoing]);
+    // A call that the system originates has the trunk as its only channel, so its context decides.
+    let mut originated = Vec::new();
+    for (rule, legs) in &routes.taken {
+        let has_lone_trunk = legs
+            .iter()
+            .any(|leg| matches!(devices(table, leg), [Some(from), None] if is_trunk(from)));
+        if has_lone_trunk && rule.meaning == Meaning::OUTGOING && Rank::of(rule) == Rank::OneInside
+        {
+            originated.push(rule.clone().within(&[Subject::CalleeDevice.is(vec![""])]));
+        }
+    }
+    rules.splice(index..index, originated.into_iter().chain([incoming, outgoing]));
 }
 
 /// The calls of one device.

@@ -9,6 +9,8 @@ const MIN_SUFFIX_DIGITS: usize = 5;
 /// The limits of ITU-T E.164.
 const MAX_COUNTRY_CODE_DIGITS: usize = 3;
 const MAX_NUMBER_DIGITS: usize = 15;
+/// The length of a number without its area code in the North American Numbering Plan.
+const LOCAL_DIGITS: usize = 7;
 /// Up to this length, text such as `2345-6789` is a number as well as a range.
 const MAX_HYPHENATED_DIGITS: usize = 10;
 const MAX_RANGE_BYTES: usize = 64;
@@ -35,6 +37,8 @@ pub(crate) enum PatternError {
     Range(String),
     #[error("`{0}` is not a known class; use {FAX_WORD}, {EXTENSION} or {SUBSCRIBER}")]
     Class(String),
+    #[error("`{0}` has several numbers; write a list, as in [\"5550100\", \"5550101\"]")]
+    List(String),
 }
 
 /// A list of patterns, of which any may match.
@@ -75,7 +79,7 @@ impl Patterns {
                 continue;
             }
             for cell in run {
-                let is_special = cell.contains(['*', '=', '<']) || is_like_range(cell);
+                let is_special = cell.contains(['*', '=', '<', ',', ';']) || is_like_range(cell);
                 let escape = if is_special { "=" } else { "" };
                 patterns.add(&format!("{escape}{cell}")).expect("a plain value is valid");
             }
@@ -93,6 +97,12 @@ impl Patterns {
             text if text.starts_with('=') => self.add_value(&text[1..]),
             text if text.starts_with('<') && !text.contains(char::is_numeric) => {
                 return Err(PatternError::Class(words::shorten(text)));
+            }
+            text if is_number
+                && text.contains([',', ';'])
+                && !text.contains(char::is_alphabetic) =>
+            {
+                return Err(PatternError::List(words::shorten(text)));
             }
             text if is_number && text.ends_with('*') => {
                 self.others.push(Pattern::NumberPrefix(self.key(text.trim_end_matches('*'))));
@@ -198,7 +208,8 @@ fn matches_wildcard(text: &str, parts: &[String]) -> bool {
     rest.ends_with(last)
 }
 
-/// Either `number` or `prefix` may have a country code that the other lacks.
+/// Either `number` or `prefix` may have a country code that the other lacks. Three digits may also be an
+/// area code, so the number must match with both codes if it does with that alone.
 fn has_number_prefix(number: &str, prefix: &str) -> bool {
     for code_digits in 1..=MAX_COUNTRY_CODE_DIGITS {
         for (in_number, in_prefix) in [(code_digits, 0), (0, code_digits)] {
@@ -210,7 +221,9 @@ fn has_number_prefix(number: &str, prefix: &str) -> bool {
             }
         }
     }
+    let local = number.len().checked_sub(LOCAL_DIGITS).and_then(|start| number.get(start..));
     number.starts_with(prefix)
+        || prefix.len() >= MIN_SUFFIX_DIGITS && local.is_some_and(|local| local.starts_with(prefix))
 }
 
 /// All arguments are digits, and `first` and `last` are equally long.

@@ -101,13 +101,6 @@ fn rules_from_a_warning_give_the_other_reading_and_end_the_warning() {
             [30, 0, 0],
         ),
         (table("duration,from,to,direction,lastapp", 30, shared_number), [0, 10, 20], [20, 10, 0]),
-        (
-            table("duration,from,to", 30, |index| {
-                format!("{},5560001", if index < 10 { "9,201" } else { "60,202" })
-            }),
-            [30, 0, 0],
-            [20, 0, 10],
-        ),
     ] {
         let log = read(&text);
         let ambiguity = log.reading.ambiguity.as_ref().expect(&text);
@@ -127,6 +120,26 @@ fn rules_from_a_warning_give_the_other_reading_and_end_the_warning() {
             let log = read_by(&text, &mapping);
             assert_eq!((counts(&log), &log.reading.ambiguity), (other, &None), "{mapping}");
         }
+    }
+}
+
+#[test]
+fn warning_of_voice_calls_asks_for_all_fax_numbers() {
+    // The calls of the telephone 202 look like faxes.
+    let text = table("duration,from,to", 30, |index| {
+        format!("{},5560001", ["9,201", "60,202", "60,203"][index as usize % 3])
+    });
+    let warning = read(&text).reading.ambiguity.as_ref().unwrap().to_string();
+    assert!(
+        warning.contains("list all your fax numbers") && !warning.contains("\"voice\""),
+        "{warning}"
+    );
+    let only_faxes = warning.lines().find(|line| line.ends_with("},")).unwrap();
+    for (mapping, expected) in
+        [("fax-numbers = '203'", [10, 0, 20]), (&format!("rules = [{only_faxes}]"), [30, 0, 0])]
+    {
+        let log = read_by(&text, mapping);
+        assert_eq!((counts(&log), &log.reading.ambiguity), (expected, &None), "{mapping}");
     }
 }
 

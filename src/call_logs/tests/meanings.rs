@@ -196,3 +196,57 @@ fn files_are_grouped_by_their_periods_directions_and_names() {
     let joined = read_named(&names, &texts, &with_mapping("servers.fax = '*.csv'")).unwrap();
     assert_eq!(LogServers::new(&joined).names, ["fax"]);
 }
+
+#[test]
+fn failed_originated_call_is_outgoing_in_any_context_and_on_any_trunk() {
+    for context in ["from-trunk", "from-internal", "fax-out", "default"] {
+        for (trunk, received) in [("carrier", 0), ("carrier", 20), ("a", 0), ("a", 20)] {
+            let header = "src,dst,dcontext,channel,dstchannel,lastapp,billsec";
+            let text = table(header, 40, |index| {
+                let (remote, channel) =
+                    (format!("3{index:02}5560000"), format!("SIP/{trunk}-{index:08x}"));
+                if index < received {
+                    return format!("{remote},2125550100,from-trunk,{channel},,ReceiveFAX,60");
+                }
+                let end = if index % 4 == 0 { "AppDial2,0" } else { "SendFAX,60" };
+                format!("2125550100,{remote},{context},{channel},,{end}")
+            });
+            let received = received as usize;
+            assert_eq!(counts(&read(&text)), [40 - received, received, 0], "{context} {trunk}");
+        }
+    }
+}
+
+#[test]
+fn prefix_matches_every_form_of_a_number_or_gets_a_note() {
+    let text = table("duration,from,to", 20, |index| {
+        ["60,2125550100,3105560000", "60,3105560000,+12125550101"][index as usize % 2].to_owned()
+    });
+    for prefix in ["55501*", "21255501*", "+121255501*"] {
+        let options = with_mapping(&format!("fax-numbers = ['{prefix}', '99999*']"));
+        let log = read_with(&[text.as_bytes()], &options).unwrap();
+        assert_eq!(counts(&log), [10, 10, 0], "{prefix}");
+        assert!(log.notes().concat().contains("no number starts with `99999*`"));
+    }
+    assert!(mapping::Mapping::parse("m", "fax-numbers = '5550100,5550101'").is_err());
+}
+
+#[test]
+fn each_of_two_concurrent_lists_can_be_answered() {
+    let texts = [5_560_000, 5_570_000]
+        .map(|first| table("duration,number", 20, |index| format!("60,{}", first + index)));
+    let read = |options| {
+        read_named(
+            &["a/march.csv", "b/march.csv"],
+            &texts.each_ref().map(String::as_bytes),
+            &options,
+        )
+        .unwrap()
+    };
+    let guessed = read(ReadOptions::default());
+    let warning = guessed.reading.ambiguity.as_ref().unwrap().to_string();
+    let answer = warning.lines().find(|line| line.contains("file = \"b/")).unwrap();
+    let saved = guessed.reading.mapping.to_string();
+    let log = read(with_mapping(&saved.replace("rules = [", &format!("rules = [{answer}"))));
+    assert_eq!((counts(&log), LogServers::new(&log).names.len()), ([20, 20, 0], 1));
+}

@@ -1,6 +1,7 @@
 //! Generates sites with known calls, writes their logs as every system does, and reads them back.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
@@ -246,15 +247,15 @@ fn check_details(log: &CallLog, calls: &[KnownCall]) -> Result<(), String> {
 }
 
 /// Returns the number of logs with a warning.
-fn check_sites(count: u64, max_calls: u64) -> u64 {
+fn check_sites(seeds: Range<u64>, max_calls: u64) -> u64 {
     let (mut warnings, mut failures) = (0, Vec::new());
-    for (seed, system) in (0..count).zip(systems::all().iter().cycle()) {
+    for (seed, system) in seeds.clone().zip(systems::all().iter().cycle()) {
         match check_site(seed, system, max_calls) {
             Ok(is_warned) => warnings += u64::from(is_warned),
             Err(failure) => failures.push(format!("seed {seed}, {}: {failure}", system.names[0])),
         }
     }
-    println!("{warnings} of {count} logs have a warning");
+    println!("{warnings} logs of {seeds:?} have a warning");
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     warnings
 }
@@ -263,11 +264,12 @@ fn check_sites(count: u64, max_calls: u64) -> u64 {
 fn logs_of_every_system_are_right_or_have_a_warning() {
     let written: BTreeSet<_> = systems::all().iter().flat_map(|system| system.names).collect();
     assert!(mapping::systems::FORMATS.iter().all(|format| written.contains(&format.name)));
-    check_sites(48, 240);
+    check_sites(0..48, 240);
 }
 
 #[test]
 #[ignore = "reads 1,000 logs"]
 fn thousand_logs_are_right_or_have_a_warning_and_few_have_one() {
-    assert!(check_sites(1_000, 600) <= 100);
+    // Detection was not developed on these seeds.
+    assert!(check_sites(50_000..51_000, 600) <= 100);
 }
