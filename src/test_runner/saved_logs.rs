@@ -14,14 +14,14 @@ use crate::trace::{RunError, counterexample};
 use crate::verify::check::SearchSpace;
 use crate::verify::fuzz::saved_run::SavedRun;
 use crate::verify::fuzz::shrink::Counterexample;
-use crate::verify::fuzz::trial;
+use crate::verify::fuzz::{retiming, trial};
 use crate::verify::log;
 use crate::verify::replay::replay;
 
 /// As many states as `faxsim check` allows by default.
 const MAX_STATES: u32 = 20_000_000;
-/// The number of runs in which the faults of a fuzzing log are tried at other times.
-const RETIMED_RUNS: u64 = 200;
+/// The most runs in which the faults of a fuzzing log are tried at other times.
+const RETIMED_RUNS: usize = 300;
 
 pub(super) fn check(host: &dyn Host, path: &Path) -> Result<CaseResult, TestError> {
     let log = ActionLog::load(path)?;
@@ -82,17 +82,19 @@ fn check_fuzzing_log(
     }
     let actions = pluralise(saved.plan.actions.len() as u64, "action", "actions");
     let summary = format!("{actions} replayed under {}", format::policy_name(scenario.rules));
-    if !saved.has_fault() {
+    let mut plans = retiming::retimed_plans(&saved.plan, &scenario, replayed.end, RETIMED_RUNS);
+    plans.retain(|plan| saved.network.apply_plan(plan).is_ok());
+    let runs = pluralise(plans.len() as u64, "run", "runs");
+    if plans.is_empty() {
         return Ok(CaseResult::passed(summary));
     }
     // A change in the protocol's timing can make a fault miss a bug that is still there.
     let summary = format!("{summary}, then with the faults at other times");
     let should_continue = host.start_task(format!("varying {}", path.display()));
-    for seed in 0..RETIMED_RUNS {
+    for plan in plans {
         if !should_continue() {
             return Err(RunError::Interrupted.into());
         }
-        let plan = saved.retimed(seed);
         let trial = trial::run(&saved.network, &plan)?;
         if let Some(violation) = trial.broken.clone() {
             let (network, run) =
@@ -102,5 +104,5 @@ fn check_fuzzing_log(
             return Ok(CaseResult { summary: format!("{summary}: {}", result.summary), ..result });
         }
     }
-    Ok(CaseResult::passed(format!("{summary}: {RETIMED_RUNS} runs")))
+    Ok(CaseResult::passed(format!("{summary}: {runs}")))
 }

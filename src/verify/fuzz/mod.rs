@@ -21,6 +21,7 @@ mod observer;
 pub mod plan;
 mod random;
 mod redundancy;
+pub(crate) mod retiming;
 pub(crate) mod saved_run;
 pub(crate) mod scenario_trial;
 pub mod shrink;

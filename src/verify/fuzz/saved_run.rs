@@ -2,15 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
-use crate::engine::RandomStreams;
+use super::plan::{BaseNetwork, FuzzPlan, PlanAction};
 use crate::scenario::{ActionLog, LoadedScenario, NetworkHeader, Overrides, ScenarioError};
-use crate::units::Span;
-
-/// The key of a fault that strikes within a step.
-const CRASH_POINT_KEY: &str = "before-output";
-/// The most by which a fault is moved is one of these.
-const SHIFTS_MS: [u32; 6] = [100, 2_000, 10_000, 30_000, 60_000, 300_000];
 
 pub(crate) struct SavedRun {
     pub(crate) network: BaseNetwork,
@@ -56,41 +49,6 @@ impl SavedRun {
         }
         Ok(Self { network, overrides: set, plan, skipped })
     }
-
-    /// Returns whether the plan has a fault, drain or disturbance.
-    pub(crate) fn has_fault(&self) -> bool {
-        self.plan.actions.iter().any(is_fault)
-    }
-
-    /// Returns the plan with some of its faults earlier or later, by milliseconds up to minutes.
-    pub(crate) fn retimed(&self, seed: u64) -> FuzzPlan {
-        let mut random = RandomStreams::new(seed, 0).stream("retiming");
-        let mut plan = self.plan.clone();
-        let mut faults: Vec<_> =
-            plan.actions.iter_mut().filter(|action| is_fault(action)).collect();
-        let always_moved = random.below(faults.len() as u32) as usize;
-        for (index, PlanAction { keys, .. }) in faults.iter_mut().enumerate() {
-            if index != always_moved && random.below(3) > 0 {
-                continue;
-            }
-            if let Some(at) = keys.get_mut("at")
-                && let Some(Ok(time)) = at.as_str().map(str::parse::<Span>)
-            {
-                let reach = SHIFTS_MS[random.below(SHIFTS_MS.len() as u32) as usize];
-                let latest_ms = time.as_nanos() / 1_000_000 + u64::from(reach);
-                *at = format!("{} ms", latest_ms.saturating_sub(random.below(2 * reach).into()))
-                    .into();
-            }
-            if let Some(toml::Value::Integer(output)) = keys.get_mut(CRASH_POINT_KEY) {
-                *output = 1 + i64::from(random.below((*output as u32).max(1)));
-            }
-        }
-        plan
-    }
-}
-
-const fn is_fault(action: &PlanAction) -> bool {
-    !matches!(action.kind, PlanActionKind::Set | PlanActionKind::Traffic)
 }
 
 /// Finds a log's scenario file, relative to the current folder, or else to the log's folder or one

@@ -127,7 +127,7 @@ impl Checker<'_> {
                 && !now_unsettled.is_empty()
                 && run.observer().is_all_repaired()
                 && deadline < last_progress + LONGEST_WAIT;
-            if unsettled.as_ref() != Some(&now_unsettled) {
+            if settling.is_progressing(deadline) || unsettled.as_ref() != Some(&now_unsettled) {
                 (unsettled, last_progress) = (Some(now_unsettled), deadline);
             } else if !may_be_waiting {
                 break;

@@ -1,6 +1,9 @@
 //! Runs one trial: a simulation of one fuzzing plan. The invariants are checked after every event,
 //! and the run must become quiescent once all faults have ended.
 
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
 use super::coverage_points::CoverageCounts;
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
@@ -26,6 +29,10 @@ pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
 /// How long a protocol's timers keep running after the last fax, before its conditions for the end are
 /// checked. One that holds at first might not last.
 const SETTLING_TIME: Span = Span::from_secs(3_600);
+
+/// A protocol whose counter grows for ever always has a new state, so the wait for it needs limits.
+const MAX_NEW_STATES: usize = 2_000;
+const LONGEST_RUN: Span = Span::from_secs(20 * 365 * 86_400);
 
 /// The result of one checked run.
 #[derive(Clone, Debug, Default)]
@@ -134,10 +141,19 @@ pub(super) fn stall_timeout(run: &ObservedRun<'_>) -> Span {
     STALL_TIMEOUT.max(run.longest_own_timer().min(LONGEST_TIMER) * 3)
 }
 
+pub(super) fn hash_of_nodes(run: &ObservedRun<'_>) -> u64 {
+    let mut hasher = DefaultHasher::default();
+    run.node_states().for_each(|state| state.node.hash(&mut hasher));
+    hasher.finish()
+}
+
 /// Decides when a run whose faults have ended is over.
 #[derive(Default)]
 pub(super) struct Settling {
     quiescent_since: Option<Time>,
+    /// The hashes of the nodes since then.
+    states: BTreeSet<u64>,
+    has_new_state: bool,
 }
 
 impl Settling {
@@ -146,9 +162,20 @@ impl Settling {
             return false;
         }
         let since = *self.quiescent_since.get_or_insert(run.now());
-        !invariants::declares(run, PropertyKind::Eventually)
-            || run.now() >= since + SETTLING_TIME
-                && invariants::check_own(run, PropertyKind::Eventually).is_ok()
+        if !invariants::declares(run, PropertyKind::Eventually) {
+            return true;
+        }
+        if self.states.len() < MAX_NEW_STATES {
+            self.has_new_state |= self.states.insert(hash_of_nodes(run));
+        }
+        run.now() >= since + SETTLING_TIME
+            && invariants::check_own(run, PropertyKind::Eventually).is_ok()
+    }
+
+    /// Returns whether the nodes have been in a new state since the last call, and so may yet meet
+    /// their conditions for the end.
+    pub(super) fn is_progressing(&mut self, now: Time) -> bool {
+        std::mem::take(&mut self.has_new_state) && now < Time::ZERO + LONGEST_RUN
     }
 }
 
@@ -201,7 +228,10 @@ fn run_to_quiescence(
         }
         monitor.check_restored_jobs_survive(run)?;
         let unsettled = Some(invariants::unsettled_jobs(run));
-        if unsettled == previously_unsettled && waited == stall_timeout(run) {
+        if !settling.is_progressing(end)
+            && unsettled == previously_unsettled
+            && waited == stall_timeout(run)
+        {
             return invariants::check_quiescent_with(run, &mut monitor.exemptions);
         }
         waited = stall_timeout(run);

@@ -112,7 +112,7 @@ impl Test {
         if let Some(path) = self.junit.as_ref().filter(|path| path.is_file() && !path.is_symlink())
         {
             // If this command ends early, the results of an earlier one must not pass for its own.
-            let _ = fs::remove_file(path);
+            let _ = fs::write(path, "");
         }
         let (mut checks, durations, culprit_faxes) =
             test_runner::run_checks(&self.host(), &suites, self.bless)?;

@@ -173,6 +173,17 @@ fn eventually_waits_for_long_timers_and_needs_a_run_that_settles() {
     let Some(dir) = with_steal(&scenario) else { return };
     fs::write(dir.path("steal.py"), with_lease_of(3 * 86_400)).unwrap();
     assert_result(&dir.run_steal("", "test office.toml"), 0, "\"eventually\" was tested");
+    let countdown = STEAL.replace(
+        "    if name == \"Lease\":\n",
+        r#"    if name == "Lease":
+        state["hours"] = (state.get("hours", 0) + 1) % 60
+        if state["hours"]:
+            return [{"type": "set-timer", "name": "Lease", "delay": 3600}]
+"#,
+    );
+    assert_ne!(countdown, STEAL);
+    fs::write(dir.path("steal.py"), countdown).unwrap();
+    assert_result(&dir.run_steal("", "test office.toml"), 0, "\"eventually\" was tested");
     let permanent_fault = "invariants = true\n[[faults]]\npart = \"s3\"\nat = \"30 min\"";
     fs::write(dir.path("office.toml"), expecting(permanent_fault)).unwrap();
     assert_result(&dir.run_steal("", "test office.toml"), 4, "settles, under steal: never reached");
@@ -181,6 +192,7 @@ fn eventually_waits_for_long_timers_and_needs_a_run_that_settles() {
 #[test]
 fn changed_timing_does_not_pass_for_a_fix() {
     let Some(dir) = with_steal(&expecting("counterexamples = \"found\"")) else { return };
+    fs::write(dir.path("steal.py"), with_lease_of(1_200)).unwrap();
     assert_eq!(dir.run_steal("stale-lease", "fuzz office.toml --runs 5").code, 1);
     fs::write(dir.path("steal.py"), with_lease_of(2)).unwrap();
     assert_result(&dir.run_steal("stale-lease", "test office.toml"), 1, "still holds a lease");
@@ -199,8 +211,11 @@ fn suggested_trace_ends_at_the_violation() {
 #[test]
 fn aborted_command_leaves_no_earlier_results() {
     let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
-    for (bug, has_results) in [("", true), ("global-state", false)] {
+    for (bug, has_results) in [("", true), ("global-state", false), ("", true)] {
         dir.run_steal(bug, "test office.toml --junit results.xml");
-        assert_eq!(dir.path("results.xml").exists(), has_results);
+        assert_eq!(
+            fs::read_to_string(dir.path("results.xml")).unwrap().contains("<testcase"),
+            has_results
+        );
     }
 }
