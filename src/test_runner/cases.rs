@@ -11,6 +11,7 @@ use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, Scenario
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
 use crate::ordering::CollectByInsertion as _;
+use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{
     Comparison, Expectation, LoadedScenario, Overrides, Scenario, ScenarioError,
@@ -311,7 +312,8 @@ pub(crate) fn filter_checks(
         for case in cases {
             let name = full_name(file, &case.name);
             let has_failed = failed.is_none_or(|failed| failed.contains(&name));
-            let mut is_match = filter.is_none_or(|text| name.contains(text));
+            let mut is_match = filter
+                .is_none_or(|text| name.contains(text) || name.contains(&in_older_words(text)));
             match case.kind {
                 // The checks of a file that cannot be loaded are unknown, so `filter` must not
                 // exclude that file.
@@ -338,4 +340,9 @@ pub(crate) fn filter_checks(
     }
     suites.retain(|suite| !suite.cases.is_empty());
     names
+}
+
+/// The names of checks have the older words for metrics.
+fn in_older_words(text: &str) -> String {
+    text.split(' ').map(metrics::older_name).collect::<Vec<_>>().join(" ")
 }

@@ -159,7 +159,7 @@ struct CommandOutput {
     stdout: String,
     /// Without the notes that `policy_notes` counts.
     stderr: String,
-    /// The number of notes that `rules` is not set. [`OFFICE`] omits it, so that tests can add it.
+    /// The number of notes that `policy` is not set. [`OFFICE`] omits it, so that tests can add it.
     policy_notes: usize,
 }
 
@@ -168,7 +168,7 @@ impl From<Output> for CommandOutput {
         let stderr = String::from_utf8(output.stderr).unwrap();
         let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
             .split_inclusive('\n')
-            .partition(|line| line.starts_with("note: ") && line.contains("`rules` is not set"));
+            .partition(|line| line.starts_with("note: ") && line.contains("`policy` is not set"));
         Self {
             code: output.status.code().expect("the process was not killed by a signal"),
             stdout: String::from_utf8(output.stdout).unwrap(),

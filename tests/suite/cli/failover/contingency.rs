@@ -448,7 +448,7 @@ fn invalid_requests_get_one_clear_error() {
     let dir = TestDir::new(INBOUND);
     for (options, expected) in [
         ("--part|bigg", "did you mean `big`?"),
-        ("--part|big.disk", "a server has no component `disk`"),
+        ("--part|big.fan", "a server has no component `fan`"),
         ("--part|a'}]", "there is no such part"),
         ("--part|queue", "only the policy `shared-queue`"),
         ("--at|07:00", "starts outside the run"),

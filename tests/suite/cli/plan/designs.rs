@@ -155,7 +155,7 @@ fn impossible_situations_are_errors() {
     let dir = server_group();
     for (situation, expected) in [
         ("fax4 down", "`fax4`"),
-        ("fax1.modem down", "a server has no component `modem`"),
+        ("fax1.fan down", "a server has no component `fan`"),
         ("queue down", "this policy has no shared queue"),
         ("fax1 and 3 servers down", "4 servers cannot fail, because the scenario has 3"),
         ("fax1 and trunk down", "the scenario has no trunk"),

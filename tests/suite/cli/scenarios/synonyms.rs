@@ -92,7 +92,11 @@ fn commands_print_the_same_data_in_both_spellings() {
             (older.code, older.stdout, older.stderr)
         );
     }
-    assert!(dir.faxsim("test office.toml --policy patent").stdout.contains("1 passed"));
+    assert!(
+        dir.faxsim("test office.toml --policy patent --filter duplicates")
+            .stdout
+            .contains("1 passed")
+    );
 }
 
 #[test]
