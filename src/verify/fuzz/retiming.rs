@@ -24,7 +24,14 @@ pub(crate) fn retimed_plans(
     let moments = moments_of_change(scenario, end);
     // The rank by distance, the index of the action, and its replacement.
     let mut moves = Vec::new();
-    for (index, action) in plan.actions.iter().enumerate() {
+    let mut actions: Vec<_> = plan.actions.iter().cloned().enumerate().collect();
+    actions.extend(
+        plan.actions
+            .iter()
+            .enumerate()
+            .filter_map(|(index, action)| Some((index, as_crash(action)?))),
+    );
+    for &(index, ref action) in &actions {
         if matches!(action.kind, PlanActionKind::Set | PlanActionKind::Traffic) {
             continue;
         }
@@ -42,9 +49,9 @@ pub(crate) fn retimed_plans(
             nearest.retain(|moment| !times.contains(moment));
             nearest.stable_sort_by_key(|moment| moment.abs_diff(time));
             for (rank, moment) in nearest.into_iter().take(limit).enumerate() {
-                let mut moved = times.clone();
-                moved[position] = moment;
-                moves.push((rank, index, with_start_times(action, moved)));
+                let mut new_times = times.clone();
+                new_times[position] = moment;
+                moves.push((rank, index, with_start_times(action, new_times)));
             }
         }
     }
@@ -56,6 +63,18 @@ pub(crate) fn retimed_plans(
         plans.push(changed);
     }
     plans
+}
+
+/// A drained server picks its own moment to stop, so only a crash can take its place at another.
+fn as_crash(drain: &PlanAction) -> Option<PlanAction> {
+    if drain.kind != PlanActionKind::Drain {
+        return None;
+    }
+    let mut keys = toml::Table::new();
+    for (key, drain_key) in [("part", "server"), ("at", "at"), ("repair-after", "for")] {
+        keys.insert(key.to_owned(), drain.keys.get(drain_key)?.clone());
+    }
+    Some(PlanAction { kind: PlanActionKind::Fault, keys })
 }
 
 /// Returns the first millisecond after each change in the state of the nodes.

@@ -197,6 +197,18 @@ fn changed_timing_does_not_pass_for_a_fix() {
     fs::write(dir.path("steal.py"), with_lease_of(2)).unwrap();
     assert_result(&dir.run_steal("stale-lease", "test office.toml"), 1, "still holds a lease");
     assert_result(&dir.run_steal("", "test office.toml"), 0, "at other times");
+    let start = r#"scenario = "office.toml"
+seed = 1
+length = "11 h"
+---
+traffic at = "1 s", documents = "letter", from = "pc1", to = "far", batch = 2"#;
+    for outage in [
+        r#"drain server = "s2", at = "900 s", for = "60 s""#,
+        r#"fault part = "s2", at = ["900 s"], repair-after = "60 s""#,
+    ] {
+        fs::write(dir.path("late.log"), format!("{start}\n{outage}\n")).unwrap();
+        assert_result(&dir.run_steal("stale-lease", "test late.log"), 1, "still holds a lease");
+    }
 }
 
 #[test]
