@@ -149,7 +149,7 @@ impl CallLog {
         }
         let numbers: Vec<_> = numbers.iter().map(|number| shorten(number)).collect();
         let message = format!(
-            "no call is from or to {}; give the site's fax numbers as they appear in the call records",
+            "no call is from or to {}; give the site's fax numbers as they appear in the call records, and both ends of a range in full",
             numbers.join(" or ")
         );
         Err(CallLogError::in_file(&self.files.join(", "), message))

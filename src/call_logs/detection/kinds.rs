@@ -49,7 +49,10 @@ pub(crate) fn add_fax_numbers(table: &CdrTable, numbers: &[String], rules: &mut 
     if marks.is_empty() {
         let unnumbered =
             table.tables_where(&|call| !numbered.contains(&table.layout_of(call).table));
-        rules.extend(table.confine(Rule::new([], Fax, Origin::Inferred), &unnumbered));
+        let with_pages = tables_of_faxes(table);
+        let has_pages = unnumbered.iter().all(|index| with_pages.contains(index));
+        let origin = if has_pages { Origin::Record } else { Origin::Inferred };
+        rules.extend(table.confine(Rule::new([], Fax, origin), &unnumbered));
     }
     rules.extend(marks);
     rules.push(Rule::new([], Voice, Origin::FaxNumbers));
