@@ -273,9 +273,9 @@ mod tests {
         let mut session = WhatIfSession::default();
         open(&mut session, OFFICE);
         let response =
-            open(&mut session, &OFFICE.replace("storage = \"5 MiB\"", "storage = \"5 apples\""));
+            open(&mut session, &OFFICE.replace("disk = \"5 MiB\"", "disk = \"5 apples\""));
         let problem = response["problem"].as_str().unwrap();
-        assert!(problem.starts_with("office.toml:37:11: "), "{problem}");
+        assert!(problem.starts_with("office.toml:37:8: "), "{problem}");
         assert_eq!(send(&mut session, r#"{"do":"run"}"#), json!({ "more": true }));
     }
 

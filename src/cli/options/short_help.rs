@@ -1,6 +1,10 @@
 //! Cuts each command's `-h` down to one screen: its common options and two examples. `--help` has all.
 
+use clap::builder::PossibleValue;
 use clap::{Arg, Command};
+
+/// Only `--help` lists more values of an option than these.
+const MAX_LISTED_VALUES: usize = 10;
 
 /// The name of an option, and what it does in at most half a line.
 type Summary = (&'static str, &'static str);
@@ -94,7 +98,14 @@ fn shorten_option(option: Arg, common: &[Summary]) -> Arg {
         return option.hide_short_help(true);
     };
     let full_text = option.get_long_help().or(option.get_help()).cloned().unwrap_or_default();
-    option.long_help(full_text).help(summary)
+    let values = option.get_possible_values();
+    if values.len() <= MAX_LISTED_VALUES || option.is_hide_possible_values_set() {
+        return option.long_help(full_text).help(summary);
+    }
+    let names: Vec<_> =
+        values.iter().filter(|value| !value.is_hide_set()).map(PossibleValue::get_name).collect();
+    let full_text = format!("{full_text}\n\n[possible values: {}]", names.join(", "));
+    option.long_help(full_text).help(summary).hide_possible_values(true)
 }
 
 #[cfg(test)]

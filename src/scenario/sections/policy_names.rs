@@ -85,11 +85,13 @@ pub(crate) fn with_node_hint(message: String, name: &str) -> String {
     if !is_protocol_name(name) {
         return message;
     }
-    if super::strategy_names::is_builtin_strategy(name) {
-        return format!(
+    let message = if super::strategy_names::is_builtin_strategy(name) {
+        format!(
             "`{name}` is a selection strategy, not a policy; write `patent/{name}` or `hardened/{name}`"
-        );
-    }
+        )
+    } else {
+        message
+    };
     let full_stop = if message.ends_with('?') { "" } else { "." };
     format!(
         "{message}{full_stop} If your own program implements `{name}`, add --node \"{name}=COMMAND\""

@@ -31,7 +31,13 @@ impl ScenarioKey {
     pub fn in_preferred_words(&self) -> Self {
         let section = self.table.trim_matches(['[', ']']).split('.').next().unwrap_or_default();
         Self {
-            table: self.table.replacen(section, WordKind::Key.preferred(section), 1),
+            table: self
+                .table
+                .replacen(section, WordKind::Key.preferred(section), 1)
+                .replace(".seed]", ".patent]"),
+            default: self
+                .default
+                .map(|value| if value == "\"seed\"" { "\"patent\"" } else { value }),
             name: WordKind::Key.preferred(&self.name).to_owned(),
             ..self.clone()
         }

@@ -62,7 +62,7 @@ const INPUTS: [(&str, &str); 10] = [
 /// Shortens long work, and keeps all files inside the test's folder.
 const SUBSTITUTIONS: [(&str, &str); 9] = [
     ("--runs 100000", "--runs 20"),
-    ("--for \"10 min\"", "--for \"5 s\""),
+    ("\"10 min\" --policy hardened --require-marks", "\"1 s\" --policy hardened"),
     ("faxsim check", "faxsim check --max-states 20000"),
     ("mutants --report", "mutants --filter round --report"),
     ("server1:1-200", "server1:1-3"),

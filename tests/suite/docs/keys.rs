@@ -49,6 +49,9 @@ fn published_reference_lists_every_key_and_metric() {
     let mut keys = list_rows(&["keys"]);
     for (row, key) in keys.iter_mut().zip(faxsim::scenario::keys()) {
         let key = key.in_preferred_words();
+        if let Some(default) = key.default {
+            default.clone_into(&mut row[2]);
+        }
         (row[0], row[1]) = (key.table, key.name);
     }
     for table_keys in keys.chunk_by(|left, right| left[0] == right[0]) {

@@ -24,7 +24,7 @@ fn parse_commands(text: &str) -> Vec<(&str, Vec<&str>)> {
                 None => commands.last_mut().expect("a transcript begins with `$`").1.push(line),
             },
             _ if line.starts_with("    faxsim ") || line.starts_with("    cd ") => {
-                commands.push((line.trim(), vec!["..."]))
+                commands.push((line.trim(), vec!["..."]));
             }
             (false, _) => {}
         }
@@ -159,7 +159,8 @@ fn published_readme_and_tutorial_work_in_one_empty_folder() {
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
 /// shortened form.
-const TESTED_ELSEWHERE: [&str; 4] = [
+const TESTED_ELSEWHERE: [&str; 5] = [
+    "faxsim new playground.html --playground",
     "faxsim compare scenarios/office-1993.toml --report study",
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",

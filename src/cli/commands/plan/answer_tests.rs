@@ -243,7 +243,7 @@ fn notes_report_failures_that_more_lines_cannot_prevent() {
     let [too_large_note] = &notes_for(&small_disk, in_time)[..] else {
         panic!("expected exactly one note")
     };
-    assert!(too_large_note.ends_with("too large for the disk (`storage`)."), "{too_large_note}");
+    assert!(too_large_note.ends_with("too large for the disk (`disk`)."), "{too_large_note}");
     let long_call_notes =
         notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), "outgoing.within(2 min) >= 95 %");
     let expected =

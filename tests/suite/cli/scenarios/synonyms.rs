@@ -25,6 +25,9 @@ number = "main"
 parts = ["fax.modem"]
 [[traffic]]
 rate = "20 /h"
+[[traffic]]
+from = "remote"
+rate = "10 /h"
 [[faults]]
 part = "fax.disk"
 at = "1 h"

@@ -410,7 +410,7 @@ fn invalid_options_produce_a_single_error() {
         ),
         (
             "--vary rules=seed,hardened",
-            "error: `rules` cannot be varied; compare policies with `faxsim compare --policy`\n",
+            "error: the policy cannot be varied; compare policies with `faxsim compare --policy`\n",
         ),
         (
             "--set rules=seed",
