@@ -27,8 +27,8 @@ use crate::report::origin::Command;
 use crate::scenario::{Axis, Overrides};
 use crate::units::Span;
 
-const EXAMPLES: &str = "  faxsim plan office.toml --report answer --open
-  faxsim plan office.toml --also \"40 % more\" --also \"server down at 10:00\"
+const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
+  faxsim plan site.toml --also \"40 % more\" --also \"server down at 10:00\"
   faxsim plan office.toml --target \"late < 1\" --choose server1.lines=1..8
   faxsim plan office.toml --target \"rejected < 1\" --choose server1.disk=\"2..32:2 MiB\"
   faxsim plan site.toml --choose fax.count=2..6 --choose fax.lines=1..20 --also \"server down\" \\
