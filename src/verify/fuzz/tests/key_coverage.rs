@@ -28,6 +28,8 @@ const EXEMPT: &[Exemption] = &[
     ("", "load", ARRIVAL_PROCESS),
     ("", "setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
+    ("[expect.check]", "", REPORTS),
+    ("[expect.fuzz]", "", REPORTS),
     ("[study]", "", REPORTS),
     ("[design]", "", "affects only the changes that are proposed"),
     ("[full]", "", REPORTS),

@@ -18,6 +18,8 @@ const EXEMPT: &[Exemption] = &[
     ("", "title fit-warnings", "is only shown"),
     ("", "targets assume-redundant", "describes checks, not the site"),
     ("[[expect]]", "", "describes checks, not the site"),
+    ("[expect.check]", "", "describes checks, not the site"),
+    ("[expect.fuzz]", "", "describes checks, not the site"),
     ("[design]", "", "affects only the changes that are proposed"),
     ("[study]", "", "describes many runs, not the site"),
     ("[full]", "", "describes checks, not the site"),
