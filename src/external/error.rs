@@ -51,7 +51,7 @@ pub(super) enum Problem {
 /// The end of a process in a step, which a new process repeats.
 pub(super) struct Exception {
     pub(super) status: String,
-    /// What the process wrote in that step.
+    /// The output of the process in that step.
     pub(super) stderr: String,
 }
 

@@ -1,7 +1,7 @@
 //! The words that pages and guides use for some keys, parts and metrics. Input may have either such a
 //! word or the older one. The code and machine-readable output have only the older one.
 
-/// What a word names.
+/// The category of a synonym.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WordKind {
     Key,

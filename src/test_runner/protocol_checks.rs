@@ -19,7 +19,7 @@ use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
 
-/// What the checks so far have seen of one policy.
+/// The coverage of one policy in the checks so far.
 #[derive(Default)]
 struct Evidence {
     marks: OwnMarks,

@@ -70,7 +70,7 @@ impl<'r> Matcher<'r> {
     }
 }
 
-/// What it takes to decide a condition.
+/// The data that a condition is evaluated on.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Labels,

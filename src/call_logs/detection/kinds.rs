@@ -205,7 +205,7 @@ impl Tally {
     }
 }
 
-/// What the marked calls show about the site's numbers and devices.
+/// Counts of the calls marked as faxes, for each of the site's numbers and devices.
 struct Marks<'t> {
     table: &'t CdrTable,
     /// The external calls that no rule takes.

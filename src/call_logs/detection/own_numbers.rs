@@ -131,7 +131,7 @@ pub(super) fn infer(table: &CdrTable, legs: &[&Leg], known: &KnownNumbers) -> Ve
 /// For each string: positive for the site, negative for a remote party, or 0.
 type Sides = Vec<i32>;
 
-/// Who has called whom. Numbers are the indices of their strings.
+/// The graph of callers and callees. Numbers are the indices of their strings.
 struct Graph<'t> {
     names: Vec<&'t str>,
     calls: Vec<[usize; 2]>,

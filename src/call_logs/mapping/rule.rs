@@ -22,7 +22,7 @@ impl Aspect {
     pub(crate) const ALL: [Self; 4] = [Self::Exclusion, Self::Direction, Self::Kind, Self::Result];
 }
 
-/// What a rule says of the calls that it matches.
+/// The classification that a rule assigns to the calls that it matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Meaning {
     Ignored,
@@ -81,15 +81,15 @@ pub(crate) enum Origin {
     User,
     /// The user's answer to a guess. It takes the place of the rule with the same conditions.
     Confirmed,
-    /// It follows from the fax numbers that the user gave.
+    /// Derived from the user's fax numbers.
     FaxNumbers,
     /// The vendor's documentation or source.
     Vendor,
     /// The plain meaning of a word in the record.
     Record,
-    /// It follows from the log as a whole.
+    /// Inferred from the whole log.
     Inferred,
-    /// It is inferred, but the evidence allows another reading.
+    /// Inferred, although the evidence allows another reading.
     Guessed,
 }
 

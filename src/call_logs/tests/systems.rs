@@ -13,7 +13,7 @@ enum Shape {
     Lines,
 }
 
-/// What the rows of a system say about their calls.
+/// The facts that a system's rows state about their calls.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Facts {
     /// The system has only faxes, and gives their direction.

@@ -66,7 +66,7 @@ struct Project {
     setup_steps: String,
     ignored_folder: &'static str,
     guide: &'static str,
-    /// What the workflow still needs, if the repository is unknown.
+    /// The instruction for completing the workflow, if the repository is unknown.
     unfinished: Option<&'static str>,
 }
 
