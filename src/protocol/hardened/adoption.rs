@@ -13,7 +13,7 @@ use super::job::{
 use super::{Mutant, StepContext, TakeoverNotice};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output};
-use crate::protocol::message::{Message, Term};
+use crate::protocol::message::{HandoverId, Message, Term};
 use crate::protocol::options::Delivery;
 
 impl<O: Outbox> StepContext<'_, O> {
@@ -52,9 +52,14 @@ impl<O: Outbox> StepContext<'_, O> {
         self.mark_retrieval_unconfirmed(id);
     }
 
-    /// Completes the adoption of a job that `former_owner` has given up: starts a new term and
+    /// Completes an adoption that the former owner at `link` has asked for: starts a new term and
     /// notifies that server.
-    pub(super) fn adopt(&mut self, id: JobId, former_owner: ServerId) {
+    pub(super) fn adopt(&mut self, id: JobId, link: HandoverLink) {
+        let former_owner = link.peer;
+        let resends = self.settings.delivery == Delivery::AtLeastOnce;
+        if let Some(job) = self.job(id).filter(|job| resends && job.outbound_state().is_some()) {
+            job.unconfirmed_adoption = Some(link);
+        }
         self.start_new_term(id, former_owner);
         self.arm_expiry_timer(id);
         self.mark_retrieval_unconfirmed(id);
@@ -140,7 +145,10 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a takeover notice (**z**) by giving the job up, unless the notice is stale. It is
     /// stale if this server knows of a later term, or owns the job in the same term. A notice that
     /// names the job's own helper as the owner is never stale.
+    ///
+    /// The acknowledgement names a round only to confirm that the peer alone has had the fax since.
     pub(super) fn on_takeover_notice(&mut self, id: JobId, peer: ServerId, term: Term) {
+        let round = self.job(id).and_then(|job| exclusive_round(job, peer)).unwrap_or(0);
         let is_notice_stale = |job: &mut Job| {
             let knows_later_term = job.term > term || job.term == term && job.is_owner;
             knows_later_term && !job.is_transferred_to(term.server)
@@ -153,7 +161,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.try_defend_ownership(id, HandoverLink { peer, round: 0 }, term);
             }
         }
-        self.send(peer, Message::Acknowledged { job: id, round: 0 });
+        self.send(peer, Message::Acknowledged { job: id, round });
     }
 
     /// Gives the job up to its new owner, the server named in `term`. This server drops the job,
@@ -202,4 +210,12 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Abort { job: id, to: link.peer });
         }
     }
+}
+
+/// Returns the round in which `peer` got this server's outbound fax, unless this server or a former
+/// owner may have taken the fax back since.
+fn exclusive_round(job: &Job, peer: ServerId) -> Option<HandoverId> {
+    let link = job.helper_link().filter(|link| link.peer == peer)?;
+    let is_sole_owner = job.is_owner && job.unconfirmed_adoption.is_none();
+    (is_sole_owner && job.outbound_state().is_some()).then_some(link.round)
 }

@@ -235,6 +235,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// retrieved, or of a takeover notice.
     pub(super) fn on_acknowledged(&mut self, id: JobId, link: HandoverLink) {
         self.clear_takeover_notice(id, link.peer);
+        if let Some(job) = self.job(id) {
+            job.unconfirmed_adoption.take_if(|adoption| *adoption == link);
+        }
         if self.job(id).is_some_and(|job| job.delegator == Some(link) && job.is_ended()) {
             self.stop_helping(id);
         }
@@ -250,7 +253,7 @@ impl<O: Outbox> StepContext<'_, O> {
             job.delegator = None;
             job.is_owner = true;
             self.release_reservation(link.peer, id);
-            self.adopt(id, link.peer);
+            self.adopt(id, link);
             return self.notify_or_deliver(id);
         }
         self.answer_sender(id, link);

@@ -84,6 +84,10 @@ pub(super) struct Job {
     /// A former helper that died with the whole inbound document, and may restart with it.
     #[serde(default)]
     pub(super) spare_copy: Option<HandoverLink>,
+    /// The handover by which this server adopted an outbound fax, until the former owner confirms
+    /// it. The request may have waited through a pause, during which that server sent the fax.
+    #[serde(default)]
+    pub(super) unconfirmed_adoption: Option<HandoverLink>,
     /// The delay of the retry timer, while that timer is armed.
     #[serde(rename = "armed")]
     pub(super) armed_retry: Option<Span>,
@@ -377,6 +381,7 @@ impl Job {
             size: Octets::ZERO,
             inquiry: None,
             spare_copy: None,
+            unconfirmed_adoption: None,
             armed_retry: None,
         }
     }

@@ -434,11 +434,6 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Ends an outbound job. The result (**m**) is resent until the client confirms it. If the fax
     /// was sent, its document is deleted at once, and otherwise on that confirmation.
     pub(super) fn end_outbound(&mut self, id: JobId, result: CallResult) {
-        // A fax that expires as it is adopted may have waited through a pause of this server, during
-        // which the former owner has sent it.
-        let may_be_resent = result == CallResult::TimedOut
-            && self.settings.delivery == Delivery::AtLeastOnce
-            && self.server.takeover_notices.iter().any(|notice| notice.job == id);
         if self.is_replicating() {
             return self.end_replicated(id, result);
         }
@@ -455,6 +450,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
+        let may_be_resent = job.unconfirmed_adoption.take().is_some();
         let Some(outbound) = job.as_outbound() else { return };
         outbound.in_doubt |= may_be_resent;
         // A failure says nothing about an earlier attempt that may have delivered the fax.

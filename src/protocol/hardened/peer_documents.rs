@@ -78,7 +78,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // This server is adopting the job. The takeover notice serves as the confirmation.
             job.delegator = None;
             self.release_reservation(link.peer, id);
-            self.adopt(id, link.peer);
+            self.adopt(id, link);
         } else {
             self.send(link.peer, Message::ReceptionComplete { job: id, round: link.round });
         }

@@ -53,7 +53,10 @@ macro_rules! define_round_visitors {
             own_id: ServerId,
             visit: &mut impl FnMut(ServerId, $($reference)+ HandoverId),
         ) {
-            // The peer issued this round. This server issued all the others.
+            // The peer issued these two rounds. This server issued all the others.
+            if let Some(link) = $($reference)+ job.unconfirmed_adoption {
+                visit(link.peer, $($reference)+ link.round);
+            }
             if let Some(link) = $($reference)+ job.delegator {
                 visit(link.peer, $($reference)+ link.round);
             }

@@ -43,7 +43,12 @@ fn rename_in_job(job: &mut Job, rename: &impl Fn(&mut ServerId)) {
             DocumentLocation::Local => None,
         },
     };
-    let links = [job.delegator.as_mut(), helper_link, job.spare_copy.as_mut()];
+    let links = [
+        job.delegator.as_mut(),
+        helper_link,
+        job.spare_copy.as_mut(),
+        job.unconfirmed_adoption.as_mut(),
+    ];
     links.into_iter().flatten().for_each(|link| rename(&mut link.peer));
     if let Some(inquiry) = &mut job.inquiry {
         if let InquiryStage::RequestingLine(peer) = &mut inquiry.stage {

@@ -201,8 +201,8 @@ impl JournalChecker {
 }
 
 /// Returns whether a journal's input matches the simulated one. In some `Result` and `Acknowledged`
-/// messages, older journals have a round number where the simulation has 0, and their clients do not
-/// mark resubmissions. Those differences are ignored.
+/// messages, older journals have a round number where the simulation has 0 or the reverse, and their
+/// clients do not mark resubmissions. Those differences are ignored.
 fn is_same_input(mut journal_input: Input, simulated: Input) -> bool {
     if journal_input == simulated {
         return true;
@@ -212,14 +212,18 @@ fn is_same_input(mut journal_input: Input, simulated: Input) -> bool {
     {
         header.mark_resubmission();
     }
+    without_round(journal_input) == simulated || journal_input == without_round(simulated)
+}
+
+fn without_round(mut input: Input) -> Input {
     if let Input::Received {
         message: Message::Result { round, .. } | Message::Acknowledged { round, .. },
         ..
-    } = &mut journal_input
+    } = &mut input
     {
         *round = 0;
     }
-    journal_input == simulated
+    input
 }
 
 impl Observer for JournalChecker {

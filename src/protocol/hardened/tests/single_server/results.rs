@@ -18,3 +18,41 @@ fn result_is_kept_until_acknowledged() {
     node.receive(1, Message::Acknowledged { job: JOB, round: 1 });
     assert_eq!(node.server.view().jobs, 0);
 }
+
+const ASSIGNMENT: Message =
+    Message::Assigned { job: JOB, copy: 1, round: 1, purpose: HandoverPurpose::Adopt };
+
+#[test]
+fn failure_of_adopted_fax_is_certain_only_after_the_former_owner_confirms() {
+    let header = Header { purpose: HandoverPurpose::Adopt, ..HEADER };
+    let transfer = Message::CodedData { job: JOB, to: REMOTE_FAX, header };
+    for messages in [&[ENCODED_FAX, ASSIGNMENT][..], &[transfer]] {
+        for (round, result) in [(1, CallResult::TimedOut), (0, CallResult::Unknown)] {
+            let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+            node.reserve_line(1);
+            for &message in messages {
+                node.receive(1, message);
+            }
+            node.receive(1, Message::Acknowledged { job: JOB, round });
+            node.step(Input::Elapsed(Timer::Expiry(JOB)));
+            let outputs = node.step(Input::CallEnded { job: JOB, end: CallEnd::Busy });
+            assert!(outputs.contains(&Output::notify_result(TERMINAL, JOB, result)), "{outputs:?}");
+        }
+    }
+}
+
+#[test]
+fn owner_confirms_an_adoption_unless_it_has_taken_the_fax_back() {
+    for (is_taken_back, round) in [(false, 1), (true, 0)] {
+        let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
+        node.hand_over();
+        if is_taken_back {
+            node.kill_peer_1();
+        }
+        let reply = Message::Acknowledged { job: JOB, round };
+        let outputs = node.receive(1, takeover_notice(1, 2));
+        let is_reply =
+            |output: &Output| matches!(output, Output::Send { message, .. } if *message == reply);
+        assert!(outputs.iter().any(is_reply), "{outputs:?}");
+    }
+}
