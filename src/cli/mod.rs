@@ -158,7 +158,10 @@ fn definition() -> clap::Command {
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
-    let matches = help::with_grouped_help(definition()).try_get_matches_from(arguments)?;
+    // Laying out the help of every command would slow down short runs, which never print it.
+    let matches = definition()
+        .try_get_matches_from(&arguments)
+        .or_else(|_| help::with_grouped_help(definition()).try_get_matches_from(arguments))?;
     if let Some((_, options)) = matches.subcommand() {
         spelling::adopt_from_options(options);
     }
