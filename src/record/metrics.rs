@@ -296,10 +296,22 @@ pub fn canonical_name(name: &str) -> String {
     }
 }
 
+impl Metric {
+    /// Returns the name that guides use, such as `rejected` for `refused`. Input may have either.
+    pub fn preferred_name(&self) -> String {
+        synonyms::respell_metric(self.name, WordKind::preferred)
+    }
+}
+
 /// Returns the name of the metric of which `name` is a synonym, or else `name` itself.
 pub(crate) fn older_name(name: &str) -> String {
     let older = synonyms::respell_metric(name, WordKind::older);
     if older != name && MetricSpec::find(&older).is_some() { older } else { name.to_owned() }
+}
+
+/// Gives each metric in a text such as `rejected < 1` its older name.
+pub(crate) fn with_older_names(text: &str) -> String {
+    text.split(' ').map(older_name).collect::<Vec<_>>().join(" ")
 }
 
 /// The delivery time limits that every run reports. A scenario can name further limits.

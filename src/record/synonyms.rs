@@ -75,3 +75,12 @@ pub(crate) fn older_option(option: &str) -> String {
         _ => option.to_owned(),
     }
 }
+
+/// Returns the position among the varied `paths` of `path`, or else of the same path in other words.
+pub(crate) fn position_of_path(paths: &[&str], path: &str) -> Option<usize> {
+    fn older_words(path: &str) -> impl Iterator<Item = &str> {
+        path.split('.').map(|word| WordKind::Key.older(word))
+    }
+    let exact = paths.iter().position(|known| *known == path);
+    exact.or_else(|| paths.iter().position(|known| older_words(known).eq(older_words(path))))
+}

@@ -380,8 +380,8 @@ impl RankedStudy<'_> {
         if self.subject == Dimension::Policy
             && self.table.plan.metrics.iter().all(|metric| metric.name.contains("calls.busy"))
         {
-            "Incoming calls are routed by their hunt group, not by the policy: to compare that, \
-             vary the group's `routing` and `overflow`. For outgoing calls, a higher load or a \
+            "Incoming calls are routed by their load balancer, not by the policy: to compare that, \
+             vary its `routing` and `overflow`. For outgoing calls, a higher load or a \
              fault may reveal a difference."
         } else {
             "A higher load or a fault may reveal a difference."

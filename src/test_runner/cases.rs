@@ -312,8 +312,9 @@ pub(crate) fn filter_checks(
         for case in cases {
             let name = full_name(file, &case.name);
             let has_failed = failed.is_none_or(|failed| failed.contains(&name));
-            let mut is_match = filter
-                .is_none_or(|text| name.contains(text) || name.contains(&in_older_words(text)));
+            let mut is_match = filter.is_none_or(|text| {
+                name.contains(text) || name.contains(&metrics::with_older_names(text))
+            });
             match case.kind {
                 // The checks of a file that cannot be loaded are unknown, so `filter` must not
                 // exclude that file.
@@ -340,9 +341,4 @@ pub(crate) fn filter_checks(
     }
     suites.retain(|suite| !suite.cases.is_empty());
     names
-}
-
-/// The names of checks have the older words for metrics.
-fn in_older_words(text: &str) -> String {
-    text.split(' ').map(metrics::older_name).collect::<Vec<_>>().join(" ")
 }

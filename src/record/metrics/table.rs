@@ -201,7 +201,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("adopted", "faxes taken over permanently", Count, NEITHER, "failover: faxes that a server took over permanently from a dead or drained one", Run(|r| count(r.adopted))),
     row("events", "simulation events", Count, NEITHER, "simulation events processed, including the warm-up and excluding heartbeats", Run(|r| count(r.events))),
     row("damaged", "damaged faxes", Count, LOWER, "faxes that got through with errors in a page, because packets were lost in a call without error correction; they count as delivered", Run(|r| count(r.extended.damaged))),
-    row("undelivered", "undelivered faxes", Count, LOWER, "faxes that were rejected, failed or were lost: the sum of refused, abandoned and lost, without those still in flight", Run(|r| undelivered(r.jobs()))),
+    row("undelivered", "undelivered faxes", Count, LOWER, "faxes that were rejected, failed or were lost: the sum of these three metrics, without those still in flight", Run(|r| undelivered(r.jobs()))),
     row("outgoing.undelivered", "undelivered outgoing faxes", Count, LOWER, "outgoing faxes that were rejected, failed or were lost", Run(|r| undelivered(r.outgoing))),
     row("incoming.undelivered", "undelivered incoming faxes", Count, LOWER, "incoming faxes that were rejected, failed or were lost", Run(|r| undelivered(r.incoming))),
     row("internal.undelivered", "undelivered internal faxes", Count, LOWER, "internal faxes that were rejected, failed or were lost", Run(|r| undelivered(r.internal))),

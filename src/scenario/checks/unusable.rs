@@ -1,4 +1,4 @@
-//! Finds the hunt groups, trunks and standbys that a scenario's traffic can never use.
+//! Finds the load balancers, trunks and standbys that a scenario's traffic can never use.
 //!
 //! The analysis overestimates where calls can go, so that every finding is certain. It ignores
 //! faults, because `faxsim failover` and `faxsim plan` add their own: a trunk or standby that is
@@ -48,7 +48,7 @@ pub(in crate::scenario) fn find(scenario: &Scenario, reader: &ScenarioReader) ->
     };
     let tables = |kind| named_tables(reader.root, kind);
     for (group, entry) in scenario.hunt_groups.iter().zip(tables(EntityKind::HuntGroup)) {
-        add("hunt group", entry, usage.hunt_group_problem(&group.name, group));
+        add("load balancer", entry, usage.hunt_group_problem(&group.name, group));
     }
     for (trunk, entry) in scenario.trunks.iter().zip(tables(EntityKind::Trunk)) {
         add("trunk", entry, usage.trunk_problem(trunk));

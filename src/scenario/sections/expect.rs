@@ -333,7 +333,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
     let error = |fragment, message: String| ClaimError { fragment, message };
     let Some((metric, comparison, limit)) = Comparison::split(text) else {
         let message = "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, != \
-             and ~, and a limit, such as \"lost == 0\"";
+             and ~, and a limit, such as \"lost < 1\"";
         return Err(error(text, message.to_owned()));
     };
     let unit = metric_unit(metric, reader).map_err(|message| error(metric, message))?;
@@ -447,7 +447,23 @@ fn suggest_metrics(metric: &str, names: &[String]) -> String {
     if is_placeholder(prefix) {
         return format!("replace {prefix} with a name from the scenario");
     }
-    hint(metric, names, || "`faxsim metrics` lists all metrics".to_owned())
+    hint(metric, names, || suggest_by_title(metric))
+}
+
+/// Returns a hint for `words` that the user may have read in a table, where metrics have titles.
+fn suggest_by_title(words: &str) -> String {
+    for (start, direction) in [("sent in ", "outgoing"), ("received in ", "incoming")] {
+        if let Some(time) = words.strip_prefix(start) {
+            return format!("did you mean `{direction}.within({time})`?");
+        }
+    }
+    let mut specs = metrics::specs().filter(|spec| spec.placeholder().is_none());
+    match specs.find(|spec| format!(" {} ", spec.title).contains(&format!(" {words} "))) {
+        Some(spec) => {
+            format!("did you mean `{}`, the {}?", spec.metric.preferred_name(), spec.title)
+        }
+        None => "`faxsim metrics` lists all metrics".to_owned(),
+    }
 }
 
 /// Parses a limit and converts it to `unit`, or returns an error message.
@@ -596,18 +612,28 @@ mod tests {
                 9,
                 "unknown metric `server41.sent`; did you mean `server14.sent`?",
             ),
+            (
+                "blocking < 1 %",
+                9,
+                "unknown metric `blocking`; did you mean `calls.busy`, the blocking probability?",
+            ),
+            (
+                "sent in 9 min > 9 %",
+                9,
+                "unknown metric `sent in 9 min`; did you mean `outgoing.within(9 min)`?",
+            ),
             ("happiness > 3", 9, "unknown metric `happiness`; `faxsim metrics` lists all metrics"),
             (
                 "lost",
                 9,
                 "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, \
-                 != and ~, and a limit, such as \"lost == 0\"",
+                 != and ~, and a limit, such as \"lost < 1\"",
             ),
             (
                 "lost = 0",
                 9,
                 "the comparison operator is missing; expected a metric, one of <, <=, >, >=, ==, \
-                 != and ~, and a limit, such as \"lost == 0\"",
+                 != and ~, and a limit, such as \"lost < 1\"",
             ),
             (
                 "delivery_time.p95 < 120",

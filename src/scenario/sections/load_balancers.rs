@@ -176,7 +176,7 @@ fn check_weights(
         && weights.len() != servers.len()
     {
         let message = format!(
-            "expected one weight for each server in the hunt group ({}), found {}",
+            "expected one weight for each server of the load balancer ({}), found {}",
             servers.len(),
             weights.len()
         );

@@ -1,4 +1,4 @@
-//! PSTN numbers in a scenario file. A number belongs either to one server or to a hunt group.
+//! PSTN numbers in a scenario file. A number belongs either to one server or to a load balancer.
 
 use serde_json::{Value as Json, json};
 
@@ -17,7 +17,7 @@ section! {
     /// A PSTN number that several servers answer. By default a call goes to the first available
     /// server: one that is up and not drained, with a working fax modem and an idle line.
     pub struct HuntGroupSpec => Self, check_hunt_group {
-        /// The servers of the hunt group, in the order in which they are tried.
+        /// The servers of the load balancer or hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
     }
 }
@@ -52,7 +52,7 @@ impl Scenario {
     }
 }
 
-/// Accepts the name of a server or hunt group, and yields its number.
+/// Accepts the name of a server or load balancer, and yields its number.
 pub(super) fn phone_number() -> PhoneNumberParser {
     PhoneNumberParser
 }
@@ -68,7 +68,7 @@ impl ValueParser for PhoneNumberParser {
     }
 
     fn expected(&self) -> String {
-        "the name of a server or hunt group".to_owned()
+        "the name of a server or load balancer".to_owned()
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<PhoneNumber, ScenarioError> {
@@ -80,10 +80,10 @@ impl ValueParser for PhoneNumberParser {
         if kind == EntityKind::Server {
             return Ok(PhoneNumber { servers: vec![index.into()] });
         }
-        // The `Scenario` does not exist yet, so read the hunt group from its TOML table.
+        // The `Scenario` does not exist yet, so read the load balancer from its TOML table.
         let groups = reader.root.table(EntityKind::HuntGroup.key());
         let group = groups.and_then(|groups| groups.table(text));
-        let group = group.expect("hunt groups are read before their names are used");
+        let group = group.expect("load balancers are read before their names are used");
         let servers = HuntGroupTable::read(group, reader)?.servers;
         Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
     }

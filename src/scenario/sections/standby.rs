@@ -138,7 +138,7 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
 fn user_of(scenario: &Scenario, server: ServerId) -> Option<String> {
     let is_server = |name: &Name<ServerId>| name.id() == server;
     if let Some(group) = scenario.hunt_groups.iter().find(|it| it.servers.iter().any(is_server)) {
-        return Some(format!("the hunt group `{}` lists it", group.name));
+        return Some(format!("the load balancer `{}` lists it", group.name));
     }
     let mut terminals = scenario.terminals.iter();
     if let Some(it) = terminals.find(|it| it.servers[0] == server || it.number.servers == [server])

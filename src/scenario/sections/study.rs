@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 use super::expect::metric_unit;
 use super::policy_names::PolicyNameParser;
 use crate::record::metrics::canonical_name;
+use crate::record::synonyms::position_of_path;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::parsers::{
@@ -124,11 +125,10 @@ impl Constraint {
     /// Evaluates the constraint for a variation given as `(path, value)` pairs. Fails if a side
     /// does not evaluate to a number, or if the units differ.
     pub fn holds(&self, values: &[(&str, &str)]) -> Result<bool, String> {
+        let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
         let evaluate_side = |side: &str| -> Result<(f64, String), String> {
-            let varied = values.iter().find(|(path, _)| *path == side);
-            let text = varied.map_or(side, |(_, value)| *value);
+            let text = position_of_path(&paths, side).map_or(side, |index| values[index].1);
             split_number_and_unit(unquote(text)).ok_or_else(|| {
-                let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
                 let fallback = || "use a number or the path of a varied parameter".to_owned();
                 format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, fallback))
             })

@@ -201,7 +201,7 @@ section! {
         /// list: if the first is down or drained, the client uses the next available one. Default:
         /// the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
-        /// The server or hunt group whose number is dialled for the client's incoming faxes.
+        /// The server or load balancer whose number is dialled for the client's incoming faxes.
         /// Default: its own server.
         number: Option<PhoneNumber> = phone_number(), optional;
         /// Time from the notification of a fax to the client's request to view it.

@@ -119,7 +119,7 @@ section! {
         /// Trunk channels per call: 2 if the PBX forwards the call in on one channel and out on
         /// another.
         channels: u32 = integer(1, 100), default "1";
-        /// Alternative numbers (servers or hunt groups) for incoming calls. Each retry dials the
+        /// Alternative numbers (servers or load balancers) for incoming calls. Each retry dials the
         /// next one, then the client's own number again.
         other_numbers: Vec<PhoneNumber> = list(phone_number()), default "[]";
     }

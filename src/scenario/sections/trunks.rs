@@ -102,13 +102,10 @@ impl crate::scenario::Scenario {
                 .filter(|it| cut_off.iter().any(|&server| it.is_used_by(server))),
             _ => None,
         })?;
-        let (used, other) = match trunk.when_full.rejection() {
-            CallEnd::Busy => ("busy", "no-answer"),
-            _ => ("no-answer", "busy"),
-        };
+        let cause = if trunk.when_full.rejection() == CallEnd::Busy { "busy" } else { "no-answer" };
         Some(format!(
-            "While trunk {} is down, every dial counts as an attempt, and is repeated after \
-             `redial-after-{used}`. With `when-full = \"{other}\"`, `redial-after-{other}` applies.",
+            "While trunk {} is down, every dial counts as an attempt, so outgoing faxes can fail. \
+             With a longer `redial-after-{cause}` on their servers, they wait longer for the repair.",
             trunk.name
         ))
     }

@@ -3,17 +3,21 @@
 
 use toml::{Table, Value};
 
+use super::error::ScenarioSource;
+use super::{spelling, tree};
+use crate::scenario::DESCRIPTION;
 use crate::scenario::sections::policy_names::canonical_policy_name;
 
 /// The scenario keys and command-line options whose values are policy names.
 pub(crate) const POLICY_KEYS: [&str; 3] = ["policy", "rules", "baseline"];
 
-/// Returns whether two scenario files differ only in comments, layout, title and the name of the
-/// patent's policy, which may be written `seed` or `patent`. The order of tables matters, because
-/// it determines the server IDs. Invalid TOML is equivalent to nothing, not even to itself.
+/// Returns whether two scenario files differ only in comments, layout, title and
+/// [synonyms](crate::record::synonyms), including `seed` for the policy `patent`. The order of tables
+/// matters, because it determines the server IDs. Invalid TOML is equivalent to nothing, not even to
+/// itself.
 pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
     let normalised = |text: &str| {
-        let mut table = text.parse::<Table>().ok()?;
+        let mut table = parse_in_older_words(text)?;
         table.retain(|key, _| key != "title");
         for_each_policy(&mut table, &mut |name| *name = canonical_policy_name(name).into_owned());
         if let Some(Value::Table(settings)) = table.get_mut("settings") {
@@ -24,6 +28,29 @@ pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
         Some(table.to_string())
     };
     normalised(left).is_some_and(|left| Some(left) == normalised(right))
+}
+
+fn parse_in_older_words(text: &str) -> Option<Table> {
+    let source =
+        ScenarioSource { name: String::new(), text: text.to_owned(), set_options: Vec::new() };
+    let mut root = tree::parse(&source).ok()?;
+    spelling::use_older_keys(&mut root, &DESCRIPTION, &source).ok()?;
+    spelling::use_older_values(&mut root, &DESCRIPTION);
+    plain_table(&root)
+}
+
+fn plain_table(table: &tree::Table) -> Option<Table> {
+    table.entries.iter().map(|entry| Some((entry.key.clone(), plain_value(&entry.node)?))).collect()
+}
+
+fn plain_value(node: &tree::Node) -> Option<Value> {
+    match &node.value {
+        tree::Value::Table(table) => plain_table(table).map(Value::Table),
+        tree::Value::List(items) => {
+            items.iter().map(plain_value).collect::<Option<_>>().map(Value::Array)
+        }
+        _ => node.to_toml().parse().ok(),
+    }
 }
 
 /// Calls `visit` on each policy name in a scenario: at the top level, in its study and in its
@@ -76,6 +103,7 @@ mod tests {
         }
         // Here `seed` and `patent` name LANs, so they are not aliases.
         assert!(!are_equivalent("[servers.a]\nlan = 'seed'", "[servers.a]\nlan = 'patent'"));
+        assert!(!are_equivalent("[servers.disk]", "[servers.storage]"));
         assert!(!are_equivalent("[", "["));
     }
 }

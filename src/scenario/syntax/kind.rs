@@ -82,7 +82,7 @@ impl EntityKind {
             Self::Server => "server",
             Self::Queue => "queue",
             Self::Policy => "selection strategy",
-            Self::HuntGroup => "hunt group",
+            Self::HuntGroup => "load balancer",
             Self::Trunk => "trunk",
             Self::Terminal => "client",
             Self::Facsimile => "remote fax machine",

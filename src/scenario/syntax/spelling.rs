@@ -4,10 +4,13 @@
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::section::{KeyContent, SectionDescription};
 use super::tree::{Entry, Node, Table, Value};
+use crate::record::metrics;
 use crate::record::synonyms::{self, WordKind};
 
 /// The keys whose values name parts of servers.
 const PART_KEYS: [&str; 3] = ["part", "parts", "assume-redundant"];
+/// The keys whose values name metrics.
+const METRIC_KEYS: [&str; 3] = ["metrics", "targets", "that"];
 
 /// Gives each key the name that `description` has for it. Parts may be declared under both spellings
 /// of their section, but a value may be set under only one.
@@ -34,6 +37,17 @@ pub(in crate::scenario) fn use_older_keys(
         }
     }
     Ok(())
+}
+
+/// Gives the parts of servers and the metrics in values their older names.
+pub(super) fn use_older_values(root: &mut Table, description: &SectionDescription) {
+    for_each_key(root, description, &mut |entry| {
+        if PART_KEYS.contains(&entry.key.as_str()) {
+            respell_texts(&mut entry.node, synonyms::older_part);
+        } else if METRIC_KEYS.contains(&entry.key.as_str()) {
+            respell_texts(&mut entry.node, metrics::with_older_names);
+        }
+    });
 }
 
 /// Keeps the parts in the order of the file, which determines their IDs.

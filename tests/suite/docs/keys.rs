@@ -42,7 +42,12 @@ fn published_reference_lists_every_key_and_metric() {
         // A backslash in a code span would be shown.
         let parts = text.split('`').enumerate();
         let parts = parts.map(|(index, part)| part.replace('<', ["\\<", "<"][index % 2]));
-        parts.collect::<Vec<_>>().join("`").replace('|', "\\|")
+        parts
+            .collect::<Vec<_>>()
+            .join("`")
+            .replace("\\< ", "< ")
+            .replace("\\<=", "<=")
+            .replace('|', "\\|")
     };
     let mut text = String::new();
     // The columns are: TOML table, key, default, type of value, and meaning.
@@ -68,8 +73,9 @@ fn published_reference_lists_every_key_and_metric() {
     doc_figures::check_section("docs/reference.md", "keys", text.trim());
     // The columns are: metric, unit, and meaning.
     let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
-    for metric in list_rows(&["metrics"]) {
-        writeln!(text, "| `{}` | {} | {} |", metric[0], metric[1], escape(&metric[2])).unwrap();
+    for (row, metric) in list_rows(&["metrics"]).iter().zip(faxsim::record::metrics::all()) {
+        writeln!(text, "| `{}` | {} | {} |", metric.preferred_name(), row[1], escape(&row[2]))
+            .unwrap();
     }
     doc_figures::check_section("docs/reference.md", "metrics", text.trim());
 }

@@ -159,9 +159,8 @@ fn published_readme_and_tutorial_work_in_one_empty_folder() {
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
 /// shortened form.
-const TESTED_ELSEWHERE: [&str; 5] = [
+const TESTED_ELSEWHERE: [&str; 4] = [
     "faxsim new playground.html --playground",
-    "faxsim compare scenarios/office-1993.toml --report study",
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",
     "faxsim test tests/scenarios/reference --full",

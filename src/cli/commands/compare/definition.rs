@@ -16,6 +16,7 @@ use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
 use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
+use crate::record::synonyms::position_of_path;
 use crate::report::format;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
 use crate::units::Span;
@@ -253,7 +254,11 @@ impl Compare {
         loaded: &LoadedScenario,
         plan: &StudyPlan,
     ) -> Result<Focus, Failure> {
-        if let Some(key) = &self.x
+        let (varied, mut x) = (plan.varied(), self.x.as_deref());
+        if let Some(index) = x.and_then(|key| position_of_path(&varied, key)) {
+            x = Some(varied[index]);
+        }
+        if let Some(key) = x
             && Sweep::of_key(plan, key).is_none()
         {
             return Err(usage(format_args!(
@@ -264,10 +269,10 @@ impl Compare {
             || self.baseline.is_some()
             || loaded.scenario.study.rules.is_some();
         let (conditions, choices): (Vec<_>, Vec<_>) =
-            plan.varied().into_iter().partition(|key| loaded.is_condition(key));
+            varied.into_iter().partition(|key| loaded.is_condition(key));
         let varies_site = choices.iter().any(|key| !key.starts_with("settings."));
         Ok(Focus {
-            x: self.x.clone(),
+            x: x.map(str::to_owned),
             policy: (varies_site && !names_policies).then(|| loaded.scenario.rules.to_owned()),
             conditions: conditions
                 .into_iter()

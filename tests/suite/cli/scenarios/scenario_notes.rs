@@ -86,7 +86,7 @@ fn every_command_warns_once_on_standard_error() {
     for command in COMMANDS {
         let output = dir.faxsim(&format!("{command} --set office.number=a"));
         assert_eq!(output.stderr.matches("can never be used").count(), 1, "{command}: {output:?}");
-        // The hunt group has only the server `a`, so the verdict is the same.
+        // The load balancer has only the server `a`, so the verdict is the same.
         let usable = dir.faxsim(command);
         assert!(!usable.stderr.contains("warning"), "{command}: {usable:?}");
         assert_eq!(output.code, usable.code);
@@ -104,7 +104,7 @@ fn every_command_warns_once_on_standard_error() {
 #[test]
 fn each_way_to_be_unusable_has_its_warning() {
     let dir = TestDir::new(SITE);
-    let (group, trunk, standby) = ("hunt group `main`", "trunk `sip`", "standby `spare`");
+    let (group, trunk, standby) = ("load balancer `main`", "trunk `sip`", "standby `spare`");
     let as_alternative = "office.number=a;in.other-numbers=[\"b\", \"main\"]";
     for (set, part, reason) in [
         ("office.number=a", group, "no client's number"),
@@ -145,7 +145,7 @@ fn each_way_to_be_unusable_has_its_warning() {
     }
 }
 
-/// Generates a site with the hunt group `main`, the trunk `sip` and the standby `spare`. One server
+/// Generates a site with the load balancer `main`, the trunk `sip` and the standby `spare`. One server
 /// fails for a while.
 fn generate_site(seed: u64) -> String {
     let mut random = ChaCha8Rng::seed_from_u64(seed);

@@ -143,3 +143,27 @@ fn proposal_keeps_the_spelling_of_its_file() {
     assert!(text.contains("# both") && !text.contains("storage"), "{text}");
     assert_eq!(in_older_words(&text), older);
 }
+
+#[test]
+fn study_continues_with_its_file_in_other_words() {
+    let lines = SITE.lines().filter(|line| !line.starts_with("keep") && !line.starts_with("set"));
+    let site = lines.collect::<Vec<_>>().join("\n");
+    let dir = TestDir::new(&in_older_words(&site));
+    dir.faxsim("compare office.toml --replications 2 --out study").expect_success();
+    fs::write(dir.path("office.toml"), &site).unwrap();
+    dir.faxsim("compare office.toml --replications 3 --out study").expect_success();
+    fs::write(dir.path("office.toml"), site.replace("\"fax.disk\"", "\"fax.modem\"")).unwrap();
+    let output = dir.faxsim("compare office.toml --replications 4 --out study");
+    assert!(output.stderr.contains("a different scenario"), "{output:?}");
+}
+
+#[test]
+fn varied_path_can_be_named_in_other_words() {
+    let dir = TestDir::new(SITE);
+    let [same, other] = ["fax.disk", "fax.storage"].map(|path| {
+        let options = format!("--vary fax.disk=1MiB,2MiB,3MiB --only {path}>1MiB --x {path}");
+        dir.faxsim(&format!("compare office.toml --replications 2 {options}")).stdout
+    });
+    assert!(same.contains("fax.disk=2MiB") && !same.contains("fax.disk=1MiB"), "{same}");
+    assert_eq!(same, other);
+}

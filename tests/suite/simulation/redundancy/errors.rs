@@ -28,7 +28,7 @@ fn mistakes_are_reported_with_their_location() {
         (
             format!("{SPARE}'a'\n[hunt-groups.g]\nservers = ['a', 'spare']"),
             "5:15",
-            "hunt group `g`",
+            "load balancer `g`",
         ),
         (format!("proxy = 'spare'\n{SPARE}'a'"), "6:15", "`proxy`"),
         (format!("{DOMAIN}[]"), "4:9", "expected at least 1"),
