@@ -45,8 +45,10 @@ pub fn run_with_all_parts(record: &Record) -> String {
 /// How much of a run's results to show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Extent {
-    /// Only the main tables, which fit on a screen.
-    Brief,
+    /// Only the findings and the servers, for a screen of this many columns.
+    Brief {
+        width: usize,
+    },
     /// Every table, with only the most notable causes and rows.
     EveryTable,
     All,
@@ -59,7 +61,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     let mut outages = results.run.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
     let (tables, max_causes) = match extent {
-        Extent::Brief => (render_main_tables(&results.record, &metrics), [2, 1]),
+        Extent::Brief { width } => return render_brief(results, &metrics, width),
         Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
         Extent::All => (render_tables(&results.record, &metrics), [usize::MAX; 2]),
     };
@@ -77,10 +79,6 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
             )
         ));
     }
-    if extent == Extent::Brief {
-        causes.insert(0, format!("{bold}{}{bold:#}", headline::summarise_faxes(&findings.faxes)));
-        return format!("{}\n\n{header}\n\n{tables}", causes.join("\n"));
-    }
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
@@ -93,14 +91,25 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
 /// of faxes that went wrong in the same way, such as being late, for the same reason.
 const MAX_CAUSES: [usize; 2] = [5, 3];
 
-fn render_main_tables(record: &Record, metrics: &MetricTables) -> String {
-    let sections = [
-        render_header(record),
-        metrics.jobs_table(),
-        metrics.lines_table(record) + &metrics.load_balance_line(),
-        "`--all` also shows delivery times, calls, trunks, disks, takeovers and LANs.\n".to_owned(),
-    ];
-    sections.join("\n")
+fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> String {
+    let (bold, record, findings) = (Style::new().bold(), &results.record, &results.run.findings);
+    let wrap = |text: &str| format::wrap(text.trim_end(), width).join("\n");
+    let causes = headline::describe_causes(results, [2, 1]);
+    let omitted = match headline::cause_count(findings) - causes.len() {
+        0 => String::new(),
+        count => headline::pluralise(count as u64, "minor cause, ", "minor causes, "),
+    };
+    let mut header = Vec::from_iter((!record.title.is_empty()).then(|| record.title.clone()));
+    header.extend(describe_run(record).lines().map(str::to_owned));
+    let mut lines =
+        vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(&findings.faxes)))];
+    lines.extend(causes.iter().map(|cause| wrap(cause)));
+    lines.push(format!("\n{}\n", wrap(&header.join(", "))));
+    lines.push(metrics.lines_table(record) + &wrap(&metrics.load_balance_line()));
+    lines.push(wrap(&format!(
+        "`--all` also shows {omitted}outcomes, times, calls, disks and LANs."
+    )));
+    lines.join("\n") + "\n"
 }
 
 fn render_tables(record: &Record, metrics: &MetricTables) -> String {
@@ -144,13 +153,16 @@ struct MetricTables {
 
 fn render_header(record: &Record) -> String {
     let bold = Style::new().bold();
-    let Record { title, rules, seed, length, warm_up, .. } = record;
-    let mut text = String::new();
-    if !title.is_empty() {
-        let _ = writeln!(text, "{bold}{title}{bold:#}");
+    match record.title.as_str() {
+        "" => describe_run(record),
+        title => format!("{bold}{title}{bold:#}\n{}", describe_run(record)),
     }
+}
+
+fn describe_run(record: &Record) -> String {
+    let Record { rules, seed, length, warm_up, .. } = record;
     let policy = format::policy_name(rules);
-    let _ = write!(text, "policy {policy}, random seed {seed}, duration {length}");
+    let mut text = format!("policy {policy}, random seed {seed}, duration {length}");
     if *warm_up > Span::ZERO {
         let _ = write!(text, ", including a warm-up of {warm_up}");
     }
@@ -692,7 +704,7 @@ mod tests {
         );
         let narrow = anstream::adapter::strip_str(&metrics(all(), Some(72))).to_string();
         assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
-        assert!(all().all(|metric| narrow.contains(metric.name)), "{narrow}");
+        assert!(all().all(|metric| narrow.contains(&metric.preferred_name())), "{narrow}");
     }
 
     #[test]

@@ -165,6 +165,9 @@ impl Fuzz {
         }
         screen::print(&text)?;
         written_paths?;
+        if !self.json {
+            self.report.print_location()?;
+        }
         self.report.open_if_requested()?;
         verdict
     }

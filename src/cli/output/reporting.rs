@@ -8,6 +8,7 @@ use clap::Args;
 use super::folder::StagedFolder;
 use super::screen;
 use crate::cli::exit::Failure;
+use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Figure;
 use crate::report::origin::{self, Command, Origin};
@@ -41,6 +42,11 @@ impl ReportArguments {
         command: &'c Command,
     ) -> Result<Option<ReportWriter<'c>>, Failure> {
         self.folder().map(|path| ReportWriter::start(path, self.force, command)).transpose()
+    }
+
+    /// Prints the path of the report's page, if a report was requested.
+    pub(in crate::cli) fn print_location(&self) -> Result<(), Failure> {
+        self.folder().map_or(Ok(()), |folder| screen::print(&report_location(folder)))
     }
 
     /// Opens the report in the browser if `--open` was given.

@@ -255,6 +255,9 @@ impl Check {
         saved?;
         if let Some(report_writer) = report_writer {
             findings.write_report(report_writer)?;
+            if !self.json {
+                self.report.print_location()?;
+            }
             self.report.open_if_requested()?;
         }
         findings.verdict()

@@ -84,11 +84,14 @@ impl Run {
             results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
         } else {
-            let tables = match (self.all, screen::is_brief(self.all)) {
-                (true, _) => tables::render_results(&results, Extent::All),
-                (_, true) => tables::render_results(&results, Extent::Brief),
-                _ => tables::render_results(&results, Extent::EveryTable),
+            let extent = match (self.all, screen::is_brief(self.all)) {
+                (true, _) => Extent::All,
+                (_, true) => {
+                    Extent::Brief { width: screen::width().map_or(usize::MAX, usize::from) }
+                }
+                _ => Extent::EveryTable,
             };
+            let tables = tables::render_results(&results, extent);
             let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
             tables
                 + &tables::render_caveats(&results.run.findings.caveats)

@@ -134,6 +134,7 @@ impl Test {
         }
         if let Some(report) = report {
             write_report(&self.host(), report, &checks, &culprit_faxes, &suites)?;
+            self.report.print_location()?;
             self.report.open_if_requested()?;
         }
         match exit_status(&checks) {

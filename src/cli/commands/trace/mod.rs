@@ -140,6 +140,7 @@ impl Trace {
         if items_shown == 0 {
             Err(self.empty_trace_failure(&run)?)
         } else {
+            self.report.print_location()?;
             self.report.open_if_requested()
         }
     }

@@ -76,7 +76,8 @@ fn policy_option_stands_for_the_key() {
 fn on_terminal(dir: &TestDir, arguments: &str) -> String {
     let command = format!("'{}' {arguments} 2> /dev/null", programs::faxsim_path());
     let mut script = dir.command_for("script", ["--quiet", "--command", &command, "/dev/null"]);
-    let output = script.env("NO_COLOR", "1").output().expect("util-linux has `script`");
+    let output =
+        script.env("NO_COLOR", "1").env("COLUMNS", "80").output().expect("util-linux has `script`");
     String::from_utf8(output.stdout).unwrap().replace('\r', "")
 }
 
@@ -95,8 +96,30 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
     ] {
         let (brief, piped) = (on_terminal(&dir, command), dir.faxsim(command).stdout);
         assert!(brief.lines().count() <= 30 && brief.contains("`--all`"), "{brief}");
-        assert_eq!(brief.lines().next(), piped.lines().next());
+        assert!(brief.replace('\n', " ").starts_with(piped.lines().next().unwrap()), "{brief}");
         assert!(!brief.contains(detail) && piped.contains(detail), "{command}");
         assert!(on_terminal(&dir, &format!("{command} --all")).contains(detail), "{command}");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn run_of_the_example_office_fits_80_by_24_with_a_prompt() {
+    let dir = TestDir::new(include_str!("../../../../scenarios/office-1993.toml"));
+    let text = on_terminal(&dir, "run office.toml");
+    assert!(text.contains("server16") && text.lines().count() < 24, "{text}");
+    assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+}
+
+#[test]
+fn commands_name_the_page_that_they_write() {
+    for command in [
+        "trace office.toml --job 1",
+        "test office.toml",
+        "fuzz office.toml --runs 1",
+        "check --policy patent --losses 0 --faults 0",
+    ] {
+        let output = TestDir::new(BUSY_OFFICE).faxsim(&format!("{command} --report page"));
+        assert!(output.stdout.ends_with("page/index.html\n"), "{command}: {output:?}");
     }
 }
