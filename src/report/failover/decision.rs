@@ -152,9 +152,14 @@ fn describe_turnaround(scenario: &Scenario) -> String {
     let without = servers.clone().filter(|&it| turnaround(it) == Span::ZERO);
     let without: Vec<_> = without.map(|it| scenario.servers[it].name.clone()).collect();
     if without.is_empty() {
-        let longest =
-            format::short_span(servers.map(turnaround).max().unwrap_or(Span::ZERO).as_secs_f64());
-        return format!("Each call holds its line for up to {longest} of turnaround.");
+        let any_turnaround = |server: usize| {
+            turnaround(server).max(scenario.behaviour_of(server.into()).turnaround_after_sending)
+        };
+        let longest = servers.map(any_turnaround).max().unwrap_or(Span::ZERO);
+        let longest = format::short_span(longest.as_secs_f64());
+        return format!(
+            "Turnaround keeps callers off a line for up to {longest} before or after a call."
+        );
     }
     let scope = if without.len() == servers.len() {
         String::new()

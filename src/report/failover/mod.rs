@@ -16,6 +16,7 @@ mod terminal;
 pub(crate) use self::terminal::{render_brief, render_method, render_text};
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
+use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
@@ -109,18 +110,6 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         let pairs = list(fatal_pairs, MAX_LISTED);
         sentences.push(format!("Service{under} stops if both parts of a pair fail: {pairs}."));
     }
-    let is_unnoticed = |impact: &Impact| {
-        impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed)
-    };
-    let unnoticed = main.failures.iter().filter(|it| is_unnoticed(&it.impact));
-    let most = unnoticed.clone().map(|it| it.impact.faxes.missed.value).reduce(f64::max);
-    if let Some(most) = most {
-        let names = list(unnoticed.flat_map(FailureFinding::all_names).collect(), MAX_LISTED);
-        sentences.push(format!(
-            "Up to {} more faxes are undelivered in the failure of {names}, although the targets hold there.",
-            tables::number(most)
-        ));
-    }
     sentences.extend(describe_uncounted(main));
     sentences.extend(describe_assumptions(findings));
     (sentences.remove(0), sentences)
@@ -151,22 +140,35 @@ fn describe_assumptions(findings: &FailoverFindings) -> Option<String> {
 /// Fewer faxes than this in a run are not named beside a verdict.
 pub(super) const MIN_NAMED_FAXES: f64 = 0.05;
 
+/// Gives the largest mean `count` with its own failure, and names the other failures that have such
+/// faxes. `state` completes the number, as in "3 faxes are lost".
+fn describe_count(
+    policy: &PolicyFindings,
+    state: &str,
+    count: fn(&Impact) -> f64,
+) -> Option<String> {
+    let mut failures: Vec<_> = policy.failures.iter().collect();
+    failures.retain(|failure| count(&failure.impact) >= MIN_NAMED_FAXES);
+    failures.stable_sort_by(|first, second| count(&second.impact).total_cmp(&count(&first.impact)));
+    let (worst, others) = failures.split_first()?;
+    let mut names = worst.all_names().chain(others.iter().flat_map(|failure| failure.all_names()));
+    let (mean, name) = (tables::number(count(&worst.impact)), names.next()?);
+    let others = match names.collect::<Vec<_>>() {
+        names if names.is_empty() => String::new(),
+        names => format!("; this also happens with {}", list(names, MAX_LISTED)),
+    };
+    Some(format!("On average, {mean} {state} in the failure of {name}{others}."))
+}
+
 /// Names the faxes that are lost, unreadable or undelivered without deciding a verdict.
 fn describe_uncounted(policy: &PolicyFindings) -> Vec<String> {
     let mut sentences = Vec::new();
-    let mut describe = |state: &str, count: fn(&Impact) -> f64| {
-        let (mut most, mut names) = (0.0, Vec::new());
-        for failure @ FailureFinding { impact, .. } in &policy.failures {
-            if count(impact) >= MIN_NAMED_FAXES {
-                most = count(impact).max(most);
-                names.extend(failure.all_names());
-            }
-        }
-        if !names.is_empty() {
-            let (most, names) = (tables::number(most), list(names, MAX_LISTED));
-            sentences.push(format!("Up to {most} {state} in the failure of {names}."));
-        }
-    };
+    let mut describe = |state, count| sentences.extend(describe_count(policy, state, count));
+    describe("more faxes are undelivered, although the targets hold,", |impact| {
+        let is_unnoticed =
+            impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed);
+        if is_unnoticed { impact.faxes.missed.value } else { 0.0 }
+    });
     describe("faxes are lost", |impact| {
         if impact.verdict() == Some(TargetVerdict::No) { 0.0 } else { impact.faxes.lost.value }
     });
@@ -322,6 +324,9 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
             "A disk (.storage) loses its data at once, and is back empty when the outage ends."
                 .to_owned(),
         );
+    }
+    if failures.iter().any(|failure| kind_name(failure) == "modem") {
+        notes.push("A server whose modem (.unit) is down can neither call nor answer.".to_owned());
     }
     notes.extend(failures.iter().any(|it| it.lacks_second_copy).then(explain_second_copy));
 

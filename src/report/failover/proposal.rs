@@ -2,7 +2,7 @@
 
 use super::changes::names;
 use super::tables::{self, TextTable};
-use super::{MIN_NAMED_FAXES, policy_clause};
+use super::{describe_count, policy_clause};
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
 use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings};
@@ -89,16 +89,10 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
         "With these changes, service stops",
         outcome.single_points().flat_map(FailureFinding::all_names).collect(),
     );
-    let losing = outcome
-        .failures
-        .iter()
-        .filter(|failure| failure.impact.faxes.lost.value >= MIN_NAMED_FAXES);
-    let most_lost =
-        losing.clone().map(|failure| failure.impact.faxes.lost.value).fold(0.0, f64::max);
-    add(
-        &format!("Up to {} faxes are still lost for good", tables::number(most_lost)),
-        losing.flat_map(FailureFinding::all_names).collect(),
-    );
+    if !proposal.changes.is_empty() {
+        let state = "faxes are still lost for good";
+        sentences.extend(describe_count(outcome, state, |impact| impact.faxes.lost.value));
+    }
     if findings.has_chosen_parts {
         let singles = findings.main().failures.iter().filter(|failure| !failure.is_pair());
         let tried: Vec<_> = singles.map(FailureFinding::name).collect();
