@@ -239,13 +239,14 @@ impl StudyCharts<'_> {
         }
     }
 
-    /// Returns the curves. Several policies get a panel for each value of the other varied keys.
-    fn panels<'s>(
+    /// Returns the panels with their curves. The curves are what the user asks about: the policies, or
+    /// the values of the other varied keys.
+    fn panels(
         &self,
-        sweep: &'s Sweep,
+        sweep: &Sweep,
         metric: usize,
         unit: DisplayUnit,
-    ) -> Vec<(&'s str, Vec<Series>)> {
+    ) -> Vec<(String, Vec<Series>)> {
         let (mut remainders, mut panels) = (Vec::new(), Vec::new());
         for remainder in &sweep.remainders {
             if remainders.len() < MAX_SHOWN && !remainders.contains(&remainder) {
@@ -275,17 +276,18 @@ impl StudyCharts<'_> {
                 }
                 curves.push(curve);
             }
-            panels.push((without_file_key(remainder), curves));
+            panels.push((without_file_key(remainder).to_owned(), curves));
         }
-        if policies.members.len() > 1 || !sweep.has_other_keys() {
+        let compares_policies =
+            policies.members.len() > 1 && self.study.subject == Dimension::Policy;
+        if compares_policies || !sweep.has_other_keys() {
             return panels;
         }
-        let curves = panels.into_iter().enumerate().map(|(index, (name, mut curves))| Series {
-            name: name.to_owned(),
-            style: index % REFERENCE_STYLE,
-            ..curves.remove(0)
-        });
-        vec![("", curves.collect())]
+        let mut panels = panel_for_each_policy(panels);
+        let main =
+            policies.members.iter().position(|member| member.policy == self.study.main_policy);
+        panels[..=main.unwrap_or(0)].rotate_right(1);
+        panels
     }
 
     /// Returns the differences between policies, and those between variations if they are the subject.
@@ -442,4 +444,21 @@ fn x_title(Sweep { axis, .. }: &Sweep) -> String {
         "" => axis.path.clone(),
         unit => format!("{} in {unit}", axis.path),
     }
+}
+
+/// Turns panels that have a curve for each policy into the curves of one panel for each policy.
+fn panel_for_each_policy(panels: Vec<(String, Vec<Series>)>) -> Vec<(String, Vec<Series>)> {
+    let mut by_policy = match &panels[0].1[..] {
+        [_] => vec![(String::new(), Vec::new())],
+        curves => curves.iter().map(|curve| (curve.name.clone(), Vec::new())).collect(),
+    };
+    for (index, (setting, curves)) in panels.into_iter().enumerate() {
+        // A routing method needs no key to be understood.
+        let method = setting.split_once(".routing=").filter(|_| !setting.contains(", "));
+        let name = method.map_or(setting.as_str(), |(_, method)| method);
+        for ((_, panel), curve) in by_policy.iter_mut().zip(curves) {
+            panel.push(Series { name: name.to_owned(), style: index % REFERENCE_STYLE, ..curve });
+        }
+    }
+    by_policy
 }

@@ -55,14 +55,16 @@ fn medium_class(arrow: &Arrow) -> &'static str {
 fn draw_slanted_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let class = medium_class(arrow);
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
-    let midpoint = usize::midpoint(from, to);
+    // Halfway, the arrow could end on a third lifeline, and seem to be addressed to it.
+    let half_column = layout.column_width.min(from.abs_diff(to)) / 2;
+    let short_of_receiver = if to > from { to - half_column } else { to + half_column };
     let (end_x, end_y) = match arrow.end {
         ArrowEnd::Level => return,
         ArrowEnd::Arrives(row) => {
             (if to > from { to - 2 } else { to + 2 }, layout.row_centres[row])
         }
-        ArrowEnd::Lost(row) => (midpoint, layout.row_centres[row]),
-        ArrowEnd::Open => (midpoint, y + ROW_HEIGHT / 3),
+        ArrowEnd::Lost(row) => (short_of_receiver, layout.row_centres[row]),
+        ArrowEnd::Open => (short_of_receiver, y + ROW_HEIGHT / 3),
     };
     let _ = writeln!(
         svg,

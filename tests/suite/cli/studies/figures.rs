@@ -106,7 +106,7 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
             );
         }
         for routing in ROUTINGS {
-            assert!(svg.contains(&format!("={routing}\n")), "{routing}");
+            assert!(svg.contains(&format!("\n{routing}\n")), "{routing}");
         }
     }
 }
@@ -172,4 +172,16 @@ fn pdf_and_png_figures_require_the_pictures_feature() {
             assert!(!dir.path("study").exists());
         }
     }
+}
+
+#[test]
+fn first_chart_of_varied_designs_has_them_all_under_the_policy_of_the_file() {
+    let dir = TestDir::new(&site("hardened", 2));
+    let options = "--vary s.lines=1,2 --vary load=0.5,1 --metric calls.made --replications 2";
+    dir.faxsim(&format!("compare office.toml {options} --x load --report f")).expect_success();
+    let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
+    assert!(
+        ["s.lines=1\n", "s.lines=2\n", "hardened: "].iter().all(|text| svg.contains(text)),
+        "{svg}"
+    );
 }
