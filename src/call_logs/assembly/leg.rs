@@ -238,19 +238,20 @@ impl<'l> LegParser<'l> {
         // An end that has the date of the start may be after midnight.
         let shares_date =
             |it: &Column| it.field == CallField::End && it.index == layout.start_column().index;
-        if let Some((end, _)) = cells.end.as_mut().filter(|it| it.0 + DST_SHIFT < timestamp.0)
+        if let Some((end, _)) = cells.end.as_mut().filter(|end| end.0 + DST_SHIFT < timestamp.0)
             && layout.columns.iter().any(shares_date)
         {
             *end = *end + crate::call_logs::DAY;
         }
         (leg.start, leg.utc_offset) = self.to_local_time(timestamp);
-        leg.duration = cells.call_duration(!layout.has_seconds).map(|it| it.min(MAX_DURATION));
+        leg.duration =
+            cells.call_duration(!layout.has_seconds).map(|duration| duration.min(MAX_DURATION));
         let is_reversed =
             cells.start.or(cells.answer).zip(cells.end).is_some_and(|(start, end)| end.0 < start.0);
         if is_reversed && leg.duration.is_none() {
-            let column = layout.columns.iter().find(|it| it.field == CallField::End);
+            let column = layout.columns.iter().find(|column| column.field == CallField::End);
             let message = "this call ends before it starts".to_owned();
-            return Err(CellError { index: column.map_or(0, |it| it.index), message });
+            return Err(CellError { index: column.map_or(0, |column| column.index), message });
         }
         if cells.start.or(cells.answer).is_none() {
             leg.start = self.start_before(leg.start, leg.duration.unwrap_or_default());
@@ -413,7 +414,7 @@ impl<'l> LegParser<'l> {
             CallField::Answer => (cells.has_answer_column, cells.answer) = (true, optional_date()?),
             CallField::End => cells.end = optional_date()?,
             CallField::Submitted => {
-                leg.submitted = optional_date()?.map(|it| self.to_local_time(it).0);
+                leg.submitted = optional_date()?.map(|date| self.to_local_time(date).0);
             }
             CallField::Duration => cells.duration = duration()?,
             CallField::TalkTime => cells.talk_time = duration()?,

@@ -109,7 +109,7 @@ impl Routing {
         let is_linked = linked_id != 0;
         // The halves of a `Local` channel have the same name, followed by `;1` and `;2`.
         let [from_half, to_half] = channels.map(|channel| {
-            let name = channel.strip_prefix("Local/").and_then(|it| it.rsplit_once([';', ',']));
+            let name = channel.strip_prefix("Local/").and_then(|rest| rest.rsplit_once([';', ',']));
             name.map_or(0, |(name, _)| hash(name))
         });
         let mut ids =
@@ -162,7 +162,9 @@ fn parse_channel(channel: &str) -> (&str, Option<&str>) {
 /// phone or an analogue adapter with a prefix and its MAC address.
 fn type_of_device(device: &str) -> Option<&'static str> {
     let address = ["SEP", "ATA", "AN"].iter().find_map(|prefix| device.strip_prefix(prefix));
-    if address.is_some_and(|it| it.len() >= 12 && it.bytes().all(|byte| byte.is_ascii_hexdigit())) {
+    if address
+        .is_some_and(|text| text.len() >= 12 && text.bytes().all(|byte| byte.is_ascii_hexdigit()))
+    {
         return Some(EXTENSION);
     }
     let device = words::squeeze(device);

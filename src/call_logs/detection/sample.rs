@@ -95,7 +95,7 @@ impl Sample {
             .iter()
             .filter_map(move |row| row.get(index))
             .map(String::as_str)
-            .filter(|it| !it.is_empty())
+            .filter(|cell| !cell.is_empty())
     }
 
     pub(super) fn distinct_cells(&self, index: usize) -> Vec<&str> {
@@ -136,10 +136,12 @@ impl Sample {
     }
 
     pub(super) fn is_epoch(&self, column: &Column) -> bool {
-        self.mostly(column.index, &|it| matches!(Timestamp::parse(it), Some(Timestamp::Epoch(_))))
+        self.mostly(column.index, &|cell| {
+            matches!(Timestamp::parse(cell), Some(Timestamp::Epoch(_)))
+        })
     }
 
     pub(super) fn direction_words(&self, column: &Column) -> impl Iterator<Item = DirectionWord> {
-        self.cells(column.index).filter_map(|it| values::parse_direction(it, column.is_boolean))
+        self.cells(column.index).filter_map(|cell| values::parse_direction(cell, column.is_boolean))
     }
 }

@@ -314,7 +314,7 @@ const OLD_FRITZ_BOX: Format = Format {
 };
 
 fn is_old_outgoing_call(row: &[String]) -> bool {
-    row[0] == "3" && row.last().is_some_and(|it| it.contains(':') && it != "0:00")
+    row[0] == "3" && row.last().is_some_and(|cell| cell.contains(':') && cell != "0:00")
 }
 
 /// Any table may have these headings, so the cells must fit too.
@@ -327,7 +327,7 @@ const ENGLISH_FRITZ_BOX: Format = Format {
 fn has_fritz_box_shape(row: &[String]) -> bool {
     matches!(&*row[0], "1" | "2" | "3" | "4")
         && row[1].contains('.')
-        && row.last().is_some_and(|it| it.contains(':'))
+        && row.last().is_some_and(|cell| cell.contains(':'))
 }
 
 /// Some English lists keep the German heading of the first column.
