@@ -18,6 +18,8 @@ scenarios:
   script:
     # Regressions and failed expectations. Failures appear in the merge request.
     - bin/faxsim test scenarios --junit results.xml --report report
+    # To keep a design passing in every failure, name its file here.
+    # - bin/faxsim failover scenarios/site.toml
     # Bugs that need one fax and two servers: every ordering of messages and timers, with one fault and one loss.
     - bin/faxsim check --out found
     - bin/faxsim check --copies 2 --delivery at-most-once --out found

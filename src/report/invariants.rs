@@ -48,7 +48,7 @@ const COVERAGE_POINT_NAMES: [(&str, &str); 27] = [
     ("promise not used", "reservation released unused"),
     ("lease over", "lease expired"),
     ("status asked", "status requested"),
-    ("hand-over void", "handover cancelled"),
+    ("hand-over void", "handover declared void (message x)"),
     ("peer taken for dead", "peer declared dead"),
     ("job of a dead server's taken over", "dead server's job taken over"),
     ("claim made", "job claimed"),

@@ -11,7 +11,7 @@ use super::runs::{runs_of, seeds};
 use crate::protocol::PropertyKind;
 use crate::report::format;
 use crate::report::headline::pluralise;
-use crate::scenario::{FuzzCampaign, LoadedScenario, SearchBounds};
+use crate::scenario::{FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
 use crate::systems::Rules;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System};
 use crate::verify::fuzz::scenario_trial::Scope;
@@ -115,6 +115,13 @@ impl TestSuite {
         let folder = self.path.parent().unwrap_or(Path::new("")).to_owned();
         for name in loaded.protocol_checks[index].counterexamples.iter().flatten() {
             let path = folder.join(name);
+            if !path.exists() && path.extension().is_none() {
+                let message =
+                    "no such folder; create it, and move the logs that you want to keep there";
+                let error = ScenarioError::new(path.display().to_string(), message);
+                self.add_case(&format!("{name} stays fixed"), line, CaseKind::Invalid(error));
+                continue;
+            }
             let logs = if path.is_dir() { logs_in(&path) } else { vec![path.clone()] };
             if logs.is_empty() {
                 let case = CaseKind::Protocol(ProtocolCase::NoLogs(path));

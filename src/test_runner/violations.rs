@@ -47,7 +47,7 @@ fn replay_line(log: &Path, policy: &Rules) -> String {
 fn save(host: &dyn Host, report: &ViolationReport, policy: &Rules) -> String {
     match host.save_log(&report.files[0]) {
         Some(path) => format!(
-            "{}\nto keep   commit that log, and name it or its folder in `counterexamples` of an [[expect]] table",
+            "{}\nto keep   move that log to a folder under version control, and name the folder in `counterexamples` of an [[expect]] table",
             replay_line(&path, policy)
         ),
         None => "log       could not be written; choose another folder with --out".to_owned(),

@@ -31,7 +31,7 @@ impl FigureFormat {
             Exit::Usage,
             format_args!(
                 "--figure-format {}: this faxsim writes figures as SVG only; install it with the \
-                 feature `pictures`: cargo install --features pictures ...",
+                 feature `pictures`, in a clone: cargo install --features pictures --path .",
                 self.extension()
             ),
         ))
