@@ -235,8 +235,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// retrieved, or of a takeover notice.
     pub(super) fn on_acknowledged(&mut self, id: JobId, link: HandoverLink) {
         self.clear_takeover_notice(id, link.peer);
-        if let Some(job) = self.job(id) {
-            job.unconfirmed_adoption.take_if(|adoption| *adoption == link);
+        if let Some(job) = self.job(id).filter(|job| job.unconfirmed_adoption == Some(link)) {
+            job.unconfirmed_adoption = None;
+            self.report_result(id);
         }
         if self.job(id).is_some_and(|job| job.delegator == Some(link) && job.is_ended()) {
             self.stop_helping(id);

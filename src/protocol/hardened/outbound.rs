@@ -450,15 +450,17 @@ impl<O: Outbox> StepContext<'_, O> {
             // The final term (ownership epoch), which no takeover can supersede.
             job.term = Term::over(own_id);
         }
-        let may_be_resent = job.unconfirmed_adoption.take().is_some();
+        let is_unconfirmed = job.unconfirmed_adoption.is_some();
         let Some(outbound) = job.as_outbound() else { return };
-        outbound.in_doubt |= may_be_resent;
         // A failure says nothing about an earlier attempt that may have delivered the fax.
         let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
         let result = if is_unknown { CallResult::Unknown } else { result };
         outbound.phase = SendPhase::Ended(result);
         if result == CallResult::Sent {
             self.out.put(Output::Discard(id));
+        } else if is_unconfirmed && result != CallResult::Unknown {
+            // The confirmation may be on its way. If none comes, the retry timer reports the result.
+            return;
         }
         self.report_result(id);
     }
@@ -475,10 +477,14 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn report_result(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let (delegator, terminal) = (job.delegator, job.terminal);
-        let Some(&mut OutboundState { phase: SendPhase::Ended(result), .. }) = job.as_outbound()
+        let Task::Send(OutboundState { phase: SendPhase::Ended(result), .. }) = &mut job.task
         else {
             return;
         };
+        if job.unconfirmed_adoption.take().is_some() && *result != CallResult::Sent {
+            *result = CallResult::Unknown;
+        }
+        let result = *result;
         if let Some(link) = delegator {
             self.send(link.peer, Message::Result { job: id, round: link.round, result });
             if self.has_mutant(Mutant::ResultNotKept) {
@@ -547,8 +553,9 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.send_void(id, link, HandoverSide::Taker);
                 self.discard_job(id);
             }
+            // A former owner would continue without knowing of the doubt.
+            _ if may_have_arrived => self.end_outbound(id, CallResult::Unknown),
             _ if self.cancel_takeover(id) => self.discard_job(id),
-            _ if in_doubt => self.end_outbound(id, CallResult::Unknown),
             _ => self.end_outbound(id, CallResult::StorageFailed),
         }
     }

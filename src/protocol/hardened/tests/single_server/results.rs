@@ -27,16 +27,24 @@ fn failure_of_adopted_fax_is_certain_only_after_the_former_owner_confirms() {
     let header = Header { purpose: HandoverPurpose::Adopt, ..HEADER };
     let transfer = Message::CodedData { job: JOB, to: REMOTE_FAX, header };
     for messages in [&[ENCODED_FAX, ASSIGNMENT][..], &[transfer]] {
-        for (round, result) in [(1, CallResult::TimedOut), (0, CallResult::Unknown)] {
+        for (round, is_late) in [(1, false), (1, true), (0, false), (0, true)] {
             let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
             node.reserve_line(1);
             for &message in messages {
                 node.receive(1, message);
             }
-            node.receive(1, Message::Acknowledged { job: JOB, round });
             node.step(Input::Elapsed(Timer::Expiry(JOB)));
-            let outputs = node.step(Input::CallEnded { job: JOB, end: CallEnd::Busy });
-            assert!(outputs.contains(&Output::notify_result(TERMINAL, JOB, result)), "{outputs:?}");
+            let message = Message::Acknowledged { job: JOB, round };
+            let mut inputs = [
+                Input::Received { from: Node::Server(PEER_1), message },
+                Input::CallEnded { job: JOB, end: CallEnd::Busy },
+                Input::Elapsed(Timer::Retry(JOB)),
+            ];
+            inputs.swap(0, is_late.into());
+            let outputs = inputs.map(|input| node.step(input)).concat();
+            let reported = [CallResult::TimedOut, CallResult::Unknown]
+                .map(|result| outputs.contains(&Output::notify_result(TERMINAL, JOB, result)));
+            assert_eq!(reported, [round == 1, round == 0], "{outputs:?}");
         }
     }
 }
