@@ -117,9 +117,8 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
             || "even without a failure".to_owned(),
             |name| format!("when {name} fails"),
         );
-        let value = result.mean.map(|mean| {
-            format!(" (about {})", rough(labels.format_value(&result.target, mean.value)))
-        });
+        let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
+        let value = interval.map(|interval| format!(" ({interval})"));
         sentences.push(format!(
             "Without this, the target of {} {state} {case}{}.",
             labels.requirement(),
@@ -135,12 +134,4 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
         _ => {}
     }
     sentences.join(" ")
-}
-
-/// Drops the decimals that a few short runs cannot tell.
-fn rough(value: String) -> String {
-    match value.strip_suffix(" %").and_then(|number| number.parse::<f64>().ok()) {
-        Some(percent @ (0.0 | 10.0..80.0)) => format!("{percent:.0} %"),
-        _ => value.parse::<f64>().map_or(value, |count| format!("{count:.2}")),
-    }
 }

@@ -98,7 +98,7 @@ pub(in crate::report) fn assumptions(
         (
             "Evidence",
             format!(
-                "Figures are means of at least {} simulated runs, with 95 % confidence. Load sharing \
+                "The tables have means of at least {} simulated runs, with 95 % confidence. Load sharing \
                  between fax servers has not been compared with a real system.",
                 findings.replications
             ),

@@ -140,7 +140,7 @@ fn describe_assumptions(findings: &FailoverFindings) -> Option<String> {
 /// Fewer faxes than this in a run are not named beside a verdict.
 pub(super) const MIN_NAMED_FAXES: f64 = 0.05;
 
-/// Gives the largest mean `count` with its own failure, and names the other failures that have such
+/// Gives the largest mean `count` with its own failures, and names the others that have such
 /// faxes. `state` completes the number, as in "3 faxes are lost".
 fn describe_count(
     policy: &PolicyFindings,
@@ -150,14 +150,20 @@ fn describe_count(
     let mut failures: Vec<_> = policy.failures.iter().collect();
     failures.retain(|failure| count(&failure.impact) >= MIN_NAMED_FAXES);
     failures.stable_sort_by(|first, second| count(&second.impact).total_cmp(&count(&first.impact)));
-    let (worst, others) = failures.split_first()?;
-    let mut names = worst.all_names().chain(others.iter().flat_map(|failure| failure.all_names()));
-    let (mean, name) = (tables::number(count(&worst.impact)), names.next()?);
-    let others = match names.collect::<Vec<_>>() {
-        names if names.is_empty() => String::new(),
-        names => format!("; this also happens with {}", list(names, MAX_LISTED)),
-    };
-    Some(format!("On average, {mean} {state} in the failure of {name}{others}."))
+    let mean = tables::number(count(&failures.first()?.impact));
+    let (mut worst, mut others) = (Vec::new(), Vec::new());
+    for failure in failures {
+        let names =
+            if tables::number(count(&failure.impact)) == mean { &mut worst } else { &mut others };
+        names.extend(failure.all_names());
+    }
+    let others = (!others.is_empty())
+        .then(|| format!(", and fewer in that of {}", list(others, MAX_LISTED)));
+    let worst = list(worst, MAX_LISTED);
+    Some(format!(
+        "On average, {mean} {state} in the failure of {worst}{}.",
+        others.unwrap_or_default()
+    ))
 }
 
 /// Names the faxes that are lost, unreadable or undelivered without deciding a verdict.

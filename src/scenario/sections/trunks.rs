@@ -1,5 +1,7 @@
 //! The `[trunks]` section: PSTN channels that several servers share.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
@@ -87,27 +89,34 @@ impl WhenFull {
 }
 
 impl crate::scenario::Scenario {
-    /// Returns a sentence on the retries during the outage of the first trunk among `failed` that
-    /// leaves a server without any.
+    /// Returns a sentence on the retries during the outage of the trunks among `failed` that leave a
+    /// server without any.
     pub(crate) fn dead_trunk_note(&self, failed: impl Iterator<Item = Part>) -> Option<String> {
         let failed: Vec<_> = failed.collect();
         let is_cut_off =
             |server: &ServerId| self.trunks_of(*server).all(|it| failed.contains(&Part::Trunk(it)));
         let cut_off: Vec<_> =
             (0..self.servers.len()).map(ServerId::from).filter(is_cut_off).collect();
-        let trunk = failed.iter().find_map(|part| match part {
-            Part::Trunk(trunk) => self
-                .trunks
-                .get(trunk.index())
-                .filter(|it| cut_off.iter().any(|&server| it.is_used_by(server))),
-            _ => None,
-        })?;
-        let cause = if trunk.when_full.rejection() == CallEnd::Busy { "busy" } else { "no-answer" };
-        Some(format!(
-            "While trunk {} is down, every dial counts as an attempt, so outgoing faxes can fail. \
-             With a longer `redial-after-{cause}` on their servers, they wait longer for the repair.",
-            trunk.name
-        ))
+        let (mut names, mut keys) = (Vec::new(), BTreeSet::new());
+        for (index, trunk) in self.trunks.iter().enumerate() {
+            if failed.contains(&Part::Trunk(index.into()))
+                && cut_off.iter().any(|&server| trunk.is_used_by(server))
+            {
+                names.push(trunk.name.as_str());
+                keys.insert(match trunk.when_full.rejection() {
+                    CallEnd::Busy => "`redial-after-busy`",
+                    _ => "`redial-after-no-answer`",
+                });
+            }
+        }
+        (!names.is_empty()).then(|| {
+            format!(
+                "While trunk {} is down, every dial counts as an attempt, so outgoing faxes can fail. \
+                 With a longer {} on their servers, they wait longer for the repair.",
+                names.join(" or "),
+                Vec::from_iter(keys).join(" and ")
+            )
+        })
     }
 }
 
