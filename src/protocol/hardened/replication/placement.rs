@@ -214,7 +214,17 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
+    /// Returns whether the fax is on its way to `peer` in a handover. Two servers have one transfer
+    /// for a fax, so starting or aborting a copy would end that handover.
+    fn is_handing_over_to(&mut self, id: JobId, peer: ServerId) -> bool {
+        let handover = self.job(id).and_then(|job| job.pending_handover());
+        handover.is_some_and(|handover| handover.link.peer == peer && !handover.transferred)
+    }
+
     fn send_copy(&mut self, id: JobId, peer: ServerId) {
+        if self.is_handing_over_to(id, peer) {
+            return self.end_attempt(id, Setback::Failed);
+        }
         let link = HandoverLink { peer, round: self.next_round() };
         let late_copies = self.peer(peer).map_or(0, |peer| peer.late_copies);
         self.save_header(id);
@@ -291,7 +301,7 @@ impl<O: Outbox> StepContext<'_, O> {
         search.attempt = None;
         search.set_setback(peer, setback);
         self.has_new_setback = true;
-        if was_sending {
+        if was_sending && !self.is_handing_over_to(id, peer) {
             self.out.put(Output::Abort { job: id, to: peer });
         }
     }
