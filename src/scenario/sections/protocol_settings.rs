@@ -9,7 +9,7 @@ use crate::scenario::syntax::hints::key_for_field;
 use crate::scenario::syntax::parsers::{ValueParser, boolean, choice, integer, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{
-    KeyContent, KeyDescription, Presence, Section, SectionDescription,
+    KeyContent, KeyDescription, LazySchema, Presence, Section, SectionDescription,
 };
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::settings::{DescribedSettings, SettingInfo, SettingKind};
@@ -40,7 +40,7 @@ impl<S: DescribedSettings> Section for S {
                 name: key_for_field(field),
                 doc: doc.to_owned(),
                 presence: presence_for_default(defaults.get(key_for_field(field))),
-                schema: kind.schema(),
+                schema: constant(kind.schema()),
                 expected: kind.expected(),
                 content: KeyContent::Value,
             };
@@ -112,7 +112,7 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
             name: entry.name().to_owned(),
             doc: description.doc.clone(),
             presence: Presence::Default("{}"),
-            schema: serde_json::Value::Null,
+            schema: constant(Json::Null),
             expected: "a table".to_owned(),
             content: KeyContent::Table(description),
         }
@@ -129,13 +129,17 @@ fn describe_protocol(entry: &Entry) -> SectionDescription {
             name: key.clone(),
             doc: doc.unwrap_or_else(|| format!("A setting of the policy `{}`.", entry.name())),
             presence: presence_for_default(Some(value)),
-            schema: infer_schema(value),
+            schema: constant(infer_schema(value)),
             expected: describe_type(value),
             content: KeyContent::Value,
         }
     };
     let keys = defaults.as_object().into_iter().flatten().map(describe_key).collect();
     SectionDescription { doc: format!("Settings of the policy `{}`.", entry.name()), keys }
+}
+
+fn constant(schema: Json) -> LazySchema {
+    Box::new(move || schema.clone())
 }
 
 /// Infers the JSON schema of a setting from its default `value`.

@@ -44,6 +44,9 @@ pub(in crate::scenario) struct SectionDescription {
     pub(in crate::scenario) keys: Vec<KeyDescription>,
 }
 
+/// Builds a JSON schema, which loading a scenario does not need.
+pub(in crate::scenario) type LazySchema = Box<dyn Fn() -> Json + Send + Sync>;
+
 /// The description of one key of a section.
 pub(in crate::scenario) struct KeyDescription {
     /// The name as spelled in scenario files.
@@ -52,7 +55,7 @@ pub(in crate::scenario) struct KeyDescription {
     pub(in crate::scenario) doc: String,
     pub(in crate::scenario) presence: Presence,
     /// The JSON schema of a plain value. That of nested sections follows from `content`.
-    pub(in crate::scenario) schema: Json,
+    pub(in crate::scenario) schema: LazySchema,
     /// Describes the valid values, such as "a whole number from 1 to 10".
     pub(in crate::scenario) expected: String,
     pub(in crate::scenario) content: KeyContent,
@@ -139,17 +142,15 @@ impl SectionDescription {
 impl KeyDescription {
     /// Describes the key for `field`. The `PhantomData` argument checks at compile time that the
     /// field's type is the parser's output type.
-    pub(in crate::scenario) fn new<S: ValueParser>(
+    pub(in crate::scenario) fn new<S: ValueParser + 'static>(
         presence: Presence,
         field: &str,
         doc: &str,
         _: PhantomData<S::Output>,
-        parser: &S,
+        new_parser: fn() -> S,
     ) -> Self {
-        let content = parser.content();
-        let schema =
-            if matches!(content, KeyContent::Value) { parser.schema() } else { Json::Null };
-        Self::from_parts(presence, field, doc, schema, parser.expected(), content)
+        let (parser, schema) = (new_parser(), Box::new(move || new_parser().schema()));
+        Self::from_parts(presence, field, doc, schema, parser.expected(), parser.content())
     }
 
     /// The non-generic part of [`Self::new`], split off so that it is compiled only once.
@@ -158,7 +159,7 @@ impl KeyDescription {
         presence: Presence,
         field: &str,
         doc: &str,
-        schema: Json,
+        schema: LazySchema,
         expected: String,
         content: KeyContent,
     ) -> Self {
@@ -173,18 +174,18 @@ impl KeyDescription {
     }
 
     /// Describes the key for an `Option` field, which is `None` if the key is omitted.
-    pub(in crate::scenario) fn optional<S: ValueParser>(
+    pub(in crate::scenario) fn optional<S: ValueParser + 'static>(
         field: &str,
         doc: &str,
         _: PhantomData<Option<S::Output>>,
-        parser: &S,
+        new_parser: fn() -> S,
     ) -> Self {
-        Self::new(Presence::Optional, field, doc, PhantomData, parser)
+        Self::new(Presence::Optional, field, doc, PhantomData, new_parser)
     }
 
     /// Returns the JSON schema of the value, including its documentation and default.
     fn full_schema(&self) -> Json {
-        let mut schema = self.content.schema().unwrap_or_else(|| self.schema.clone());
+        let mut schema = self.content.schema().unwrap_or_else(&self.schema);
         schema["description"] = self.doc.as_str().into();
         if let (Presence::Default(default), KeyContent::Value) = (self.presence, &self.content) {
             schema["default"] = Node::parse_default(default).to_json();
@@ -225,7 +226,7 @@ macro_rules! section {
                     doc: concat!($($section_doc),*).trim().to_owned(),
                     keys: vec![$(section::section!(
                         @key $presence, stringify!($field), concat!($($doc),*),
-                        std::marker::PhantomData::<$type>, &$parser $(, $default)?
+                        std::marker::PhantomData::<$type>, || $parser $(, $default)?
                     ),)*],
                 }
             }
