@@ -22,7 +22,7 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
     let without_report = dir.faxsim("test office.toml");
     assert_eq!(
         (output.code, &output.stdout),
-        (1, &without_report.stdout),
+        (1, &(without_report.stdout + "Plots and report: page/index.html\n")),
         "a report changes nothing else"
     );
     let expected_files = ["checks.csv", "exact-values.csv", "index.html", "origin.json"];

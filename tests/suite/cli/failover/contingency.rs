@@ -411,7 +411,10 @@ fn total_outage_misses_the_targets_however_few_the_runs() {
 fn summary_warns_of_harm_that_the_targets_do_not_measure() {
     let options = "--part|small|--target|calls.busy < 90 %";
     let text = failover(&TestDir::new(&balanced()), options).expect_success();
-    assert!(text.contains("undelivered in the failure of small, although"), "{text}");
+    assert!(
+        text.contains("undelivered, although the targets hold, in the failure of small"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -440,7 +440,10 @@ fn control_characters_in_a_title_stay_out_of_svg_and_html() {
 #[test]
 fn report_shows_the_chart_and_the_expected_sequence() {
     let dir = TestDir::new(OFFICE);
-    assert_eq!(dir.faxsim("trace office.toml --report page").expect_success(), "");
+    assert_eq!(
+        dir.faxsim("trace office.toml --report page").expect_success(),
+        "Plots and report: page/index.html\n"
+    );
     let files = [
         "chart.svg",
         "film.html",
