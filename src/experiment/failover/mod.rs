@@ -30,7 +30,6 @@ use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
-    is_above_zero,
 };
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
@@ -90,7 +89,7 @@ pub(crate) fn analyse<E>(
     findings.caveats.extend(design.rules.caveat());
     if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
         let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);
-        let harmful = failures.filter(|(_, finding)| is_above_zero(&finding.impact.faxes.missed));
+        let harmful = failures.filter(|(_, finding)| finding.impact.is_harmful());
         let parts =
             harmful.flat_map(|((index, _), _)| design.failures[*index].parts.iter().copied());
         findings.caveats.extend(scenario.dead_trunk_note(parts));

@@ -12,14 +12,29 @@ use super::job::{
     SendPhase, Task,
 };
 use super::{Mutant, StepContext};
-use crate::ids::JobId;
-use crate::protocol::interface::{Outbox, Output};
+use crate::ids::{JobId, ServerId};
+use crate::protocol::interface::{Medium, Node, Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the peer at `link` for the status of that handover. `side` is this server's side of it.
     pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::StatusRequest { job: id, round: link.round, side });
+    }
+
+    /// Asks the delegator to confirm its handover over the PSTN, by a request with round 0. If the LAN
+    /// fails in one direction only, that server cannot tell that its replies are lost.
+    pub(super) fn request_reply_by_call(&mut self, id: JobId, delegator: ServerId) {
+        let message = Message::StatusRequest { job: id, round: 0, side: HandoverSide::Taker };
+        self.out.put(Output::Send { to: Node::Server(delegator), message, way: Medium::Lan });
+    }
+
+    pub(super) fn reply_by_call(&mut self, id: JobId, helper: ServerId) {
+        let link = self.job(id).and_then(|job| job.helper_link());
+        if let Some(link) = link.filter(|link| link.peer == helper && self.has_lan_to(helper)) {
+            self.pstn_fallback_peer = Some(helper);
+            self.answer_receiver(id, link);
+        }
     }
 
     /// Queries the helper about the handover, or asks it again to adopt the job (**v**).

@@ -182,6 +182,9 @@ impl<O: Outbox> StepContext<'_, O> {
             return match job.recovery_link() {
                 Some((link, side)) if !self.is_dead(link.peer) => {
                     self.request_status(id, link, side);
+                    if side == HandoverSide::Taker && !self.has_lan_to(link.peer) {
+                        self.request_reply_by_call(id, link.peer);
+                    }
                 }
                 _ => self.resume(id),
             };
