@@ -111,10 +111,10 @@ impl crate::scenario::Scenario {
         }
         (!names.is_empty()).then(|| {
             format!(
-                "While trunk {} is down, every dial counts as an attempt, so outgoing faxes can fail. \
-                 With a longer {} on their servers, they wait longer for the repair.",
+                "While trunk {} is down, every dial counts as an attempt, and is repeated after {}. \
+                 With a longer interval, faxes outlast a longer outage, but leave later after the repair.",
                 names.join(" or "),
-                Vec::from_iter(keys).join(" and ")
+                Vec::from_iter(keys).join(" or ")
             )
         })
     }
