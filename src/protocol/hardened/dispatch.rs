@@ -72,7 +72,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 HandoverSide::Giver if self.has_mutant(Mutant::HelperDoesNotAnswer) => {}
                 HandoverSide::Giver => self.answer_sender(job, link(round)),
                 HandoverSide::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
-                HandoverSide::Taker if round == 0 => self.reply_by_call(job, peer),
+                HandoverSide::Taker if round == 0 => self.on_call_requested(job),
                 HandoverSide::Taker => self.answer_receiver(job, link(round)),
             },
             Message::Wanted { job, round, side: HandoverSide::Giver } => {

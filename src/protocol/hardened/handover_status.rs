@@ -29,12 +29,26 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Send { to: Node::Server(delegator), message, way: Medium::Lan });
     }
 
-    pub(super) fn reply_by_call(&mut self, id: JobId, helper: ServerId) {
-        let link = self.job(id).and_then(|job| job.helper_link());
-        if let Some(link) = link.filter(|link| link.peer == helper && self.has_lan_to(helper)) {
-            self.pstn_fallback_peer = Some(helper);
-            self.answer_receiver(id, link);
+    /// Replies in a call, and again when a line becomes idle. The helper's own calls may have taken
+    /// every line, and the driver then falls back to the LAN without saying so.
+    pub(super) fn on_call_requested(&mut self, id: JobId) {
+        if self.reply_by_call(id) && !self.server.pending_replies.contains(&id) {
+            self.server.pending_replies.push_back(id);
         }
+    }
+
+    pub(super) fn send_pending_reply(&mut self) {
+        if let Some(id) = self.server.pending_replies.pop_front() {
+            self.reply_by_call(id);
+        }
+    }
+
+    /// Tells the job's helper over the PSTN to continue (**w**). Returns whether there is a helper.
+    fn reply_by_call(&mut self, id: JobId) -> bool {
+        let Some(link) = self.job(id).and_then(|job| job.helper_link()) else { return false };
+        let message = Message::Wanted { job: id, round: link.round, side: HandoverSide::Giver };
+        self.out.put(Output::Send { to: Node::Server(link.peer), message, way: Medium::Pstn });
+        true
     }
 
     /// Queries the helper about the handover, or asks it again to adopt the job (**v**).

@@ -111,6 +111,9 @@ pub(crate) struct Server {
     selection_state: HelperSelector,
     #[serde(rename = "adopted")]
     takeover_notices: Vec<TakeoverNotice>,
+    /// The jobs whose helpers are to be called as soon as a line is idle.
+    #[serde(default)]
+    pending_replies: VecDeque<JobId>,
     #[serde(default)]
     replicas: JobTable<replication::Replica>,
     #[serde(default)]
@@ -152,6 +155,7 @@ impl Server {
             reservations: Vec::new(),
             selection_state: HelperSelector::default(),
             takeover_notices: Vec::new(),
+            pending_replies: VecDeque::new(),
             replicas: JobTable::default(),
             intents: replication::Intents::default(),
             isolation: replication::Isolation::default(),
@@ -289,6 +293,7 @@ impl<O: Outbox> StepContext<'_, O> {
     fn remove_job(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.leave_queue(id);
+        self.server.pending_replies.retain(|job| *job != id);
         if self.settings.copies > 1 {
             self.leave_intent_queue(id);
             self.release_used_reservation(id);

@@ -23,6 +23,7 @@ impl Server {
         self.congested = false;
         self.waiting_for_line.clear();
         self.reservations.clear();
+        self.pending_replies.clear();
         self.selection_state = HelperSelector::default();
         self.intents = Intents::default();
         self.isolation.set_hears_no_peer(false);
