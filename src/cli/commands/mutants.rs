@@ -80,7 +80,6 @@ impl Mutants {
             let figures = page::figures(&results);
             report_writer
                 .finish(&figures, |provenance| page::html(&results, &figures, provenance))?;
-            self.report.print_location()?;
             self.report.open_if_requested()?;
         }
         match results.iter().filter(|result| !result.is_found()).count() {
