@@ -72,7 +72,6 @@ impl<O: Outbox> StepContext<'_, O> {
                 HandoverSide::Giver if self.has_mutant(Mutant::HelperDoesNotAnswer) => {}
                 HandoverSide::Giver => self.answer_sender(job, link(round)),
                 HandoverSide::Taker if self.has_mutant(Mutant::AskerDoesNotAnswer) => {}
-                HandoverSide::Taker if round == 0 => self.on_call_requested(job),
                 HandoverSide::Taker => self.answer_receiver(job, link(round)),
             },
             Message::Wanted { job, round, side: HandoverSide::Giver } => {
@@ -100,6 +99,8 @@ impl<O: Outbox> StepContext<'_, O> {
                     self.on_record_message(peer, job, message);
                 } else if let Some(message) = message.as_custom() {
                     self.on_bypass_message(peer, message);
+                } else if let Some(message) = message.as_custom() {
+                    self.on_path_message(peer, message);
                 }
             }
             // `Wanted` from the receiver means that the handover is not complete yet, so keep

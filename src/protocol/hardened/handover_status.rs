@@ -12,43 +12,14 @@ use super::job::{
     SendPhase, Task,
 };
 use super::{Mutant, StepContext};
-use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Medium, Node, Outbox, Output};
+use crate::ids::JobId;
+use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
 impl<O: Outbox> StepContext<'_, O> {
     /// Asks the peer at `link` for the status of that handover. `side` is this server's side of it.
     pub(super) fn request_status(&mut self, id: JobId, link: HandoverLink, side: HandoverSide) {
         self.send(link.peer, Message::StatusRequest { job: id, round: link.round, side });
-    }
-
-    /// Asks the delegator to confirm its handover over the PSTN, by a request with round 0. If the LAN
-    /// fails in one direction only, that server cannot tell that its replies are lost.
-    pub(super) fn request_reply_by_call(&mut self, id: JobId, delegator: ServerId) {
-        let message = Message::StatusRequest { job: id, round: 0, side: HandoverSide::Taker };
-        self.out.put(Output::Send { to: Node::Server(delegator), message, way: Medium::Lan });
-    }
-
-    /// Replies in a call, and again when a line becomes idle. The helper's own calls may have taken
-    /// every line, and the driver then falls back to the LAN without saying so.
-    pub(super) fn on_call_requested(&mut self, id: JobId) {
-        if self.reply_by_call(id) && !self.server.pending_replies.contains(&id) {
-            self.server.pending_replies.push_back(id);
-        }
-    }
-
-    pub(super) fn send_pending_reply(&mut self) {
-        if let Some(id) = self.server.pending_replies.pop_front() {
-            self.reply_by_call(id);
-        }
-    }
-
-    /// Tells the job's helper over the PSTN to continue (**w**). Returns whether there is a helper.
-    fn reply_by_call(&mut self, id: JobId) -> bool {
-        let Some(link) = self.job(id).and_then(|job| job.helper_link()) else { return false };
-        let message = Message::Wanted { job: id, round: link.round, side: HandoverSide::Giver };
-        self.out.put(Output::Send { to: Node::Server(link.peer), message, way: Medium::Pstn });
-        true
     }
 
     /// Queries the helper about the handover, or asks it again to adopt the job (**v**).

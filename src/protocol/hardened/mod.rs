@@ -35,7 +35,7 @@
 //! - `handover_status`: status queries and their replies.
 //! - `replication`: ownership with two copies.
 //! - `adoption` and `claims`: ownership with one copy.
-//! - `peers`: the failure detector.
+//! - `peers`: the failure detector. `lan_paths`: LAN paths that fail in one direction.
 //! - `recovery`: restarts, disk failures and retry timeouts.
 //! - `drain`: taking a server out of service.
 
@@ -49,6 +49,7 @@ mod handover_status;
 mod inbound;
 mod inquiries;
 mod job;
+mod lan_paths;
 mod mutant;
 mod node;
 mod outbound;
@@ -111,9 +112,6 @@ pub(crate) struct Server {
     selection_state: HelperSelector,
     #[serde(rename = "adopted")]
     takeover_notices: Vec<TakeoverNotice>,
-    /// The jobs whose helpers are to be called as soon as a line is idle.
-    #[serde(default)]
-    pending_replies: VecDeque<JobId>,
     #[serde(default)]
     replicas: JobTable<replication::Replica>,
     #[serde(default)]
@@ -155,7 +153,6 @@ impl Server {
             reservations: Vec::new(),
             selection_state: HelperSelector::default(),
             takeover_notices: Vec::new(),
-            pending_replies: VecDeque::new(),
             replicas: JobTable::default(),
             intents: replication::Intents::default(),
             isolation: replication::Isolation::default(),
@@ -293,7 +290,6 @@ impl<O: Outbox> StepContext<'_, O> {
     fn remove_job(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         self.leave_queue(id);
-        self.server.pending_replies.retain(|job| *job != id);
         if self.settings.copies > 1 {
             self.leave_intent_queue(id);
             self.release_used_reservation(id);
@@ -348,6 +344,9 @@ impl<O: Outbox> StepContext<'_, O> {
                     job.armed_retry = None;
                 }
                 self.on_retry_timeout(job);
+            }
+            Timer::Lease { job: JobId(0), .. } if timer == lan_paths::ping_timer() => {
+                self.on_ping_timeout();
             }
             Timer::Lease { job, .. } if timer.is_custom() => self.on_replication_timer(timer, job),
             Timer::Lease { .. } if self.has_mutant(Mutant::LeaseIgnored) => {}

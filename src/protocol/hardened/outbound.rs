@@ -400,7 +400,6 @@ impl<O: Outbox> StepContext<'_, O> {
             // driver then reports each idle line.
             Part::Line => {
                 self.send_pending_probes();
-                self.send_pending_reply();
                 if let Some(id) = self.server.waiting_for_line.pop() {
                     self.send_locally(id);
                     self.review_job(id);

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::job::HandoverLink;
 use super::job::Job;
+use super::lan_paths::LanPath;
 use super::replication::Bypass;
 use super::{Mutant, StepContext};
 use crate::ids::ServerId;
@@ -66,6 +67,8 @@ pub(super) struct PeerState {
     pub(super) was_cut_off: bool,
     #[serde(default)]
     pub(super) bypass: Bypass,
+    #[serde(default)]
+    pub(super) path: LanPath,
 }
 
 /// The failure detector's verdict on a peer.
@@ -76,7 +79,7 @@ pub(super) enum Reachability {
     /// Heartbeats have stopped, and the peer is being probed. The number counts probes that were
     /// not dialled.
     Silent(u32),
-    /// The peer answers calls, but its heartbeats do not arrive.
+    /// The peer answers calls, but the LAN path is down in one direction or both.
     Pstn,
     Dead,
 }
@@ -95,6 +98,7 @@ impl PeerState {
             has_yet_to_vouch: false,
             was_cut_off: false,
             bypass: Bypass::NONE,
+            path: LanPath::Working,
         }
     }
 
@@ -234,6 +238,10 @@ impl<O: Outbox> StepContext<'_, O> {
         let span = self.settings.silence_timeout();
         let ends_refusal = self.server.can_end_refusal(id);
         let Some(peer) = self.peer(id) else { return };
+        if peer.path == LanPath::Broken {
+            self.treat_as_cut_off(id);
+            return self.out.put(Output::Arm { timer: Timer::Silence(id), span });
+        }
         let previous = std::mem::replace(&mut peer.reachability, Reachability::Lan);
         peer.probe_pending = false;
         // A peer that returns to the LAN no longer counts as slow.
@@ -255,6 +263,16 @@ impl<O: Outbox> StepContext<'_, O> {
             self.on_member_returned(id);
             self.review_all_jobs();
         }
+    }
+
+    /// Acts as if a live peer had fallen silent, and then answered a probe call.
+    pub(super) fn treat_as_cut_off(&mut self, id: ServerId) {
+        if let Some(peer) = self.peer(id).filter(|peer| peer.is_on_lan()) {
+            peer.reachability = Reachability::Silent(0);
+            let hears_no_peer = self.is_replicating() && !self.has_peer_on_lan();
+            self.server.isolation.set_hears_no_peer(hears_no_peer);
+        }
+        self.on_probe_ended(id, CallEnd::Complete);
     }
 
     /// Probes a silent peer, and re-arms the timer to repeat the probe until its heartbeats resume.
@@ -362,6 +380,9 @@ impl<O: Outbox> StepContext<'_, O> {
         peer.was_cut_off |= current == Reachability::Pstn;
         let is_dead = current == Reachability::Dead;
         peer.probe_pending &= is_dead;
+        if !is_dead && peer.path != LanPath::Broken {
+            self.report_missing_heartbeats(id);
+        }
         let backs_off = self.is_replicating()
             && self.settings.accept_one_copy
             && self.settings.delivery == Delivery::AtLeastOnce;

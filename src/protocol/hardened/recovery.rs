@@ -23,7 +23,6 @@ impl Server {
         self.congested = false;
         self.waiting_for_line.clear();
         self.reservations.clear();
-        self.pending_replies.clear();
         self.selection_state = HelperSelector::default();
         self.intents = Intents::default();
         self.isolation.set_hears_no_peer(false);
@@ -44,6 +43,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.server.peers.iter_mut().for_each(|it| it.has_yet_to_vouch = true);
         }
         self.start_failure_detector();
+        self.retest_paths();
         self.gossip_state();
         self.send_takeover_notices(|_| true);
         if self.has_mutant(Mutant::JournalNotRead) {
@@ -183,9 +183,6 @@ impl<O: Outbox> StepContext<'_, O> {
             return match job.recovery_link() {
                 Some((link, side)) if !self.is_dead(link.peer) => {
                     self.request_status(id, link, side);
-                    if side == HandoverSide::Taker && !self.has_lan_to(link.peer) {
-                        self.request_reply_by_call(id, link.peer);
-                    }
                 }
                 _ => self.resume(id),
             };

@@ -2,6 +2,7 @@
 
 mod failure_cases;
 mod hardened_invariants;
+mod lan_faults;
 mod no_harm;
 pub(super) mod patent_sequences;
 mod selection_strategies;

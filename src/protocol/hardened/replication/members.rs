@@ -203,10 +203,14 @@ impl Ownership {
         !peers.iter().any(PeerState::is_on_lan) && !self.outdated_holders().any(has_just_gone)
     }
 
-    /// Returns whether a drained member has left with a copy, and has not heard that the fax is
-    /// over. If it returned while this server was stopped, it would send the fax again.
-    pub(super) fn has_uninformed_drained_member(&self) -> bool {
-        self.members.iter().any(|it| it.may_leave_with_copy && !it.has_voted_for(self.settles_at))
+    /// Returns whether a live or drained member may have a copy, and has not heard that the fax is
+    /// over. If it ran while this server was stopped, it would send the fax again.
+    pub(super) fn has_uninformed_holder(&self, peers: &[PeerState]) -> bool {
+        let is_alive = |id| peers::find(peers, id).is_some_and(|peer| !peer.is_dead());
+        self.members.iter().any(|member| {
+            !member.has_voted_for(self.settles_at)
+                && (member.may_leave_with_copy || member.may_hold() && is_alive(member.id))
+        })
     }
 
     /// Returns whether a request to a peer is awaiting its reply. Any other member may be dead, and
@@ -513,6 +517,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let (record, is_verified) = (replica.record, replica.is_verified);
         let lacks_document = is_repeat && !replica.has_document && !replica.phase().is_over();
         let needs_all_votes = !is_verified || replica.needs_verification() || lacks_document;
+        let delays_drain = self.server.draining && replica.phase() == Phase::Closed;
         let Some(ownership) = replica.ownership_mut() else { return };
         if let Some(arbiter) = arbiter {
             ownership.enlist(arbiter, record.version);
@@ -551,6 +556,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 || peer == arbiter
                 || ownership.search.candidate() == peer
                 || needs_all_votes
+                || delays_drain && is_behind && member.may_hold()
                 || votes_by_call && (is_repeat || blocking.contains(&member.id));
             let can_send = peers::find(peers, member.id)
                 .is_none_or(|peer| peer.is_on_lan() || !peer.is_dead() && needs_call);

@@ -42,6 +42,7 @@ mod voter;
 use serde::{Deserialize, Serialize};
 
 use super::job::Job;
+use super::peers::PeerState;
 use super::{Server, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Delivery;
@@ -159,14 +160,14 @@ impl Replica {
     }
 
     /// Returns whether a draining server has to keep running for this replica.
-    fn blocks_drain(&self) -> bool {
+    fn blocks_drain(&self, peers: &[PeerState]) -> bool {
         match &self.role {
             Role::Voter { may_stop } => self.has_document && !may_stop,
             Role::Claimant(_) | Role::Predecessor(..) => true,
             Role::Owner(ownership) => {
                 self.has_document
                     || matches!(self.phase(), Phase::Ended(_))
-                    || ownership.has_uninformed_drained_member()
+                    || ownership.has_uninformed_holder(peers)
             }
         }
     }
@@ -188,7 +189,8 @@ impl Server {
             let is_passive =
                 matches!(replica.role, Role::Voter { .. }) || replica.phase() == Phase::Closed;
             view.jobs += 1;
-            view.mirrored += usize::from(is_passive && !self.draining || !replica.blocks_drain());
+            view.mirrored +=
+                usize::from(is_passive && !self.draining || !replica.blocks_drain(&self.peers));
         }
     }
 
@@ -356,7 +358,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_lost_document =
             replica.header.is_some() && !replica.has_document && !replica.phase().is_over();
         let check_after = self.settings.check_after;
-        if has_lost_document || self.server.draining && replica.blocks_drain() {
+        if has_lost_document || self.server.draining && replica.blocks_drain(&self.server.peers) {
             check_after
         } else {
             self.stretched(check_after)

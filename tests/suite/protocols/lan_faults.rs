@@ -1,0 +1,77 @@
+//! `hardened` on generated sites whose LAN loses the messages between servers for two hours.
+
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+
+const SITES: u64 = 150;
+const OUTWARD: (&str, &str) = ("s1", "s");
+const INWARD: (&str, &str) = ("s", "s1");
+
+/// A batch arrives at `s1`, which has work for at most a quarter of an hour when the loss begins.
+fn generate_site(random: &mut ChaCha8Rng, copies: u32, losses: &[(&str, &str)]) -> String {
+    let start = random.random_range(40..100);
+    let losses = losses.iter().map(|(from, to)| {
+        format!("{{ from = '{from}', to = '{to}', at = '{start} s', for = '2 h' }}")
+    });
+    format!(
+        "policy = 'hardened'\n\
+         settings.hardened = {{ copies = {copies}, accept-one-copy = {}, delivery = '{}' }}\n\
+         servers.s = {{ count = {}, lines = {}, disk = '1 GiB' }}\n\
+         clients.pc.server = 's1'\nfacsimiles.remote.lines = 100\n\
+         traffic = [{{ at = '1 s', batch = {} }}]\ndisturbances = [{}]\n",
+        copies == 2,
+        ["at-least-once", "at-most-once"][random.random_range(0..2)],
+        random.random_range(2..=4),
+        random.random_range(1..=3),
+        random.random_range(5..=12),
+        losses.collect::<Vec<_>>().join(", ")
+    )
+}
+
+fn measure<const COUNT: usize>(text: &str, names: [&str; COUNT]) -> [f64; COUNT] {
+    let loaded = scenario::parse("site.toml", text, &Overrides::default());
+    let scenario = loaded.unwrap_or_else(|error| panic!("{error}\n{text}")).scenario;
+    let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run ends");
+    let metrics = run.results(&scenario).values();
+    names.map(|name| {
+        let metric = metrics.iter().find(|metric| metric.name == name);
+        metric.expect("the metric exists").value.unwrap_or_default()
+    })
+}
+
+#[test]
+fn no_fax_waits_for_the_repair_of_a_path_that_fails_in_one_direction() {
+    for seed in 0..SITES {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        for (copies, loss) in [(1, OUTWARD), (1, INWARD), (2, OUTWARD), (2, INWARD)] {
+            let mut text = generate_site(&mut random, copies, &[loss]) + "length = '90 min'\n";
+            if random.random_bool(0.5) {
+                let at = random.random_range(100..200);
+                text = format!(
+                    "{text}faults = [{{ part = 's2', at = '{at} s', repair-after = '5 s' }}]"
+                );
+            }
+            let [unfinished, lost] = measure(&text, ["in_flight", "lost"]);
+            assert!(unfinished + lost < 1.0, "{text}");
+        }
+    }
+}
+
+#[test]
+fn drained_owner_tells_a_cut_off_mirror_which_faxes_it_has_sent() {
+    for seed in 0..SITES {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        for losses in [&[OUTWARD][..], &[INWARD], &[OUTWARD, INWARD]] {
+            let site = generate_site(&mut random, 2, losses);
+            let at = random.random_range(100..900);
+            let text = format!(
+                "{site}length = '5 h'\ndrains = [{{ server = 's1', at = '{at} s', for = '3 h' }}]"
+            );
+            let [offered, delivered, duplicates, in_doubt] =
+                measure(&text, ["offered", "delivered", "doubled", "faxes_in_doubt"]);
+            assert!(delivered >= offered && duplicates + in_doubt < 1.0, "{text}");
+        }
+    }
+}
