@@ -42,7 +42,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
         return Err(Failure::new(Exit::Usage, message));
     }
     let scenario = load(&path, &Overrides::default())?.scenario;
-    let mut journals = JournalChecker::read(&scenario, folder)?;
+    let revision = read_revision(folder)?;
+    let mut journals = JournalChecker::read(&scenario, folder, revision)?;
     // Simulate twice: first to check the invariants and find the end time, then to compare each
     // step with the journals.
     let checked_run = trial::run_full_length(&scenario);
@@ -54,7 +55,6 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     while simulation.advance(end) {}
     drop(simulation);
     let steps_compared = journals.steps_compared;
-    let revision = read_revision(folder)?;
     // A journal that matches as far as it goes was cut short, whichever revision wrote it.
     let is_outdated = revision != Some(REVISION) && !journals.has_ended_early();
     let divergence = journals.into_divergence(&scenario);
@@ -158,18 +158,21 @@ struct JournalChecker {
     /// The entries of each server that have not been compared yet.
     remaining: BTreeMap<ServerId, std::vec::IntoIter<JournalEntry>>,
     steps_compared: usize,
+    /// An earlier model revision wrote the journals.
+    is_older: bool,
     /// The server and time of the first mismatch, and the mismatching journal entry. The entry is
     /// `None` if the journal ended early.
     first_mismatch: Option<(ServerId, Time, Option<JournalEntry>)>,
 }
 
 impl JournalChecker {
-    fn read(scenario: &Scenario, folder: &Path) -> Result<Self, Failure> {
+    fn read(scenario: &Scenario, folder: &Path, revision: Option<u32>) -> Result<Self, Failure> {
         let mut remaining = BTreeMap::new();
         for server in (0..scenario.sites().len()).map(ServerId::from) {
             remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }
-        Ok(Self { remaining, steps_compared: 0, first_mismatch: None })
+        let is_older = revision < Some(REVISION);
+        Ok(Self { remaining, steps_compared: 0, is_older, first_mismatch: None })
     }
 
     const fn has_ended_early(&self) -> bool {
@@ -200,13 +203,10 @@ impl JournalChecker {
     }
 }
 
-/// Returns whether a journal's input matches the simulated one. In some `Result` and `Acknowledged`
-/// messages, older journals have a round number where the simulation has 0 or the reverse, and their
-/// clients do not mark resubmissions. Those differences are ignored.
-fn is_same_input(mut journal_input: Input, simulated: Input) -> bool {
-    if journal_input == simulated {
-        return true;
-    }
+/// Returns whether the input of an older journal stands for the simulated one. Some of its `Result` and
+/// `Acknowledged` messages have a round number where the simulation has 0 or the reverse, and its
+/// clients do not mark resubmissions.
+fn is_older_form(mut journal_input: Input, simulated: Input) -> bool {
     if let Input::Received { from: Node::Terminal(_), message: Message::Image { header, .. } } =
         &mut journal_input
     {
@@ -240,10 +240,10 @@ impl Observer for JournalChecker {
     fn step(&mut self, now: Time, step: &Step<'_>) {
         self.steps_compared += 1;
         let entry = self.remaining.get_mut(&step.server).and_then(Iterator::next);
-        let is_same = entry.as_ref().is_some_and(|it| {
-            it.at == now.as_nanos()
-                && is_same_input(it.input, *step.input)
-                && it.random_draws == step.drawn
+        let is_same = entry.as_ref().is_some_and(|entry| {
+            let has_same_input = entry.input == *step.input
+                || self.is_older && is_older_form(entry.input, *step.input);
+            has_same_input && entry.at == now.as_nanos() && entry.random_draws == step.drawn
         });
         if !is_same {
             self.first_mismatch.get_or_insert((step.server, now, entry));

@@ -130,6 +130,23 @@ fn kept_server_files_can_be_replayed() {
 }
 
 #[test]
+fn only_an_older_journal_may_lack_a_round() {
+    let dir = hardened_dir();
+    dir.faxsim("live office.toml --keep lived").expect_success();
+    let path = dir.path("lived/servers/server14/journal");
+    let round = regex_lite::Regex::new(r#"("Result":\{"job":\d+,"round":)\d+"#).unwrap();
+    let mut lines = Vec::new();
+    for line in fs::read_to_string(&path).unwrap().lines() {
+        let entry = round.replace(line.split_once(' ').unwrap().1, "${1}0");
+        lines.push(format!("{} {entry}\n", &blake3::hash(entry.as_bytes()).to_hex()[..8]));
+    }
+    fs::write(&path, lines.concat()).unwrap();
+    assert!(dir.faxsim("replay lived").expect_error(1).contains("diverges"));
+    fs::write(dir.path("lived/revision"), "5").unwrap();
+    assert!(dir.faxsim("replay lived").expect_success().contains("match the simulation"));
+}
+
+#[test]
 fn invalid_live_options_are_rejected() {
     let dir = hardened_dir();
     for (options, expected) in [
