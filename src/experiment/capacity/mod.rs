@@ -155,9 +155,10 @@ pub(crate) fn assess<E>(
 
 /// Returns the rule by which servers retry while a trunk is down, if it makes faxes fail.
 fn dead_trunk_note(scenario: &Scenario, assessment: &Assessment) -> Option<String> {
-    let failed = assessment.failed_part.iter().flatten().map(|component| component.part);
+    let failed: Vec<_> =
+        assessment.failed_part.iter().flatten().map(|component| component.part).collect();
     let has_failed_faxes = assessment.counts.get(Counter::SendFailed) >= 0.5;
-    scenario.dead_trunk_note(failed).filter(|_| has_failed_faxes)
+    scenario.dead_trunk_note([&failed[..]]).filter(|_| has_failed_faxes)
 }
 
 #[cfg(test)]

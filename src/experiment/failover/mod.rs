@@ -90,8 +90,7 @@ pub(crate) fn analyse<E>(
     if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
         let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);
         let harmful = failures.filter(|(_, finding)| finding.impact.is_harmful());
-        let parts =
-            harmful.flat_map(|((index, _), _)| design.failures[*index].parts.iter().copied());
+        let parts = harmful.map(|((index, _), _)| &design.failures[*index].parts[..]);
         findings.caveats.extend(scenario.dead_trunk_note(parts));
     }
     let lacks_remedies = analysis.add_remedies(&mut findings.policies[0].failures)?;

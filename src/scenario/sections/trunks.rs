@@ -89,34 +89,40 @@ impl WhenFull {
 }
 
 impl crate::scenario::Scenario {
-    /// Returns a sentence on the retries during the outage of the trunks among `failed` that leave a
-    /// server without any.
-    pub(crate) fn dead_trunk_note(&self, failed: impl Iterator<Item = Part>) -> Option<String> {
-        let failed: Vec<_> = failed.collect();
-        let is_cut_off =
-            |server: &ServerId| self.trunks_of(*server).all(|it| failed.contains(&Part::Trunk(it)));
-        let cut_off: Vec<_> =
-            (0..self.servers.len()).map(ServerId::from).filter(is_cut_off).collect();
-        let (mut names, mut keys) = (Vec::new(), BTreeSet::new());
-        for (index, trunk) in self.trunks.iter().enumerate() {
-            if failed.contains(&Part::Trunk(index.into()))
-                && cut_off.iter().any(|&server| trunk.is_used_by(server))
-            {
-                names.push(trunk.name.as_str());
-                keys.insert(match trunk.when_full.rejection() {
-                    CallEnd::Busy => "`redial-after-busy`",
-                    _ => "`redial-after-no-answer`",
-                });
+    /// Returns a sentence on the retries of the servers that one of the `failures` leaves able to dial,
+    /// but without a trunk.
+    pub(crate) fn dead_trunk_note<'p>(
+        &self,
+        failures: impl IntoIterator<Item = &'p [Part]>,
+    ) -> Option<String> {
+        let (mut names, mut keys, mut example) = (BTreeSet::new(), BTreeSet::new(), None);
+        for failed in failures {
+            for server in (0..self.servers.len()).map(ServerId::from) {
+                let needed = [Part::Server(server), Part::Unit(server), Part::Storage(server)];
+                if needed.iter().any(|part| failed.contains(part))
+                    || self.trunks_of(server).any(|trunk| !failed.contains(&Part::Trunk(trunk)))
+                {
+                    continue;
+                }
+                for trunk in self.trunks_of(server).map(|trunk| &self.trunks[trunk.index()]) {
+                    let key = match trunk.when_full.rejection() {
+                        CallEnd::Busy => "redial-after-busy",
+                        _ => "redial-after-no-answer",
+                    };
+                    names.insert(trunk.name.as_str());
+                    keys.insert(key);
+                    example.get_or_insert((self.server_name(server), key));
+                }
             }
         }
-        (!names.is_empty()).then(|| {
-            format!(
-                "While trunk {} is down, every dial counts as an attempt, and is repeated after {}. \
-                 With a longer interval, faxes outlast a longer outage, but leave later after the repair.",
-                names.join(" or "),
-                Vec::from_iter(keys).join(" or ")
-            )
-        })
+        let (server, key) = example?;
+        Some(format!(
+            "While trunk {} is down, every dial counts as an attempt, and is repeated after the server's `{}`. \
+             With a longer interval, faxes outlast a longer outage, but leave later after the repair. \
+             Try another with `--set {server}.{key}=15min`.",
+            Vec::from_iter(names).join(" or "),
+            Vec::from_iter(keys).join("` or `")
+        ))
     }
 }
 

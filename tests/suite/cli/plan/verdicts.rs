@@ -259,3 +259,20 @@ fn faxes_that_nobody_can_ever_read_miss_a_delivery_time() {
         ["met", "missed"]
     );
 }
+
+#[test]
+fn retry_interval_is_named_only_if_a_running_server_has_no_trunk() {
+    let dir = TestDir::new(&format!(
+        "{}\nfailure-domains.room.parts = ['fax', 'sip']",
+        SENDING_SITE.replace("dials = 1", "dials = 3")
+    ));
+    let room = json(&dir, "failover", "--part=room");
+    assert!(!room["warnings"].to_string().contains("every dial counts"), "{room}");
+    let before = json(&dir, "failover", "--part=sip");
+    let warnings = before["warnings"].to_string();
+    let option = warnings.split('`').find_map(|text| text.strip_prefix("--set ")).unwrap();
+    let after = json(&dir, "failover", &format!("--part=sip;--set={option}"));
+    let [before, after] =
+        [before, after].map(|found| found["failures"][0]["missed"].as_f64().unwrap());
+    assert!(after < before, "{option}: {before} and {after}");
+}
