@@ -118,7 +118,7 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
             |name| format!("when {name} fails"),
         );
         let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
-        let value = interval.map(|interval| format!(" ({interval})"));
+        let value = interval.map(|interval| format!(" (estimated at {interval})"));
         sentences.push(format!(
             "Without this, the target of {} {state} {case}{}.",
             labels.requirement(),

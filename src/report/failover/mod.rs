@@ -157,11 +157,14 @@ fn describe_count(
             if tables::number(count(&failure.impact)) == mean { &mut worst } else { &mut others };
         names.extend(failure.all_names());
     }
-    let others = (!others.is_empty())
-        .then(|| format!(", and fewer in that of {}", list(others, MAX_LISTED)));
-    let worst = list(worst, MAX_LISTED);
+    let each = |names: Vec<String>| {
+        let prefix = if names.len() > 1 { "each of " } else { "" };
+        format!("{prefix}{}", list(names, MAX_LISTED))
+    };
+    let others = (!others.is_empty()).then(|| format!(", and fewer in that of {}", each(others)));
     Some(format!(
-        "On average, {mean} {state} in the failure of {worst}{}.",
+        "On average, {mean} {state} in the failure of {}{}.",
+        each(worst),
         others.unwrap_or_default()
     ))
 }

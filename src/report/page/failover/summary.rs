@@ -72,7 +72,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
     html! { section {
         h2 { "The failures that matter most" }
         p {
-            "Additional faxes, compared with the same traffic without the failure. Single points of failure come first. \"Cut off\" traffic has no route, whatever the capacity. A fax is late after "
+            "Additional faxes, compared with the same traffic without the failure. Single points of failure come first. \"Cut off\" traffic has no route, or is taken by a part that drops it. A fax is late after "
             (format::short_span(findings.late_after.as_secs_f64())) ". An incoming fax has arrived once it is stored, even if nobody can read it yet."
         }
         table.full.impacts {
@@ -110,7 +110,7 @@ fn worst_of<'c>(failure: &FailureFinding, changed: &'c PolicyFindings) -> Option
 fn remaining_loss(impact: &Impact) -> Markup {
     let undelivered = &impact.faxes.missed;
     html! { @if impact.verdict().is_some_and(|it| it != TargetVerdict::No) && is_above_zero(undelivered) {
-        span.remaining { "but " (tables::number(undelivered.value)) " undelivered" }
+        span.remaining { (tables::number(undelivered.value)) " still undelivered" }
     } }
 }
 
