@@ -6,6 +6,7 @@
 //! message, and its `round` number identifies the handover.
 
 use super::job::HandoverLink;
+use super::lan_paths::PathMessage;
 use super::replication::NOT_VOUCHING;
 use super::{Mutant, RecordMessage, StepContext};
 use crate::ids::{ServerId, TerminalId};
@@ -99,7 +100,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     self.on_record_message(peer, job, message);
                 } else if let Some(message) = message.as_custom() {
                     self.on_bypass_message(peer, message);
-                } else if let Some(message) = message.as_custom() {
+                } else if let Some(message) = message.as_custom::<PathMessage>() {
                     self.on_path_message(peer, message);
                 }
             }

@@ -1,7 +1,8 @@
 //! `hardened` on generated sites whose LAN loses the messages between servers for two hours.
 
 use faxsim::scenario::{self, Overrides};
-use faxsim::simulation;
+use faxsim::simulation::{self, Observer, TraceEvent};
+use faxsim::units::Time;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
@@ -30,10 +31,14 @@ fn generate_site(random: &mut ChaCha8Rng, copies: u32, losses: &[(&str, &str)]) 
     )
 }
 
-fn measure<const COUNT: usize>(text: &str, names: [&str; COUNT]) -> [f64; COUNT] {
+fn measure<const COUNT: usize>(
+    text: &str,
+    observer: &mut impl Observer,
+    names: [&str; COUNT],
+) -> [f64; COUNT] {
     let loaded = scenario::parse("site.toml", text, &Overrides::default());
     let scenario = loaded.unwrap_or_else(|error| panic!("{error}\n{text}")).scenario;
-    let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run ends");
+    let run = simulation::run(&scenario, observer, &mut |_| true).expect("the run ends");
     let metrics = run.results(&scenario).values();
     names.map(|name| {
         let metric = metrics.iter().find(|metric| metric.name == name);
@@ -53,7 +58,7 @@ fn no_fax_waits_for_the_repair_of_a_path_that_fails_in_one_direction() {
                     "{text}faults = [{{ part = 's2', at = '{at} s', repair-after = '5 s' }}]"
                 );
             }
-            let [unfinished, lost] = measure(&text, ["in_flight", "lost"]);
+            let [unfinished, lost] = measure(&text, &mut (), ["in_flight", "lost"]);
             assert!(unfinished + lost < 1.0, "{text}");
         }
     }
@@ -70,8 +75,35 @@ fn drained_owner_tells_a_cut_off_mirror_which_faxes_it_has_sent() {
                 "{site}length = '5 h'\ndrains = [{{ server = 's1', at = '{at} s', for = '3 h' }}]"
             );
             let [offered, delivered, duplicates, in_doubt] =
-                measure(&text, ["offered", "delivered", "doubled", "faxes_in_doubt"]);
+                measure(&text, &mut (), ["offered", "delivered", "doubled", "faxes_in_doubt"]);
             assert!(delivered >= offered && duplicates + in_doubt < 1.0, "{text}");
         }
+    }
+}
+
+struct DrainWatcher {
+    has_ended: bool,
+}
+
+impl Observer for DrainWatcher {
+    fn see(&mut self, _: Time, event: &TraceEvent) {
+        self.has_ended |= matches!(event, TraceEvent::Drained(_));
+    }
+}
+
+/// The mirror gets an answer for at least one of its twelve copies in each `check-after`.
+#[test]
+fn drain_of_a_cut_off_mirror_ends_before_the_repair() {
+    for seed in 0..SITES {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        let site = generate_site(&mut random, 2, &[OUTWARD, INWARD])
+            .replace("{ copies", "{ check-after = '3 min', copies");
+        let at = random.random_range(100..900);
+        let text = format!(
+            "{site}length = '2 h'\ndrains = [{{ server = 's2', at = '{at} s', for = '3 h' }}]"
+        );
+        let mut drain = DrainWatcher { has_ended: false };
+        let [duplicates] = measure(&text, &mut drain, ["doubled"]);
+        assert!(drain.has_ended && duplicates < 1.0, "{text}");
     }
 }

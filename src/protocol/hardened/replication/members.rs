@@ -370,6 +370,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Makes the owner send a polling member whatever it lacks.
     pub(super) fn note_poll(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        let is_reply_by_call = self.pstn_fallback_peer == Some(peer);
         let Some(replica) = self.replica(id) else { return };
         let lacks_verification = replica.is_verified && !vote.is_verified;
         let is_outdated = vote.record.term != replica.record.term;
@@ -380,6 +381,8 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         if let Some(member) = ownership.member(peer) {
             member.repeat_request();
+            // The vote of a member that is being released does not count.
+            member.is_draining |= vote.is_draining && is_reply_by_call;
             if (lacks_verification || is_outdated) && member.release.is_none() {
                 member.voted = None;
             }
@@ -556,6 +559,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 || peer == arbiter
                 || ownership.search.candidate() == peer
                 || needs_all_votes
+                || member.is_draining && self.pstn_fallback_peer == peer
                 || delays_drain && is_behind && member.may_hold()
                 || votes_by_call && (is_repeat || blocking.contains(&member.id));
             let can_send = peers::find(peers, member.id)

@@ -358,7 +358,11 @@ impl<O: Outbox> StepContext<'_, O> {
         let has_lost_document =
             replica.header.is_some() && !replica.has_document && !replica.phase().is_over();
         let check_after = self.settings.check_after;
-        if has_lost_document || self.server.draining && replica.blocks_drain(&self.server.peers) {
+        let delays_drain = self.server.draining && replica.blocks_drain(&self.server.peers);
+        if delays_drain && !self.has_lan_to(replica.promise.server) {
+            // At the interval of the probes, a probe could take the line of every reply.
+            Span::from_nanos(check_after.as_nanos() / 4).max(self.settings.confirm_after)
+        } else if has_lost_document || delays_drain {
             check_after
         } else {
             self.stretched(check_after)

@@ -192,6 +192,10 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a voter's check that it is still needed. The owner answers only if it is not, if the
     /// voter lacks something, or if the voter may not get its heartbeats.
     fn on_poll(&mut self, peer: ServerId, id: JobId, vote: Vote) {
+        // The peer's drain waits for the reply.
+        if vote.is_draining && self.peer(peer).is_some_and(|sender| sender.is_cut_off()) {
+            self.pstn_fallback_peer = Some(peer);
+        }
         let Some(replica) = self.replica(id) else {
             let version = vote.record.version;
             let release =
