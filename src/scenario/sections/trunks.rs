@@ -105,22 +105,24 @@ impl crate::scenario::Scenario {
                     continue;
                 }
                 for trunk in self.trunks_of(server).map(|trunk| &self.trunks[trunk.index()]) {
-                    let key = match trunk.when_full.rejection() {
-                        CallEnd::Busy => "redial-after-busy",
-                        _ => "redial-after-no-answer",
+                    let spec = &self.servers[server.index()];
+                    let (key, interval) = match trunk.when_full.rejection() {
+                        CallEnd::Busy => ("redial-after-busy", spec.redial_after_busy),
+                        _ => ("redial-after-no-answer", spec.redial_after_no_answer),
                     };
                     names.insert(trunk.name.as_str());
                     keys.insert(key);
-                    example.get_or_insert((self.server_name(server), key));
+                    example.get_or_insert((&spec.name, key, interval));
                 }
             }
         }
-        let (server, key) = example?;
+        let (server, key, interval) = example?;
+        let longer = (3.0 * interval.as_secs_f64() / 60.0).ceil().max(1.0);
         Some(format!(
-            "While trunk {} is down, every dial counts as an attempt, and is repeated after the server's `{}`. \
+            "While a server has no working trunk ({}), every dial counts as an attempt, and is repeated after `{}`. \
              With a longer interval, faxes outlast a longer outage, but leave later after the repair. \
-             Try another with `--set {server}.{key}=15min`.",
-            Vec::from_iter(names).join(" or "),
+             To try one, set it for each such server or group, as in `--set {server}.{key}={longer}min`.",
+            Vec::from_iter(names).join(", "),
             Vec::from_iter(keys).join("` or `")
         ))
     }
