@@ -95,7 +95,7 @@ impl crate::scenario::Scenario {
         &self,
         failures: impl IntoIterator<Item = &'p [Part]>,
     ) -> Option<String> {
-        let (mut names, mut keys, mut example) = (BTreeSet::new(), BTreeSet::new(), None);
+        let (mut names, mut keys) = (BTreeSet::new(), BTreeSet::new());
         for failed in failures {
             for server in (0..self.servers.len()).map(ServerId::from) {
                 let needed = [Part::Server(server), Part::Unit(server), Part::Storage(server)];
@@ -105,26 +105,23 @@ impl crate::scenario::Scenario {
                     continue;
                 }
                 for trunk in self.trunks_of(server).map(|trunk| &self.trunks[trunk.index()]) {
-                    let spec = &self.servers[server.index()];
-                    let (key, interval) = match trunk.when_full.rejection() {
-                        CallEnd::Busy => ("redial-after-busy", spec.redial_after_busy),
-                        _ => ("redial-after-no-answer", spec.redial_after_no_answer),
-                    };
                     names.insert(trunk.name.as_str());
-                    keys.insert(key);
-                    example.get_or_insert((&spec.name, key, interval));
+                    keys.insert(match trunk.when_full.rejection() {
+                        CallEnd::Busy => "`redial-after-busy`",
+                        _ => "`redial-after-no-answer`",
+                    });
                 }
             }
         }
-        let (server, key, interval) = example?;
-        let longer = (3.0 * interval.as_secs_f64() / 60.0).ceil().max(1.0);
-        Some(format!(
-            "While a server has no working trunk ({}), every dial counts as an attempt, and is repeated after `{}`. \
-             With a longer interval, faxes outlast a longer outage, but leave later after the repair. \
-             To try one, set it for each such server or group, as in `--set {server}.{key}={longer}min`.",
-            Vec::from_iter(names).join(", "),
-            Vec::from_iter(keys).join("` or `")
-        ))
+        (!names.is_empty()).then(|| {
+            format!(
+                "While a server has no working trunk ({}), every dial counts as an attempt. The results \
+                 depend on its retry limits and on {} in its `[servers.NAME]` table, so check that \
+                 they match your real server.",
+                Vec::from_iter(names).join(", "),
+                Vec::from_iter(keys).join(" or ")
+            )
+        })
     }
 }
 

@@ -270,7 +270,8 @@ fn retry_interval_is_named_only_if_a_running_server_has_no_trunk() {
     assert!(!room["warnings"].to_string().contains("every dial counts"), "{room}");
     let before = json(&dir, "failover", "--part=sip");
     let warnings = before["warnings"].to_string();
-    let option = warnings.split('`').find_map(|text| text.strip_prefix("--set ")).unwrap();
+    let key = warnings.split('`').find(|text| text.starts_with("redial-")).unwrap();
+    let option = format!("fax.{key}=15min");
     let after = json(&dir, "failover", &format!("--part=sip;--set={option}"));
     let [before, after] =
         [before, after].map(|found| found["failures"][0]["missed"].as_f64().unwrap());
