@@ -323,7 +323,7 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
 }
 
 const FEW_SITES: Range<u64> = 0..10;
-const MANY_SITES: Range<u64> = 70_000..70_300;
+const MANY_SITES: Range<u64> = 90_000..90_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
