@@ -91,7 +91,8 @@ impl Core<'_, '_> {
             && view.jobs == view.mirrored + view.safe
             // `promised` counts the reservations that the server holds for its peers.
             && view.promised == 0
-            && site.lines.busy() == 0
+            // Probe calls may never cease, and carry nothing.
+            && site.lines.busy() as usize <= self.telephony.probe_calls_at(server)
             && !self.lans.sessions().has_job_transfers(server)
     }
 }

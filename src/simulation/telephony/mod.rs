@@ -43,7 +43,7 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use call_drops::CallErrors;
-use calls::{Call, FacsimileState};
+use calls::{Call, CallKind, FacsimileState, RemoteEnd};
 use load_balancing::Balancers;
 use number_holds::NumberHolds;
 use schedules::PostponedDials;
@@ -102,6 +102,15 @@ impl Telephony {
     /// Returns the jobs for which `server` has a call in progress.
     pub(crate) fn jobs_in_calls(&self, server: ServerId) -> impl Iterator<Item = JobId> {
         self.calls.of_server(server).filter_map(|(_, call)| call.try_job())
+    }
+
+    /// Returns the number of probe calls that hold a line of `server`.
+    pub(crate) fn probe_calls_at(&self, server: ServerId) -> usize {
+        let is_probe_with_line = |call: &Call| {
+            matches!(call.kind, CallKind::Heartbeat)
+                && (call.server == server || matches!(call.remote, RemoteEnd::Server(_, Some(_))))
+        };
+        self.calls.of_server(server).filter(|(_, call)| is_probe_with_line(call)).count()
     }
 
     /// Whether any fax is waiting for its send window (the hours in which it may be sent).
