@@ -16,7 +16,7 @@ use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{RecordMutant, StepContext};
 use crate::protocol::interface::Outbox;
 use crate::protocol::selection::Peers;
-use crate::units::Octets;
+use crate::units::{Octets, Span};
 
 /// The state that only the owner keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -33,6 +33,9 @@ pub(super) struct Ownership {
     pub(super) search: CopySearch,
     /// The result has been sent to the client since the last timeout.
     pub(super) has_reported: bool,
+    /// How long the verification has waited for members that are not peers.
+    #[serde(default)]
+    pub(super) unverified_for: Span,
 }
 
 /// The owner's knowledge of one member.

@@ -83,6 +83,9 @@ pub(super) struct Replica {
     /// No peer can have acted on the fax unknown to this server. A restart clears this, and a
     /// message from a server for which it holds sets it again.
     is_verified: bool,
+    /// The owner that has sent its record since this server's restart, while neither was verified.
+    #[serde(default)]
+    unverified_owner: Option<ServerId>,
     /// A client or a calling fax machine is waiting here for the acceptance.
     has_waiting_sender: bool,
     role: Role,
@@ -129,6 +132,7 @@ impl Replica {
             has_unreported_loss: false,
             awaits_leader: false,
             is_verified: false,
+            unverified_owner: None,
             has_waiting_sender: false,
             role: Role::VOTER,
             send_time_check: SendTimeCheck::NotStarted,
@@ -409,7 +413,7 @@ impl<O: Outbox> StepContext<'_, O> {
         for id in self.replica_ids() {
             let drops_copies = self.has_mutant(super::Mutant::CopiesDroppedAtRestart);
             let Some(replica) = self.replica(id) else { continue };
-            (replica.is_verified, replica.armed) = (false, None);
+            (replica.is_verified, replica.unverified_owner, replica.armed) = (false, None, None);
             replica.send_time_check = SendTimeCheck::NotStarted;
             match replica.role {
                 Role::Voter { .. } if drops_copies => self.remove_replica(id),

@@ -488,12 +488,12 @@ impl<O: Outbox> StepContext<'_, O> {
             && ownership.mirror(&self.server.peers).is_none();
         // A slow copy would never finish if each resubmission started with the first time limit.
         let keeps_time_limit = replica.is_returned() && ownership.search.has_raised_time_limit();
-        if (awaits_resubmission || keeps_time_limit || self.is_unverifiable(replica, ownership))
-            && !is_active
-        {
-            Some(settings.give_up_after)
-        } else if is_active {
+        if is_active {
             Some(settings.confirm_after)
+        } else if awaits_resubmission || keeps_time_limit {
+            Some(settings.give_up_after)
+        } else if self.is_unverifiable(replica, ownership) {
+            Some(self.verification_timeout(ownership))
         } else if ownership.search.has_setbacks() && replica.has_waiting_sender {
             Some(settings.ask_again_after)
         } else if ownership.search.has_setbacks() && lacks_mirror {
@@ -518,9 +518,9 @@ impl<O: Outbox> StepContext<'_, O> {
         if replica.send_time_check == SendTimeCheck::Running {
             self.trust_record(id);
         } else if self.is_unverifiable(replica, ownership)
-            && elapsed == Some(self.settings.give_up_after)
+            && let Some(elapsed) = elapsed
         {
-            self.doubt_record(id, false);
+            self.on_verification_timeout(id, elapsed);
         }
         if self.has_unused_intent(id)
             && let Some(outbound) = self.outbound(id)

@@ -205,6 +205,10 @@ impl<O: Outbox> StepContext<'_, O> {
         let asked = peers.iter().map(|peer| peer.id).chain(claim.unmonitored.iter().copied());
         let absent = asked.filter(|&peer| !claim.has_vote_of(peer));
         let absent: SmallVec<[Member; 2]> = absent.map(Member::inherited).collect();
+        // That owner lacked only the votes that this claim has got.
+        let unverified_owner = replica.unverified_owner.take();
+        replica.is_verified |= !self.server.has_partial_peers
+            && matches!(absent[..], [only] if Some(only.id) == unverified_owner);
         let may_be_outdated = self.server.replicas.get(id).is_some_and(|replica| {
             replica.record.term != Term::NONE && self.may_have_missed_commit(replica, &absent)
         });

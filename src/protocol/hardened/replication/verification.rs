@@ -9,6 +9,7 @@ use super::members::{Member, Ownership};
 use super::record::{Phase, Progress};
 use crate::ids::JobId;
 use crate::protocol::{CallResult, Delivery, Outbox, Output, Timer};
+use crate::units::Span;
 
 /// Finds out whether a fax is due, because nobody can have dialled one that is not. A node has no
 /// clock, but the timer for a time that has passed fires before the record's next timeout.
@@ -48,6 +49,37 @@ impl<O: Outbox> StepContext<'_, O> {
         replica.needs_verification()
             && replica.record.progress.is_accepted
             && !ownership.members.iter().any(is_pending)
+    }
+
+    /// Returns whether the verification lacks the vote of a server that sends no heartbeats here.
+    /// Nothing reports its return, so it has to be asked again.
+    fn awaits_unmonitored_vote(&self, ownership: &Ownership) -> bool {
+        let mut silent = ownership.members.iter().filter(|member| member.voted.is_none());
+        silent.any(|member| peers::find(&self.server.peers, member.id).is_none())
+    }
+
+    /// Returns the time until an unverifiable owner asks again or gives up.
+    pub(super) fn verification_timeout(&self, ownership: &Ownership) -> Span {
+        let limit = self.settings.give_up_after;
+        if self.awaits_unmonitored_vote(ownership) {
+            limit.saturating_sub(ownership.unverified_for).min(self.settings.check_after)
+        } else {
+            limit
+        }
+    }
+
+    /// Puts an unverifiable fax in doubt once it has waited for `give-up-after`.
+    pub(super) fn on_verification_timeout(&mut self, id: JobId, elapsed: Span) {
+        let Some(ownership) = self.server.replicas.get(id).and_then(Replica::ownership) else {
+            return;
+        };
+        let (limit, waited) = (self.settings.give_up_after, ownership.unverified_for + elapsed);
+        let asks_again = self.awaits_unmonitored_vote(ownership);
+        if elapsed == limit || asks_again && waited >= limit {
+            self.doubt_record(id, false);
+        } else if let Some(ownership) = self.ownership(id).filter(|_| asks_again) {
+            ownership.unverified_for = waited;
+        }
     }
 
     /// Verifies the record once all members have voted. If a dead member may have sent the fax, the
@@ -100,6 +132,9 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn trust_record(&mut self, id: JobId) {
         let Some(replica) = self.replica(id) else { return };
         replica.is_verified = true;
+        if let Some(ownership) = replica.ownership_mut() {
+            ownership.unverified_for = Span::ZERO;
+        }
         replica.write(Progress { may_be_outdated: false, ..replica.record.progress });
         self.cancel_send_time_check(id);
     }

@@ -72,6 +72,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 .for_each(|it| self.send_record(peer, id, RecordMessage::Vote(it)));
         }
         replica.is_verified |= is_verified;
+        replica.unverified_owner = (!replica.is_verified).then_some(peer);
         self.learn(id, record.term, record);
         let Some(replica) = self.replica(id) else { return };
         match (errand, &mut replica.role) {
