@@ -77,6 +77,9 @@ pub(super) struct Replica {
     requested_space: Octets,
     /// This voter has lost its copy, and has had no request from the owner since.
     has_unreported_loss: bool,
+    /// This voter has asked the owner to confirm a withdrawal, and has had no update since.
+    #[serde(default)]
+    has_queried_withdrawal: bool,
     /// The leader is not a peer, and has not answered this voter's poll.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     awaits_leader: bool,
@@ -130,6 +133,7 @@ impl Replica {
             has_document: false,
             requested_space: Octets::ZERO,
             has_unreported_loss: false,
+            has_queried_withdrawal: false,
             awaits_leader: false,
             is_verified: false,
             unverified_owner: None,

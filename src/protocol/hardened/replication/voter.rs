@@ -71,6 +71,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 .into_iter()
                 .for_each(|it| self.send_record(peer, id, RecordMessage::Vote(it)));
         }
+        replica.has_queried_withdrawal = false;
         replica.is_verified |= is_verified;
         replica.unverified_owner = (!replica.is_verified).then_some(peer);
         self.learn(id, record.term, record);
@@ -232,6 +233,16 @@ impl<O: Outbox> StepContext<'_, O> {
                 release.is_withdrawal && release.term > replica.promise && replica.has_document;
             if (is_stale || is_unknown_term) && !ignores_version {
                 return self.send_vote(peer, id);
+            }
+            // A fax that is brought again gets the same first term, so the withdrawal may be older
+            // than this copy. An owner that has no record repeats it in reply to a poll.
+            let may_be_late = release.is_withdrawal
+                && release.term.number == FIRST_TERM
+                && replica.promise == release.term
+                && replica.has_document
+                && matches!(replica.role, Role::Voter { .. });
+            if may_be_late && !std::mem::replace(&mut replica.has_queried_withdrawal, true) {
+                return self.poll_leader(id);
             }
             // The claimant has given up without ever hearing of this server's copy.
             let is_void_claim = release.term.number % 2 == 1 && release.term.server == peer;
