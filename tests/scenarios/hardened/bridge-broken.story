@@ -9,8 +9,10 @@
     77.502 s  Page 3 of job 1 is confirmed at server14.
     80.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
     80.003 s  server14 calls server16 to see whether it is up (t via the PSTN).
+    93.049 s  server16 sends Missing heartbeats to server14 (M).
     93.049 s  server16 reaches server14 via the PSTN only.
     93.049 s  server14 reaches server16 via the PSTN only.
+    93.049 s  server14 sends Missing heartbeats to server16 (M).
     93.049 s  The transfer of job 1 from server14 to server16 is interrupted.
     93.049 s  server14 takes job 1 back from server16 (x via the PSTN, round 1).
     93.049 s  No peer can help server14 with job 1 now.
@@ -27,8 +29,14 @@
    233.192 s  server16 confirms to server14 that it has job 1 on disk (d via the PSTN).
    246.238 s  server14 notifies pc52 that job 1 has been received (e).
    430.000 s  bridge13 works again.
+   430.003 s  server14 sends Ping to server16 (P).
+   430.003 s  server16 sends Ping to server14 (P).
    430.003 s  server16 reaches server14 via the LAN again.
    430.003 s  server14 reaches server16 via the LAN again.
+   430.006 s  server16 sends Ping reply to server14 (P).
+   430.006 s  server14 sends Ping reply to server16 (P).
+   445.003 s  The ping timer fires at server14.
+   445.003 s  The ping timer fires at server16.
    546.239 s  pc52 asks server14 for the image of job 1 (f).
    546.240 s  server14 forwards pc52's request for the image of job 1 to server16 (g).
    551.375 s  server16 sends pc52 the image of job 1 (a).

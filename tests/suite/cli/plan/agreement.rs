@@ -398,7 +398,7 @@ fn retry_interval_of_a_dead_trunk_is_named() {
         let options =
             format!("--for=2 h;--part=sip;--replications=3;--set=sip.when-full={when_full}");
         let text = run(&dir, "failover", &options).stdout;
-        assert!(text.contains(&format!("is repeated after `redial-after-{key}`")), "{text}");
+        assert!(text.contains(&format!("and on `redial-after-{key}`")), "{text}");
     }
 }
 
