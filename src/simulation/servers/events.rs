@@ -191,7 +191,7 @@ impl Core<'_, '_> {
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
-        if waiting != Some(0) && self.telephony.may_leave_line_idle(input) {
+        if waiting != Some(0) && self.telephony.may_leave_line_idle(input, &self.servers) {
             self.review_lines_for_next_fax(server);
         }
         // The node has checked its resources for this job. If a page is still unconfirmed, the

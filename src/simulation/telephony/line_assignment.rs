@@ -261,10 +261,11 @@ impl Telephony {
     /// Whether a step with `input` may put a fax at the head of the queue while a line that it could
     /// use is idle.
     #[inline]
-    pub(crate) fn may_leave_line_idle(&self, input: &Input) -> bool {
+    pub(crate) fn may_leave_line_idle(&self, input: &Input, servers: &Servers<'_>) -> bool {
         match input {
             Input::CallEnded { end: CallEnd::NotDialled, .. } => true,
-            Input::Usable(Part::Line) => false,
+            // A review of this server follows. In a pool, the next fax may fit another server's trunk.
+            Input::Usable(Part::Line) if servers.dispatcher().is_none() => false,
             _ => self.trunks.has_multi_channel_calls(),
         }
     }
