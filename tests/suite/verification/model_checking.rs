@@ -454,19 +454,29 @@ fn swapping_symmetric_servers_preserves_successors() {
         let world = state.world.with_servers_swapped().expect("two servers are symmetric");
         State { world, ..state.clone() }
     };
-    let mut id_dependent_states = 0;
+    let (mut failover_states, mut unchecked_states) = (0, 0);
     for_each_state(&system, |state, successors| {
         assert_eq!(swap_servers(&swap_servers(state)), *state);
-        if state.world.depends_on_names() {
-            id_dependent_states += 1;
-            return;
+        let is_submission = |step: &Step| matches!(step.action, Action::Submit(..));
+        let expected: FxHashSet<_> = successors
+            .iter()
+            .map(|(step, next)| (is_submission(step), swap_servers(next)))
+            .collect();
+        let actual = successors_of(&system, &swap_servers(state)).into_iter();
+        let actual: FxHashSet<_> =
+            actual.map(|(step, next)| (is_submission(&step), next)).collect();
+        let mut differences = expected.symmetric_difference(&actual);
+        if !state.world.depends_on_names() {
+            assert_eq!(expected, actual);
+        } else if expected != actual && differences.all(|&(is_submission, _)| is_submission) {
+            // The client's choice of a server depends on the IDs, and nothing else does.
+            failover_states += 1;
+        } else {
+            unchecked_states += 1;
         }
-        let expected: FxHashSet<State> =
-            successors.iter().map(|(_, next)| swap_servers(next)).collect();
-        let actual = successors_of(&system, &swap_servers(state)).into_iter().map(|(_, next)| next);
-        assert_eq!(expected, actual.collect());
     });
-    assert!((1..100).contains(&id_dependent_states), "{id_dependent_states}");
+    println!("{failover_states} states with a failover, {unchecked_states} unchecked");
+    assert!(failover_states > 0 && unchecked_states < 100);
 }
 
 fn successors_of(system: &System, state: &State) -> Vec<(Step, State)> {
