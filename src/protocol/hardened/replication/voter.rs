@@ -203,7 +203,11 @@ impl<O: Outbox> StepContext<'_, O> {
             let release =
                 Release { term: vote.promise, version, keeps_record: false, is_withdrawal: true };
             // A caller is bringing the fax again, and a late release would delete its new copy.
-            let is_arriving = self.job(id).is_some();
+            // The pages of a dropped call do not delay the confirmation of a withdrawal.
+            let is_withdrawn = vote.custody == Custody::Holds
+                && vote.promise.number == FIRST_TERM
+                && self.inbound(id).is_some_and(|fax| fax.reception == ReceptionState::Dropped);
+            let is_arriving = self.job(id).is_some() && !is_withdrawn;
             if !is_arriving && !self.has_mutant(Mutant::AskerDoesNotAnswer) {
                 self.send_record(peer, id, RecordMessage::release(release));
             }
