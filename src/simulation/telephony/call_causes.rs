@@ -87,13 +87,17 @@ impl Core<'_, '_> {
             copy.call?;
             self.link_impaired_since([copy.from, copy.to], job.arrived)
         });
+        // A server turns a call away while it holds the copy that an earlier attempt has left.
+        let has_earlier_copy =
+            call.answered_at.is_none() && self.servers[server].station.storage.has(call.job());
+        let since = if has_earlier_copy { job.arrived } else { call.dialled_at };
         // A fax whose caller has tried another server first needs the vote of every peer, too.
         let failed = failed.or_else(|| {
             let peers =
                 (self.context.assumptions.copies > 1).then(|| self.servers.peers_of(server))?;
             peers.into_iter().find_map(|peer| {
                 self.failed_link(server, peer)
-                    .or_else(|| self.link_impaired_since([server, peer], call.dialled_at))
+                    .or_else(|| self.link_impaired_since([server, peer], since))
             })
         });
         let obstacle = match failed {
