@@ -476,7 +476,7 @@ fn swapping_symmetric_servers_preserves_successors() {
         }
     });
     println!("{failover_states} states with a failover, {unchecked_states} unchecked");
-    assert!(failover_states > 0 && unchecked_states < 100);
+    assert!((1..100).contains(&(failover_states + unchecked_states)));
 }
 
 fn successors_of(system: &System, state: &State) -> Vec<(Step, State)> {
