@@ -48,7 +48,7 @@ impl Core<'_, '_> {
         let line =
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
-            site.waiting_probes = if site.can_call() { site.waiting_probes + 1 } else { 0 };
+            site.waiting_probes = site.waiting_probes.saturating_add(1);
             let end = CallEnd::NotDialled;
             return self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };

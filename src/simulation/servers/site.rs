@@ -51,8 +51,8 @@ pub(crate) struct Site {
     pub(crate) behaviour: ServerBehaviour,
     /// Whether the server's behaviour changes the order of its dials.
     pub(crate) reorders_dials: bool,
-    /// The probe calls that have found no line. If there are any, the next line is offered to the
-    /// node before any fax.
+    /// The probe calls that have found no line or no working modem. If there are any, the next
+    /// line is offered to the node before any fax.
     pub(crate) waiting_probes: u32,
     pub(super) line_waiters: LineWaiters,
     pub(crate) dial_preparations: DialPreparations,
@@ -199,6 +199,11 @@ impl Site {
     /// Whether the server can make and answer calls, regardless of idle lines.
     pub(crate) fn can_call(&self) -> bool {
         self.station.can_call() && self.pause.is_none()
+    }
+
+    /// Returns whether a probe call lacks nothing but a line.
+    pub(crate) fn has_probe_to_dial(&self) -> bool {
+        self.waiting_probes > 0 && self.can_call()
     }
 
     /// Panics unless the reserved lines and disk space match the station's reservations.

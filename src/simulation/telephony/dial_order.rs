@@ -90,7 +90,7 @@ impl Core<'_, '_> {
     /// have made that another fax than the node would choose.
     pub(crate) fn direct_line_offer(&mut self, server: ServerId, input: Input) -> Input {
         if input != Input::Usable(Part::Line)
-            || self.servers[server].waiting_probes > 0
+            || self.servers[server].has_probe_to_dial()
             || !self.servers[server].behaviour.retry_changes_priority
         {
             return input;
@@ -119,7 +119,7 @@ impl Core<'_, '_> {
         let queued = queued.map(|job| (self.faxes.get(job).dial_priority, job));
         let waiter = self.most_urgent_waiter(server);
         let is_first = queued.is_some_and(|queued| waiter.is_none_or(|waiter| queued < waiter));
-        if is_first && self.servers[server].waiting_probes == 0 {
+        if is_first && !self.servers[server].has_probe_to_dial() {
             self.release_hold_without_retry(server, job);
             self.offer_freed_line(server);
         } else {

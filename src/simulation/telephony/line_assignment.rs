@@ -191,7 +191,7 @@ impl Core<'_, '_> {
     pub(crate) fn assign_lines(&mut self, server: ServerId) {
         for index in 0..self.telephony.competing_servers(&server).len() {
             let server = self.telephony.competing_servers(&server)[index];
-            if self.servers[server].waiting_probes > 0 {
+            if self.servers[server].has_probe_to_dial() {
                 self.deliver_line_offer(server);
             }
         }
