@@ -112,7 +112,8 @@ impl Reductions {
     /// renumbered.
     pub(in crate::verify) const FOR_REPLAY: Self = Self { idle: true, ..Self::NONE };
 
-    /// Reduces `world` to the canonical form shared by all equivalent worlds.
+    /// Reduces `world` to the canonical form shared by all equivalent worlds. Symmetry depends on
+    /// the remaining budget too, so it is left to [`System::canonicalized`].
     pub(in crate::verify) fn canonicalize(self, world: &mut World) {
         // A heartbeat is delivered in the step that sends it, or not at all.
         world.drop_heartbeats();
@@ -126,9 +127,6 @@ impl Reductions {
         if self.rounds {
             world.renumber_rounds();
         }
-        if self.exchange {
-            world.reduce_symmetry();
-        }
     }
 }
 
@@ -141,6 +139,20 @@ pub struct State {
     pub faults: u8,
     /// The remaining loss budget.
     pub losses: u8,
+}
+
+impl State {
+    /// Like [`World::depends_on_names`], but only for the steps that the remaining budget allows.
+    pub fn depends_on_names(&self) -> bool {
+        depends_on_names(&self.world, self.losses)
+    }
+}
+
+fn depends_on_names(world: &World, losses: u8) -> bool {
+    // A submission that overtakes fast work costs a loss.
+    let may_submit =
+        || losses > 0 || !PendingWork::new(world, &world.enabled(), false).has_fast_action;
+    world.needs_client_failover() && may_submit() || world.has_tied_takeovers()
 }
 
 /// A transition: an action and the random choices that servers make during it.
@@ -317,6 +329,9 @@ impl System {
             state.world.set_budget(losses_only);
         }
         self.reductions.canonicalize(&mut state.world);
+        if self.reductions.exchange {
+            state.world.reduce_symmetry_unless(|world| depends_on_names(world, state.losses));
+        }
         state
     }
 
@@ -388,7 +403,7 @@ impl System {
             // The next step may depend on server IDs. In that case this state cannot stand for the
             // one with the servers swapped, so visit both.
             if self.reductions.exchange
-                && next.world.depends_on_names()
+                && next.depends_on_names()
                 && let Some(world) = next.world.with_servers_swapped()
             {
                 visit(step.clone(), State { world, faults, losses });

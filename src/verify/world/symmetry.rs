@@ -28,9 +28,17 @@ use crate::protocol::{DiagnosisReason, Message, Node, Term};
 impl World {
     /// Orders the two symmetric servers, if any, so that the one with less work comes first.
     pub fn reduce_symmetry(&mut self) {
+        self.reduce_symmetry_unless(Self::depends_on_names);
+    }
+
+    /// Like [`World::reduce_symmetry`], for a caller that explores only some of the enabled actions.
+    pub(in crate::verify) fn reduce_symmetry_unless(
+        &mut self,
+        depends_on_names: impl Fn(&Self) -> bool,
+    ) {
         if let Some([first, second]) = self.symmetric_pair()
             && self.workload_key(first) > self.workload_key(second)
-            && !self.depends_on_names()
+            && !depends_on_names(self)
         {
             self.swap_servers(first, second);
         }
@@ -71,6 +79,19 @@ impl World {
     /// takeovers with the same term number, or a client whose server is down has a document to
     /// submit.
     pub fn depends_on_names(&self) -> bool {
+        self.needs_client_failover() || self.has_tied_takeovers()
+    }
+
+    /// Returns whether a client whose server is down may have to choose a symmetric server.
+    pub(in crate::verify) fn needs_client_failover(&self) -> bool {
+        let needs_failover = |job: &Arc<Job>| {
+            job.sender() == Some(ClientState::Waits) && !self.site(job.home()).is_up()
+        };
+        self.symmetric_pair().is_some() && self.jobs.iter().any(needs_failover)
+    }
+
+    /// Returns whether both symmetric servers have takeovers with the same term number.
+    pub(in crate::verify) fn has_tied_takeovers(&self) -> bool {
         let Some(pair) = self.symmetric_pair() else { return false };
         let message_terms = self.in_flight.iter().filter_map(|envelope| match envelope.parcel {
             Payload::Message(message) => message.term(),
@@ -81,10 +102,7 @@ impl World {
         self.sites.iter().for_each(|site| site.logic().terms(&mut |term| terms.push(term)));
         terms.retain(|term| pair.contains(&term.server));
         let is_tied = |a: &Term| terms.iter().any(|b| a.number == b.number && a.server != b.server);
-        let needs_failover = |job: &Arc<Job>| {
-            job.sender() == Some(ClientState::Waits) && !self.site(job.home()).is_up()
-        };
-        self.jobs.iter().any(needs_failover) || terms.iter().any(is_tied)
+        terms.iter().any(is_tied)
     }
 
     /// Returns a sort key that summarizes a server's condition and workload and does not depend on

@@ -466,7 +466,7 @@ fn swapping_symmetric_servers_preserves_successors() {
         let actual: FxHashSet<_> =
             actual.map(|(step, next)| (is_submission(&step), next)).collect();
         let mut differences = expected.symmetric_difference(&actual);
-        if !state.world.depends_on_names() {
+        if !state.depends_on_names() {
             assert_eq!(expected, actual);
         } else if expected != actual && differences.all(|&(is_submission, _)| is_submission) {
             // The client's choice of a server depends on the IDs, and nothing else does.
