@@ -157,7 +157,7 @@ pub(crate) fn assess<E>(
 fn dead_trunk_note(scenario: &Scenario, assessment: &Assessment) -> Option<String> {
     let failed: Vec<_> =
         assessment.failed_part.iter().flatten().map(|component| component.part).collect();
-    let has_failed_faxes = assessment.counts.get(Counter::SendFailed) >= 0.5;
+    let has_failed_faxes = assessment.counts.get(Counter::SendFailed) > 0.0;
     scenario.dead_trunk_note([&failed[..]]).filter(|_| has_failed_faxes)
 }
 
