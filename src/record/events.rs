@@ -420,6 +420,8 @@ pub(crate) enum AnnotationKind {
     DroppedByTrunk(TrunkId),
     /// A caller has found all lines busy, and one of them was sending the fax of a peer.
     BlockedByPeerFax,
+    /// The same for a fax that was taken over permanently, to which `own-lines` does not apply.
+    BlockedByAdoptedFax,
     /// A fax has got through with errors in a page.
     Damaged(JobId),
     /// A fax is accepted without its second copy.

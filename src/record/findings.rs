@@ -27,6 +27,10 @@ pub(crate) struct RunFindings {
     pub(crate) failed_domains: Vec<(Part, String)>,
     /// The incoming calls that got a busy signal while a line was sending the fax of a peer.
     pub(crate) blocked_by_peer_faxes: u64,
+    /// The other calls that got one while a line was sending a fax that was taken over permanently.
+    pub(crate) blocked_by_adopted_faxes: u64,
+    /// Whether `accept-one-copy` applies to the policy, and is not set.
+    pub(crate) requires_second_copy: bool,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,
 }

@@ -123,43 +123,53 @@ pub(crate) fn describe_causes(
 }
 
 /// Names the price of load sharing, if callers have paid it.
-fn describe_lent_lines(findings: &RunFindings) -> Option<String> {
+fn describe_lent_lines(findings: &RunFindings) -> Vec<String> {
     let has_lost_callers = findings
         .harms
         .iter()
         .any(|harm| matches!(harm.reason, HarmReason::Failure(FailureReason::CallerBusy)));
-    let calls = pluralise(findings.blocked_by_peer_faxes, "incoming call", "incoming calls");
-    (has_lost_callers && findings.blocked_by_peer_faxes > 0).then(|| {
-        format!(
-            "{calls} got a busy signal while lines were sending the faxes of other servers. \
-             Raise `own-lines` to keep lines free for callers; outgoing faxes then wait longer."
-        )
-    })
+    let causes = [
+        (
+            findings.blocked_by_peer_faxes,
+            "the faxes of other servers. Raise `own-lines` to keep lines free for callers; \
+             outgoing faxes then wait longer",
+        ),
+        (
+            findings.blocked_by_adopted_faxes,
+            "faxes that were taken over permanently from another server. These can take every \
+             line, despite `own-lines`",
+        ),
+    ];
+    let mut sentences = Vec::new();
+    for (count, cause) in causes {
+        if has_lost_callers && count > 0 {
+            let calls = pluralise(count, "incoming call", "incoming calls");
+            sentences.push(format!("{calls} got a busy signal while lines were sending {cause}."));
+        }
+    }
+    sentences
 }
 
 /// Returns the number of sentences that [`describe_causes`] yields without limits.
 pub(crate) fn cause_count(findings: &RunFindings) -> usize {
-    findings.harms.len()
-        + findings.harmful_outages().count()
-        + usize::from(describe_lent_lines(findings).is_some())
+    findings.harms.len() + findings.harmful_outages().count() + describe_lent_lines(findings).len()
 }
 
-/// Returns whether `component` froze for a while but never went down. One matching entry is enough,
-/// because an entry has the state `Paused` only if all outages of its component were pauses.
-fn was_only_paused(component: &Component, findings: &RunFindings) -> bool {
-    let mut outages = findings.outages.iter();
-    outages.any(|it| it.component == *component && it.downtime.state == PartState::Paused)
-}
-
-/// Returns a phrase such as "server s1 was down" or "server s1 was paused".
-fn describe_down_or_paused(component: &Component, findings: &RunFindings) -> String {
-    describe_state(component, if was_only_paused(component, findings) { "paused" } else { "down" })
+/// Returns a phrase such as "server s1 was down". A component was "paused" or "drained" only if
+/// that holds for all its outages.
+fn describe_outage_state(component: &Component, findings: &RunFindings) -> String {
+    let outage = findings.outages.iter().find(|outage| outage.component == *component);
+    let state = match outage.map(|outage| outage.downtime.state) {
+        Some(PartState::Paused) => "paused",
+        Some(PartState::Drained) => "drained",
+        _ => "down",
+    };
+    describe_state(component, state)
 }
 
 /// Returns a sentence that states a harm and its reason.
 fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
-    let Harm { kind, direction, count, reason, failed_component, saturated_component: saturated } =
-        harm;
+    let Harm { kind, direction, count, failed_component, .. } = harm;
     let (direction_name, late_after) = (direction.name(), findings.late_after);
     let faxes =
         pluralise(*count, &format!("{direction_name} fax"), &format!("{direction_name} faxes"));
@@ -177,15 +187,21 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
         }
     };
-    // `failed_component` is the component whose failure is to blame, and `saturated` is the one
-    // that had no idle line or channel.
-    let explanation = match (*reason, failed_component, saturated) {
+    let explanation = explain_harm(harm, findings);
+    let domain = failed_component.as_ref().and_then(|it| failed_domain(it, findings));
+    let domain = domain.map_or_else(String::new, |it| format!(", in the outage of {it}"));
+    format!("{statement}{explanation}{domain}.")
+}
+
+/// Returns the reason for a harm, as the end of the sentence that states it.
+fn explain_harm(harm: &Harm, findings: &RunFindings) -> String {
+    match (harm.reason, &harm.failed_component, &harm.saturated_component) {
         (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
         (HarmReason::Protocol, Some(component), _) => {
             format!(" after the failure of {}", component_name(component))
         }
         (HarmReason::Delay(Cause::Down), Some(component), _) => {
-            format!(" because {}", describe_down_or_paused(component, findings))
+            format!(" because {}", describe_outage_state(component, findings))
         }
         (HarmReason::Delay(_), Some(component), _) => {
             format!(" because {}", describe_state(component, "degraded"))
@@ -204,10 +220,7 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!(": {} failed", component_name(component))
         }
         (HarmReason::Failure(FailureReason::CallerDown), Some(component), _) => {
-            format!(
-                ": no call got through because {}",
-                describe_down_or_paused(component, findings)
-            )
+            format!(": no call got through because {}", describe_outage_state(component, findings))
         }
         (HarmReason::Failure(FailureReason::TrunkErrors), Some(component), _) => {
             format!(": errors on {} dropped the calls", component_name(component))
@@ -233,16 +246,20 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             _,
         ) => {
             format!(
-                ": {} while {}",
+                ": {} while or after {}",
                 failure.description(),
-                describe_down_or_paused(component, findings)
+                describe_outage_state(component, findings)
             )
+        }
+        (HarmReason::Failure(FailureReason::CallerNotStored), Some(component), _) => {
+            let outage = describe_outage_state(component, findings);
+            format!(": the server could not store the pages because {outage}")
         }
         (HarmReason::Failure(failure), Some(component), _) => {
             format!(
                 ": {} because {}",
                 failure.description(),
-                describe_down_or_paused(component, findings)
+                describe_outage_state(component, findings)
             )
         }
         (HarmReason::Failure(FailureReason::CallerBusy), None, Some(saturated)) => {
@@ -254,10 +271,7 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             format!(": all {resource} {} were busy on the caller's last attempt", saturated.owner)
         }
         (HarmReason::Failure(failure), None, _) => format!(": {}", failure.description()),
-    };
-    let domain = failed_component.as_ref().and_then(|it| failed_domain(it, findings));
-    let domain = domain.map_or_else(String::new, |it| format!(", in the outage of {it}"));
-    format!("{statement}{explanation}{domain}.")
+    }
 }
 
 /// Returns the failure domain with which `component` went down. Its own failure may have been
@@ -322,6 +336,10 @@ fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindin
     if *faxes_without_copy > 0 {
         let faxes = pluralise(*faxes_without_copy, "fax", "faxes");
         text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
+        if findings.requires_second_copy {
+            text += ". With `--set settings.hardened.accept-one-copy=true`, servers accept such \
+                     faxes, at the risk of losing their only copy";
+        }
     }
     text + "."
 }
@@ -356,7 +374,7 @@ pub(crate) fn main_delay_heading(findings: &RunFindings) -> String {
     match (findings.main_delay(), outages.next(), outages.next()) {
         (None, ..) => "Most of the time was spent in calls".to_owned(),
         (Some(Cause::Down), Some(only), None) => {
-            format!("Faxes waited because {}", describe_down_or_paused(&only.component, findings))
+            format!("Faxes waited because {}", describe_outage_state(&only.component, findings))
         }
         (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
         (Some(Cause::Pause), ..) => "Faxes waited between retries".to_owned(),

@@ -489,7 +489,8 @@ impl MetricTables {
     fn takeovers_table(&self, record: &Record) -> String {
         let bold = Style::new().bold();
         if record.takeovers.is_empty() {
-            return format!("{bold}Takeovers{bold:#}: none\n");
+            let count = if record.adopted > 0 { "only permanent ones" } else { "none" };
+            return format!("{bold}Takeovers{bold:#}: {count}\n");
         }
         let format_count = |name| self.format_metric(name, format::count);
         let mut combinations: Vec<_> = record.takeovers.iter().collect();

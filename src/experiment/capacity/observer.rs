@@ -478,6 +478,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::DroppedByTrunk(_)
             | AnnotationKind::Damaged(_)
             | AnnotationKind::BlockedByPeerFax
+            | AnnotationKind::BlockedByAdoptedFax
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::Backlog(_)
             | AnnotationKind::Referred(_) => {}

@@ -129,7 +129,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         if rules != CaseRules::Current || loaded.permits(HARDENED) {
             remedy.description += WITH_HARDENED;
             remedy.set.push(HARDENED.to_owned());
-        } else if !is_hardened(scenario) {
+        } else if !scenario.is_hardened() {
             remedy.description += " and a health check of the service";
             remedy.set.push(SERVICE_CHECK.to_owned());
             remedy = remedy.with_failover(scenario);
@@ -203,12 +203,7 @@ pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool 
             .iter()
             .all(|part| !failure.parts.contains(&part(index.into())))
     };
-    requires_second_copy(scenario) && (0..scenario.servers.len()).filter(has_disk).count() == 1
-}
-
-pub(super) fn requires_second_copy(scenario: &Scenario) -> bool {
-    let assumptions = scenario.rules_of(scenario.rules).map(|it| it.assumptions());
-    is_hardened(scenario) && assumptions.is_some_and(|it| it.copies > 1 && !it.accepts_one_copy)
+    scenario.requires_second_copy() && (0..scenario.servers.len()).filter(has_disk).count() == 1
 }
 
 /// Without a service check, a server with a failed disk keeps its callers and clients.
@@ -217,10 +212,6 @@ fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
         [Part::Server, Part::Unit].iter().any(|part| failure.parts.contains(&part(index.into())))
             || scenario.has_service_check() && failure.parts.contains(&Part::Storage(index.into()))
     })
-}
-
-pub(super) fn is_hardened(scenario: &Scenario) -> bool {
-    scenario.rules.split('/').next() == Some("hardened")
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.
@@ -269,7 +260,7 @@ fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) ->
 
 /// Returns the change to `hardened`, and to a second copy if stored faxes are at risk.
 fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
-    let is_hardened = is_hardened(scenario);
+    let is_hardened = scenario.is_hardened();
     let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
     let mut remedies = Vec::new();
     if !is_hardened {

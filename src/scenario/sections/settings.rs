@@ -205,6 +205,19 @@ impl Scenario {
         self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }
 
+    pub(crate) fn is_hardened(&self) -> bool {
+        self.rules.split('/').next() == Some("hardened")
+    }
+
+    /// Returns whether the policy is `hardened`, and accepts no fax without a second copy.
+    pub(crate) fn requires_second_copy(&self) -> bool {
+        self.is_hardened()
+            && self.rules_of(self.rules).is_some_and(|rules| {
+                let assumptions = rules.assumptions();
+                assumptions.copies > 1 && !assumptions.accepts_one_copy
+            })
+    }
+
     /// Returns the scenario's own policy with its settings.
     pub(crate) fn policy(&self) -> Rules {
         self.rules_of(self.rules).expect("the policy was validated")

@@ -168,6 +168,12 @@ impl Core<'_, '_> {
                 .affected_by
                 .or(outage.filter(|_| is_delayed_by_outage).map(|it| it.part));
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
+            // A fax that has mainly waited behind other work shows that the lines would be busy
+            // without the outage too.
+            let is_in_other_backlog =
+                spent.queueing_time() > MIN_NOTICEABLE_DELAY.max(spent.on(Cause::Down));
+            let cause = cause
+                .filter(|&part| !is_in_other_backlog || self.outages.part_if_down(part).is_some());
             // Ignore callers who arrived after the repair. Otherwise each blocked caller would pass
             // the blame to the next indefinitely.
             let cause = cause.filter(|&part| {

@@ -157,6 +157,8 @@ impl HarmCounts {
             failed_domains: failed_domains.collect(),
             caveats: scenario.caveats(),
             blocked_by_peer_faxes: 0,
+            blocked_by_adopted_faxes: 0,
+            requires_second_copy: scenario.requires_second_copy(),
         }
     }
 

@@ -156,7 +156,12 @@ impl Core<'_, '_> {
                 self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job });
             }
             Output::InDoubt(job) => self.emit_for_job(job, TraceEvent::InDoubt { server, job }),
-            Output::TakenOver(job) => self.emit_for_job(job, TraceEvent::Adopted { server, job }),
+            Output::TakenOver(job) => {
+                if self.faxes.is_alive(job) {
+                    self.faxes.get_mut(job).calls.is_adopted = true;
+                }
+                self.emit_for_job(job, TraceEvent::Adopted { server, job });
+            }
             // `medium` is how the node now believes it can reach the peer, if at all.
             Output::Reach { peer, way: medium } => {
                 let unreachable_peers = &mut self.servers[server].unreachable_peers;

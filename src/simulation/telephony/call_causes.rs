@@ -162,10 +162,13 @@ impl Core<'_, '_> {
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, route);
-        if matches!(obstacle, Obstacle::Lines(_) | Obstacle::Channels(_))
-            && route.last_resorts().iter().any(|&server| self.has_lent_line(server))
-        {
-            self.annotate(id, AnnotationKind::BlockedByPeerFax);
+        if matches!(obstacle, Obstacle::Lines(_) | Obstacle::Channels(_)) {
+            let tried = route.last_resorts();
+            if tried.iter().any(|&server| self.has_lent_line(server)) {
+                self.annotate(id, AnnotationKind::BlockedByPeerFax);
+            } else if tried.iter().any(|&server| self.is_sending_adopted_fax(server)) {
+                self.annotate(id, AnnotationKind::BlockedByAdoptedFax);
+            }
         }
         let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
@@ -186,6 +189,18 @@ impl Core<'_, '_> {
         let sharing = self.context.assumptions.load_sharing;
         sharing.is_some_and(|sharing| matches!(sharing.peers, PeersTried::ByOffer(_)))
             && !self.telephony.calls.ids_of_server_where(server, is_for_peer).is_empty()
+    }
+
+    /// Returns whether `server` is sending a fax that another server has left behind.
+    fn is_sending_adopted_fax(&self, server: ServerId) -> bool {
+        let is_adopted = |call: &Call| {
+            call.kind == CallKind::Outgoing && {
+                let fax = self.faxes.get(call.job());
+                fax.calls.is_adopted && fax.home != server
+            }
+        };
+        self.context.assumptions.copies > 1
+            && !self.telephony.calls.ids_of_server_where(server, is_adopted).is_empty()
     }
 
     fn annotate_unanswered_call(

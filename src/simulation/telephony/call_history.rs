@@ -18,6 +18,8 @@ pub(crate) struct CallHistory {
     pub(super) attempts: FaxAttempts,
     /// The first server that has handed the fax over.
     first_server: Option<ServerId>,
+    /// Whether a peer has taken the fax over permanently.
+    pub(crate) is_adopted: bool,
     busy_calls: u32,
     unanswered_calls: u32,
     /// Whether a server has seen one of the fax's outgoing calls drop.

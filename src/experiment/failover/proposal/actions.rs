@@ -1,7 +1,7 @@
 //! The changes to the structure of a site, and the `--set` options that make them.
 
 use super::new_parts;
-use crate::experiment::failover::remedies::{self, FAILOVER, SERVICE_CHECK};
+use crate::experiment::failover::remedies::{FAILOVER, SERVICE_CHECK};
 use crate::experiment::formula::traffic_directions;
 use crate::ids::{Part, ServerId};
 use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
@@ -153,13 +153,13 @@ impl Action {
             Self::Delay(delay, time) => return shorten(scenario, delay, *time),
             Self::SecondCopy
                 if has_peers
-                    && remedies::is_hardened(scenario)
+                    && scenario.is_hardened()
                     && scenario.rules_of(scenario.rules)?.assumptions().copies < 2 =>
             {
                 // Otherwise a lone survivor would meet a target on lost faxes by accepting none.
                 (ChangeKind::SecondCopy, vec![TWO_COPIES.to_owned(), ACCEPT_ONE_COPY.to_owned()])
             }
-            Self::AcceptOneCopy if remedies::requires_second_copy(scenario) => {
+            Self::AcceptOneCopy if scenario.requires_second_copy() => {
                 (ChangeKind::AcceptOneCopy, vec![ACCEPT_ONE_COPY.to_owned()])
             }
             Self::T38Redundancy(name) => {

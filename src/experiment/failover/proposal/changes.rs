@@ -8,7 +8,6 @@ use super::candidate::{Candidate, SizeGroup, Structure};
 use super::structure::without;
 use super::{Search, SearchError};
 use crate::experiment::design::path_of;
-use crate::experiment::failover::remedies::is_hardened;
 use crate::ordering::StableSort as _;
 use crate::record::proposal::{Change, ChangeKind, ChangedKey, Miss, PolicyGain};
 use crate::record::sizing::TargetVerdict;
@@ -124,7 +123,7 @@ impl Search<'_, '_> {
         design: &Candidate,
     ) -> Result<Option<PolicyGain>, SearchError> {
         let site = &self.site.loaded;
-        if is_hardened(&design.structure.loaded.scenario)
+        if design.structure.loaded.scenario.is_hardened()
             || site.permits("rules=hardened")
             || !site.permits("rules")
         {

@@ -123,6 +123,74 @@ fn run_names_lent_lines_and_their_remedy_works() {
     assert!(!standalone.contains("own-lines"), "{standalone}");
 }
 
+/// A batch takes the lines of `s1` for an hour, while callers ring each server's own number.
+const BACKLOG_SITE: &str = "
+    policy = 'hardened'
+    failover = true
+    length = '5 h'
+    lans.lan.rate = '1 Gbit/s'
+    servers.s = { count = 3, lines = 2, disk = '20 GiB', imaging-rate = '400 Mbit/s' }
+    clients = { a.server = 's1', b.server = 's2', c.server = 's3' }
+    facsimiles.far.lines = 1000
+    documents.letter.pages = ['itu1', 'itu4']
+    traffic = [{ from = 'a', at = '1 min', batch = 100 }, { from = 'far', rate = '60 /h' }]
+";
+
+/// Sums the counts that begin the sentences which contain `words`.
+fn count_in_sentences(summary: &str, words: &str) -> u64 {
+    let sentences = summary.lines().filter(|line| line.contains(words));
+    sentences.map(|line| line.split(' ').next().unwrap().parse::<u64>().unwrap()).sum()
+}
+
+/// The runs without the restart show how many callers the batch alone turns away.
+#[test]
+fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
+    let fault = "faults = [{ part = 's1', at = '5 min', repair-after = '3 min' }]";
+    let [healthy, restarted] =
+        ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
+    for policy in &POLICIES[..4] {
+        let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
+        for seed in 1..=10 {
+            let command = format!("run office.toml --all --policy {policy} --seed {seed}");
+            anyway +=
+                count_in_sentences(&healthy.faxsim(&command).expect_success(), "undelivered:");
+            let summary = restarted.faxsim(&command).expect_success();
+            in_all += count_in_sentences(&summary, "undelivered:");
+            blamed += count_in_sentences(&summary, "server s1 was down");
+        }
+        let net_effect = in_all.saturating_sub(anyway);
+        assert!(
+            anyway > 0 && blamed <= net_effect + in_all / 3,
+            "{policy}: {blamed} of {in_all}, {anyway} anyway"
+        );
+    }
+}
+
+#[test]
+fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
+    let drain = "drains = [{ server = 's1', at = '5 min', for = '30 min' }]";
+    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
+    for copies in [1, 2] {
+        let options = format!("--set s.own-lines=2 --set settings.hardened.copies={copies}");
+        let summary = dir.faxsim(&format!("run office.toml {options}")).expect_success();
+        assert_eq!(summary.contains("despite `own-lines`"), copies == 2, "{summary}");
+        assert!(!summary.contains("Raise") && !summary.contains("s1 was down"), "{summary}");
+    }
+}
+
+#[test]
+fn run_names_a_remedy_for_missing_second_copies_that_works() {
+    let fault = "faults = [{ part = 'lan', at = '2 h', repair-after = '1 h' }]";
+    let dir = TestDir::new(&format!("{BACKLOG_SITE}{fault}"));
+    let command = "run office.toml --all --set settings.hardened.copies=2";
+    let before = dir.faxsim(command).expect_success();
+    let remedy = before.split('`').find(|text| text.starts_with("--set ")).expect(&before);
+    let after = dir.faxsim(&format!("{command} {remedy}")).expect_success();
+    assert!(!before.contains("`disk`") && !after.contains(remedy), "{before}{after}");
+    let [before, after] = [before, after].map(|text| count_in_sentences(&text, "undelivered:"));
+    assert!(after < before, "{before} and {after}");
+}
+
 /// Round robin loads the servers to 26 % and 70 %, whose index is 0.83.
 #[test]
 fn load_in_proportion_to_lines_is_even() {
