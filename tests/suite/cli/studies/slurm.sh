@@ -6,6 +6,11 @@
 #     slurm.sh FOLDER PORT
 set -eu
 folder=$1 port=$2
+# The daemons listen on the address of the host name. Give them a name of their own unless that is loopback.
+if ! getent ahostsv4 "$(hostname)" | head -n 1 | grep -q '^127\.0\.0\.1 '; then
+    [ "$(hostname)" != localhost ]
+    exec unshare --uts sh -c 'hostname localhost && exec "$@"' sh "$0" "$@"
+fi
 mkdir -p "$folder/state" "$folder/n1" "$folder/n2"
 dd if=/dev/urandom of="$folder/key" bs=1024 count=1 2>/dev/null
 chmod 400 "$folder/key"
@@ -13,6 +18,7 @@ cat > "$folder/slurm.conf" <<EOF
 ClusterName=loopback
 SlurmctldHost=$(hostname)(127.0.0.1)
 SlurmctldPort=$port
+CommunicationParameters=NoCtldInAddrAny,NoInAddrAny
 SlurmUser=root
 AuthType=auth/munge
 AuthInfo=socket=$folder/munge.socket
