@@ -129,6 +129,10 @@ impl Core<'_, '_> {
             Part::Line(affected_server) | Part::Hook(affected_server) => {
                 (affected_server, line_count(affected_server) - working_lines(affected_server))
             }
+            // A server that is being drained sends its own faxes on all its lines.
+            Part::Server(drained) if drained == server && self.servers[server].is_responsive() => {
+                return 0.0;
+            }
             Part::Server(affected_server) | Part::Unit(affected_server) => {
                 (affected_server, line_count(affected_server))
             }
@@ -167,6 +171,8 @@ impl Core<'_, '_> {
                 .attribution
                 .affected_by
                 .or(outage.filter(|_| is_delayed_by_outage).map(|it| it.part));
+            let absent_owner = self.outages.part_if_down(Part::Server(job.home));
+            let cause = cause.or(absent_owner.filter(|_| job.calls.is_adopted));
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
             // A fax that has mainly waited behind other work shows that the lines would be busy
             // without the outage too.

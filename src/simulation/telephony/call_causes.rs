@@ -163,10 +163,12 @@ impl Core<'_, '_> {
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, route);
         if matches!(obstacle, Obstacle::Lines(_) | Obstacle::Channels(_)) {
-            let tried = route.last_resorts();
-            if tried.iter().any(|&server| self.has_lent_line(server)) {
+            let has_failover = self.context.scenario.failover && failed.is_some();
+            let peers = if has_failover { self.peers_for_call(id, route) } else { Vec::new() };
+            let mut tried = route.last_resorts().iter().chain(&peers);
+            if tried.clone().any(|&server| self.has_lent_line(server)) {
                 self.annotate(id, AnnotationKind::BlockedByPeerFax);
-            } else if tried.iter().any(|&server| self.is_sending_adopted_fax(server)) {
+            } else if tried.any(|&server| self.is_sending_adopted_fax(server)) {
                 self.annotate(id, AnnotationKind::BlockedByAdoptedFax);
             }
         }
