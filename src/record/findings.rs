@@ -31,6 +31,8 @@ pub(crate) struct RunFindings {
     pub(crate) blocked_by_adopted_faxes: u64,
     /// Whether `accept-one-copy` applies to the policy, and is not set.
     pub(crate) requires_second_copy: bool,
+    /// The sentences on repetitions of the run with one change, if the user asked for them.
+    pub(crate) control_runs: Vec<String>,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,
 }
@@ -223,6 +225,12 @@ impl RunFindings {
         let delays = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
         let largest = delays.max_by(|&a, &b| seconds(a).total_cmp(&seconds(b)))?;
         (total > 0.0 && seconds(largest) >= MIN_NOTABLE_FRACTION * total).then_some(largest)
+    }
+
+    /// Returns whether a caller gave up after a busy signal.
+    pub(crate) fn has_lost_callers(&self) -> bool {
+        let mut reasons = self.harms.iter().map(|harm| harm.reason);
+        reasons.any(|reason| matches!(reason, HarmReason::Failure(FailureReason::CallerBusy)))
     }
 
     /// Returns the outages that delayed or harmed a fax.

@@ -124,16 +124,14 @@ pub(crate) fn describe_causes(
 
 /// Names the price of load sharing, if callers have paid it.
 fn describe_lent_lines(findings: &RunFindings) -> Vec<String> {
-    let has_lost_callers = findings
-        .harms
-        .iter()
-        .any(|harm| matches!(harm.reason, HarmReason::Failure(FailureReason::CallerBusy)));
+    let lent = if findings.control_runs.is_empty() {
+        "the faxes of other servers. `own-lines` keeps lines free for callers, but prolongs the \
+         backlog; `faxsim run --all` tries it"
+    } else {
+        "the faxes of other servers"
+    };
     let causes = [
-        (
-            findings.blocked_by_peer_faxes,
-            "the faxes of other servers. Raise `own-lines` to keep lines free for callers; \
-             outgoing faxes then wait longer",
-        ),
+        (findings.blocked_by_peer_faxes, lent),
         (
             findings.blocked_by_adopted_faxes,
             "faxes that were taken over permanently from another server. These can take every \
@@ -142,7 +140,7 @@ fn describe_lent_lines(findings: &RunFindings) -> Vec<String> {
     ];
     let mut sentences = Vec::new();
     for (count, cause) in causes {
-        if has_lost_callers && count > 0 {
+        if findings.has_lost_callers() && count > 0 {
             let calls = pluralise(count, "incoming call", "incoming calls");
             sentences.push(format!("{calls} got a busy signal while lines were sending {cause}."));
         }

@@ -79,6 +79,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
             )
         ));
     }
+    causes.extend_from_slice(&findings.control_runs);
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(

@@ -156,6 +156,7 @@ impl HarmCounts {
             disks_filled_by,
             failed_domains: failed_domains.collect(),
             caveats: scenario.caveats(),
+            control_runs: Vec::new(),
             blocked_by_peer_faxes: 0,
             blocked_by_adopted_faxes: 0,
             requires_second_copy: scenario.requires_second_copy(),

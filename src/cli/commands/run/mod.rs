@@ -1,6 +1,7 @@
 //! `faxsim run`: simulates a scenario once, prints the result tables and optionally writes files to
 //! a folder.
 
+mod control_runs;
 mod notes;
 mod report;
 mod stories;
@@ -42,7 +43,8 @@ pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub(in crate::cli) scenario: ScenarioArguments,
     /// Show every table, cause, server and LAN. By default, a terminal gets only the main tables, and a table of more
-    /// than ten servers or LANs has only the top three
+    /// than ten servers or LANs has only the top three. If faxes were harmed, up to four more runs measure the
+    /// effect of the outages and of `own-lines`
     #[arg(long)]
     all: bool,
     /// Print the findings and all metrics as JSON instead of text
@@ -84,6 +86,10 @@ impl Run {
             results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
         } else {
+            if self.all {
+                let findings = &mut results.run.findings;
+                findings.control_runs = control_runs::describe(&loaded, findings);
+            }
             let extent = match (self.all, screen::is_brief(self.all)) {
                 (true, _) => Extent::All,
                 (_, true) => {

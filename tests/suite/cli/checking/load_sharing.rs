@@ -167,6 +167,56 @@ fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
 }
 
 #[test]
+fn control_runs_agree_with_runs_of_the_changed_scenario() {
+    let healthy = TestDir::new(BACKLOG_SITE);
+    let count_undelivered = |dir: &TestDir, command: &str| {
+        let faxes = &dir.faxsim(&format!("{command} --json")).json()["faxes"];
+        faxes["failed"].as_u64().unwrap() + faxes["lost"].as_u64().unwrap()
+    };
+    let (mut advised, mut rejected) = (0, 0);
+    for (seed, policy) in (1..=24).zip(POLICIES[1..4].iter().cycle()) {
+        let outage = if seed % 2 == 0 {
+            format!("drains = [{{ server = 's1', at = '5 min', for = '{seed} min' }}]")
+        } else {
+            format!("faults = [{{ part = 's1', at = '5 min', repair-after = '{seed} min' }}]")
+        };
+        let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
+        let command = format!("run office.toml --policy {policy} --seed {seed}");
+        let summary = dir.faxsim(&format!("{command} --all")).expect_success();
+        let anyway = count_undelivered(&healthy, &command);
+        assert!(
+            summary.contains(&format!("drains, the same run leaves {anyway} fax")),
+            "{summary}"
+        );
+        let before = count_undelivered(&dir, &command);
+        if let Some(remedy) = summary.split('`').find(|text| text.starts_with("--set servers")) {
+            let after = count_undelivered(&dir, &format!("{command} {remedy}"));
+            let promise = format!("{remedy}`, the same run leaves {after} fax");
+            assert!(after < before && summary.contains(&promise), "{after}\n{summary}");
+            advised += 1;
+        } else if summary.contains("does not clearly help") {
+            for value in [1, 2] {
+                let after =
+                    count_undelivered(&dir, &format!("{command} --set s.own-lines={value}"));
+                assert!(after + 1 >= before || after * 10 >= before * 9, "{after}\n{summary}");
+            }
+            rejected += 1;
+        }
+    }
+    assert!(advised > 0 && rejected > 0, "{advised} and {rejected}");
+}
+
+/// A standalone server sends its batch just as fast during a drain.
+#[test]
+fn drain_is_not_blamed_for_the_length_of_a_batch() {
+    let drain = "drains = [{ server = 's1', at = '5 min', for = '1 h' }]";
+    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
+    let summary = dir.faxsim("run office.toml --policy conventional").expect_success();
+    let late: Vec<_> = summary.lines().filter(|line| line.contains("late (over")).collect();
+    assert!(late.len() == 1 && late[0].ends_with("waiting for a line."), "{summary}");
+}
+
+#[test]
 fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
     let drain = "drains = [{ server = 's1', at = '5 min', for = '30 min' }]";
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
@@ -174,7 +224,7 @@ fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
         let options = format!("--set s.own-lines=2 --set settings.hardened.copies={copies}");
         let summary = dir.faxsim(&format!("run office.toml {options}")).expect_success();
         assert_eq!(summary.contains("despite `own-lines`"), copies == 2, "{summary}");
-        assert!(!summary.contains("Raise") && !summary.contains("s1 was down"), "{summary}");
+        assert!(!summary.contains("tries it") && !summary.contains("s1 was down"), "{summary}");
     }
 }
 
@@ -184,7 +234,7 @@ fn run_names_a_remedy_for_missing_second_copies_that_works() {
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{fault}"));
     let command = "run office.toml --all --set settings.hardened.copies=2";
     let before = dir.faxsim(command).expect_success();
-    let remedy = before.split('`').find(|text| text.starts_with("--set ")).expect(&before);
+    let remedy = before.split('`').find(|text| text.starts_with("--set settings")).expect(&before);
     let after = dir.faxsim(&format!("{command} {remedy}")).expect_success();
     assert!(!before.contains("`disk`") && !after.contains(remedy), "{before}{after}");
     let [before, after] = [before, after].map(|text| count_in_sentences(&text, "undelivered:"));
