@@ -95,7 +95,7 @@ section! {
         /// Lines (ports) to the PSTN. Too few cause blocking and a backlog.
         lines: u32 = integer(1, 10_000), default "1";
         /// Idle lines reserved for its own clients: it takes over a fax only while more are idle
-        /// (trunk reservation). `shared-queue` and `ideal-pool` have no takeovers, and ignore it.
+        /// (trunk reservation). Of the built-in policies, only `patent` and `hardened` use it.
         own_lines: u32 = integer(0, 10_000), default "0";
         /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
         /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.

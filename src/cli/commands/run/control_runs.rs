@@ -3,11 +3,11 @@
 
 use crate::cli::{option_args, runner};
 use crate::record::findings::{FaxCounts, RunFindings};
-use crate::report::format::shell_quote;
+use crate::report::format::{join_with_and, shell_quote};
 use crate::report::headline::{format_thousands, pluralise};
 use crate::scenario::{LoadedScenario, Scenario};
 
-/// Returns a sentence on the net effect of the outages, and one on that of `own-lines`, if the
+/// Returns sentences on the net effect of the outages, and on that of `own-lines`, if the
 /// `findings` raise these questions. A control run that cannot finish gives no sentence.
 pub(super) fn describe(loaded: &LoadedScenario, findings: &RunFindings) -> Vec<String> {
     let mut sentences = Vec::new();
@@ -27,33 +27,36 @@ fn without_outages(scenario: &Scenario) -> Option<String> {
     Some(format!("Without faults and drains, {}.", describe_counts(&simulate(&healthy)?)))
 }
 
-/// Tries one line, half the lines and all lines of the largest server. A higher value wins only if
-/// it saves over a tenth of the undelivered faxes, and more than one.
-fn with_more_own_lines(loaded: &LoadedScenario, mut fewest: u64) -> Option<String> {
+/// Tries one line, half the lines and all lines of the largest server. A higher value is named only
+/// if it saves over a tenth of the remaining undelivered faxes, and more than one.
+fn with_more_own_lines(loaded: &LoadedScenario, mut fewest: u64) -> Vec<String> {
     let servers = &loaded.scenario.servers;
-    let lines = servers.iter().map(|server| server.lines).max()?;
+    let lines = servers.iter().map(|server| server.lines).max().unwrap_or(1);
     let mut values = vec![1, lines.div_ceil(2), lines];
     values.dedup();
     values.retain(|&value| servers.iter().any(|server| server.own_lines < value));
-    let mut best = None;
-    for &value in &values {
+    let (mut sentences, mut tried) = (Vec::new(), Vec::new());
+    for value in values {
         let mut changed = loaded.scenario.clone();
         for server in &mut changed.servers {
             server.spec.own_lines = server.own_lines.max(value);
         }
-        let faxes = simulate(&changed)?;
+        let Some(faxes) = simulate(&changed) else { break };
+        tried.push(value.to_string());
         if undelivered(&faxes) + (fewest / 10).max(1) < fewest {
             fewest = undelivered(&faxes);
-            best = Some((value, faxes));
+            let options = own_lines_options(loaded, value);
+            let remark = if value == lines { " (no lines are lent)" } else { "" };
+            sentences.push(format!("With `{options}`, {}{remark}.", describe_counts(&faxes)));
         }
     }
-    if let Some((value, faxes)) = best {
-        let options = own_lines_options(loaded, value);
-        return Some(format!("With `{options}`, {}.", describe_counts(&faxes)));
+    if sentences.is_empty() && !tried.is_empty() {
+        let tried = join_with_and(&tried);
+        sentences.push(format!(
+            "Raising `own-lines` does not clearly help in this run (tried: {tried})."
+        ));
     }
-    let values = Vec::from_iter(values.iter().map(u32::to_string)).join(" or ");
-    (!values.is_empty())
-        .then(|| format!("Raising `own-lines` to {values} does not clearly help in this run."))
+    sentences
 }
 
 /// Returns the options that raise `own-lines` to `value` wherever it is lower.
@@ -63,7 +66,7 @@ fn own_lines_options(loaded: &LoadedScenario, value: u32) -> String {
     let tables = loaded.tables_for("servers", &names);
     let settings =
         tables.iter().map(|table| shell_quote(&format!("servers.{table}.own-lines={value}")));
-    Vec::from_iter(option_args("--set", settings)).join(" ")
+    option_args("--set", settings).collect::<Vec<_>>().join(" ")
 }
 
 fn simulate(scenario: &Scenario) -> Option<FaxCounts> {
