@@ -212,6 +212,8 @@ mod study_store;
 pub mod systems;
 #[cfg(feature = "cli")]
 mod test_runner;
+#[cfg(test)]
+mod tests;
 #[cfg(feature = "cli")]
 mod trace;
 pub mod units;

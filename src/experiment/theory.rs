@@ -128,13 +128,14 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
 mod tests {
     use super::*;
     use crate::scenario::{Overrides, load};
+    use crate::tests::repository;
 
     /// Returns the formula and exact value of `metric` for the reference scenario `file`, with the
     /// `--set` options in `set` applied.
     fn exact_for(file: &str, set: &[&str], metric: &str) -> Option<(&'static str, f64)> {
         let set = set.iter().map(|&it| it.to_owned()).collect();
-        let path = format!("tests/scenarios/reference/{file}.toml");
-        let loaded = load(path.as_ref(), &Overrides { seed: None, set }).unwrap();
+        let path = repository().join(format!("tests/scenarios/reference/{file}.toml"));
+        let loaded = load(&path, &Overrides { seed: None, set }).unwrap();
         exact(&loaded.scenario, metric)
     }
 

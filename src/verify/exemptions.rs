@@ -123,8 +123,7 @@ mod tests {
 
     #[test]
     fn manual_lists_every_exemption() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/protocol-testing.md");
-        let manual = std::fs::read_to_string(path).unwrap();
+        let manual = include_str!("../../docs/protocol-testing.md");
         for (name, reason) in TABLE {
             let row = format!("| `{name}` | {reason} |");
             assert!(manual.contains(&row), "the manual lacks:\n{row}");

@@ -8,6 +8,7 @@ use super::super::mapping::pattern::{Comparison, Patterns};
 use super::super::mapping::rule::Subject;
 use super::rules::table;
 use super::*;
+use crate::tests::repository;
 
 fn read_by(text: &str, mapping: &str) -> CallLog {
     read_with(&[text.as_bytes()], &with_mapping(mapping))
@@ -18,9 +19,7 @@ fn read_by(text: &str, mapping: &str) -> CallLog {
 fn written_mapping_gives_the_same_calls_and_the_same_mapping() {
     let mut logs: Vec<_> =
         generated::layouts().iter().map(|layout| layout.sample(30).into_bytes()).collect();
-    for entry in
-        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/records")).unwrap()
-    {
+    for entry in fs::read_dir(repository().join("tests/fixtures/records")).unwrap() {
         logs.push(fs::read(entry.unwrap().path()).unwrap());
     }
     logs.push(

@@ -4,9 +4,10 @@ use serde_json::json;
 
 use super::rules::table;
 use super::*;
+use crate::tests::repository;
 
 fn read_fixtures(names: &[&str], fax_numbers: &[&str]) -> CallLog {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/meanings");
+    let folder = repository().join("tests/fixtures/meanings");
     let paths: Vec<_> = names.iter().map(|name| folder.join(name)).collect();
     let mut options = ReadOptions::default();
     fax_numbers.iter().try_for_each(|number| options.add_fax_number(number)).unwrap();
@@ -75,7 +76,7 @@ fn lists_of_unknown_services_with_such_fields_read_alike() {
         ("recipients.json", "is_test"),
         ("inbox.json", "EpochTime"),
     ] {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/meanings").join(name);
+        let path = repository().join("tests/fixtures/meanings").join(name);
         let (unknown, known) =
             (read(&fs::read_to_string(path).unwrap().replace(mark, "x")), fixture(name));
         assert_eq!(unknown.formats, ["CDR table"]);

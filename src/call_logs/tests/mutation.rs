@@ -11,6 +11,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::*;
+use crate::tests::repository;
 
 const QUICK_RUNS: u64 = 400;
 /// Samples are cut to this many lines, so that a run takes little time.
@@ -24,7 +25,7 @@ const TOKENS: &str = "\"~,~;~\t~|~\n~\r~\0~ ~   ~:~'~-~.~/~+~é~İ~\u{feff}~0~-1
     Fax~busy~SUBMIT~CALL~start~end~date~time~pages~submitted~ringing~direction~call id";
 
 fn samples() -> Vec<Vec<u8>> {
-    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    let fixtures = repository().join("tests/fixtures");
     let mut paths: Vec<_> =
         fs::read_dir(fixtures.join("records")).unwrap().map(|it| it.unwrap().path()).collect();
     paths.sort();

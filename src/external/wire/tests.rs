@@ -13,6 +13,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Node, Output, Part, Parts,
 };
+use crate::tests::repository;
 use crate::units::Octets;
 
 /// Returns the schema of the types. Every line also has an `id`, which they leave to the process.
@@ -58,8 +59,7 @@ fn type_names(definition: &str) -> BTreeSet<String> {
 fn schema_matches_the_types() {
     let text = format!("{:#}\n", generate_schema());
     if env::var_os("FAXSIM_BLESS").is_some() && text != SCHEMA {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/external/wire/schema.json");
-        return fs::write(path, text).unwrap();
+        return fs::write(repository().join("src/external/wire/schema.json"), text).unwrap();
     }
     assert!(text == SCHEMA, "schema.json is out of date; run this test with FAXSIM_BLESS=1");
 }

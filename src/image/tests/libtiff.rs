@@ -16,16 +16,6 @@ use super::super::tiff::first_strip;
 use super::builder::{SHADED_FORMATS, shaded_noise};
 use super::*;
 
-/// Returns whether `tiffcp` is installed. Panics in CI if it is not.
-fn has_tiffcp() -> bool {
-    let is_installed = Command::new("tiffcp").arg("-h").output().is_ok();
-    if !is_installed {
-        assert!(std::env::var_os("CI").is_none(), "libtiff's tiffcp must be installed in CI");
-        eprintln!("skipped: tiffcp is not installed (Debian's libtiff-tools)");
-    }
-    is_installed
-}
-
 /// Converts `file` with one of libtiff's tools, and returns the result and the tool's warnings.
 fn convert(tool: &str, folder: &Path, file: &[u8], options: &str) -> (Vec<u8>, String) {
     let [from, to] = ["from.tif", "to.tif"].map(|name| folder.join(name));
@@ -43,8 +33,7 @@ fn tiffcp(folder: &Path, file: &[u8], options: &str) -> Vec<u8> {
 }
 
 /// Returns the test images: one with every encodable run length and some longer runs in both
-/// colours, solid images of many widths, random images, and the ITU-T test charts if they are
-/// available.
+/// colours, solid images of many widths, and random images.
 fn all_images() -> Vec<Bitmap> {
     let every_run =
         (0..2_700).map(|run| vec![run % 5, run, 3, 2_700 - run, run % 7]).collect::<Vec<_>>();
@@ -57,23 +46,28 @@ fn all_images() -> Vec<Bitmap> {
             ]
         });
     let mut runner = TestRunner::deterministic();
-    let charts = itu_charts().into_iter().map(|(_, chart)| chart.bitmap().clone());
     let random = (0..40).map(|_| arbitrary_image().new_tree(&mut runner).unwrap().current());
-    [image_from_runs(5_500, &every_run)]
-        .into_iter()
-        .chain(solid)
-        .chain(random)
-        .chain(charts)
-        .collect()
+    [image_from_runs(5_500, &every_run)].into_iter().chain(solid).chain(random).collect()
 }
 
 #[test]
 fn encoder_output_matches_libtiff() {
-    if !has_tiffcp() {
+    assert_encoded_like_libtiff(&all_images());
+}
+
+#[test]
+#[ignore = "needs the ITU-T charts in FAXSIM_CHARTS"]
+fn encoded_charts_match_libtiff() {
+    let Some(loaded_charts) = itu_charts() else { return };
+    assert_encoded_like_libtiff(&loaded_charts.map(|(_, chart)| chart.bitmap().clone()));
+}
+
+fn assert_encoded_like_libtiff(images: &[Bitmap]) {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let folder = TempDir::new().unwrap();
-    for (number, image) in all_images().iter().enumerate() {
+    for (number, image) in images.iter().enumerate() {
         for (options, scheme, lines_per_inch) in [
             ("g3:1d", EncodingScheme::Mh, 196),
             ("g3:2d", EncodingScheme::Mr(2), 98),
@@ -100,7 +94,7 @@ fn encoder_output_matches_libtiff() {
 
 #[test]
 fn reads_files_written_by_libtiff() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let folder = TempDir::new().unwrap();
@@ -122,7 +116,7 @@ fn reads_files_written_by_libtiff() {
 
 #[test]
 fn reads_tiles_and_bigtiff() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let (folder, rng) = (TempDir::new().unwrap(), &mut rng(7));
@@ -144,7 +138,7 @@ fn reads_tiles_and_bigtiff() {
 
 #[test]
 fn greyscale_and_colour_match_libtiff_in_every_layout() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let (folder, rng, height) = (TempDir::new().unwrap(), &mut rng(8), 18);
@@ -192,7 +186,7 @@ fn noted_lines(notes: &[String]) -> Vec<u32> {
 
 #[test]
 fn noise_spoils_only_the_lines_that_depend_on_it_and_is_noted_whenever_libtiff_warns() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let (folder, height, mut warning_count) = (TempDir::new().unwrap(), 40, 0);
@@ -235,7 +229,7 @@ fn noise_spoils_only_the_lines_that_depend_on_it_and_is_noted_whenever_libtiff_w
 
 #[test]
 fn corrupt_deflate_strip_is_never_read_as_intact() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let (folder, rng) = (TempDir::new().unwrap(), &mut rng(9));
@@ -257,7 +251,7 @@ fn corrupt_deflate_strip_is_never_read_as_intact() {
 
 #[test]
 fn suggested_command_converts_other_compressions() {
-    if !has_tiffcp() {
+    if !tools::is_installed("tiffcp") {
         return;
     }
     let folder = TempDir::new().unwrap();

@@ -5,8 +5,6 @@ mod fuzz;
 mod irregular;
 mod libtiff;
 
-use std::path::Path;
-
 use proptest::prelude::*;
 use rand::SeedableRng as _;
 use rand_chacha::ChaCha8Rng;
@@ -18,6 +16,7 @@ use super::scaling::{PixelDensity, fit_to_page};
 use super::*;
 use crate::network::facsimile::Coding;
 use crate::network::page::{Resolution, charts};
+use crate::tests::{repository, tools};
 use builder::{TestPage, build, strokes};
 
 const SCHEMES: [EncodingScheme; 5] = [
@@ -252,19 +251,24 @@ fn sample_pages_are_distinct_and_of_realistic_size() {
 }
 
 /// Loads the ITU-T test charts with their names. The charts are not in the repository:
-/// `FAXSIM_CHARTS` must name a folder with `itu1.pbm` to `itu8.pbm`, or the result is empty.
-fn itu_charts() -> Vec<(&'static str, PageImage)> {
-    let Some(folder) = std::env::var_os("FAXSIM_CHARTS") else { return Vec::new() };
-    let chart = |name| {
-        let octets = std::fs::read(Path::new(&folder).join(format!("{name}.pbm"))).unwrap();
-        (name, read(&octets).unwrap().remove(0))
+/// `FAXSIM_CHARTS` must name a folder with `itu1.pbm` to `itu8.pbm`, or the test is skipped.
+fn itu_charts() -> Option<[(&'static str, PageImage); 8]> {
+    let Some(folder) = std::env::var_os("FAXSIM_CHARTS") else {
+        tools::report_skipped("FAXSIM_CHARTS does not name a folder with the ITU-T charts");
+        return None;
     };
-    charts::NAMES.map(chart).into()
+    let chart = |name| {
+        let path = repository().join(&folder).join(format!("{name}.pbm"));
+        (name, read(&std::fs::read(path).unwrap()).unwrap().remove(0))
+    };
+    Some(charts::NAMES.map(chart))
 }
 
 #[test]
+#[ignore = "needs the ITU-T charts in FAXSIM_CHARTS"]
 fn chart_sizes_match_the_built_in_table() {
-    for (name, fine) in itu_charts() {
+    let Some(loaded_charts) = itu_charts() else { return };
+    for (name, fine) in loaded_charts {
         let mut alternate_rows = Bitmap::new(WIDTH);
         for row in fine.bitmap().rows().step_by(2) {
             alternate_rows.push_row(row);

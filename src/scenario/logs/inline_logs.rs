@@ -64,9 +64,8 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow], calls: &CallsByRow) -> Stri
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
     use crate::scenario::{Arrivals, Overrides, load, parse};
+    use crate::tests::repository;
 
     #[test]
     fn inlined_rows_keep_failed_and_shared_calls() {
@@ -77,7 +76,8 @@ mod tests {
             "fixtures/xferfaxlogs/c-fates-x5.xferfaxlog",
         ] {
             let text = format!("[servers.fax]\n[[traffic]]\nlog = '{log}'");
-            let load = |text: &str| parse("tests/a.toml", text, &Overrides::default());
+            let path = repository().join("tests/a.toml").display().to_string();
+            let load = |text: &str| parse(&path, text, &Overrides::default());
             let original = load(&text).unwrap();
             let reloaded = load(&original.text_with_inline_logs()).unwrap();
             let [original, reloaded] = [original, reloaded].map(|loaded| {
@@ -110,8 +110,8 @@ mod tests {
 
     #[test]
     fn inlined_rows_replay_the_same_faxes_anonymously() {
-        let loaded =
-            load(Path::new("scenarios/replay/hylafax.toml"), &Overrides::default()).unwrap();
+        let path = repository().join("scenarios/replay/hylafax.toml");
+        let loaded = load(&path, &Overrides::default()).unwrap();
         let text = loaded.text_with_inline_logs();
         // Fragments of the log's phone numbers, user names, modem names and file name.
         for secret in ["555", "anna", "bert", "dora", "tty", ".xferfaxlog"] {

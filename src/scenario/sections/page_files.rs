@@ -272,6 +272,7 @@ impl ValueParser for PageFileParser {
 #[cfg(test)]
 mod tests {
     use crate::scenario::{LoadedScenario, Overrides, parse};
+    use crate::tests::repository;
 
     const SCENARIO: &str = "[servers.fax]\n[pages]\nown = { file = 'invoice.tif' } # ours\n[documents.order]\n\
                           pages = [\"own\"]\n[[traffic]]\nat = \"0 s\"\n";
@@ -283,10 +284,11 @@ mod tests {
             set: set.iter().map(|&it| it.to_owned()).collect(),
         };
         let parse_at = |name: &str, text: &str| parse(name, text, &Overrides::default());
+        let beside_invoice = repository().join("scenarios/a.toml").display().to_string();
         // `invoice.tif` exists only in `scenarios/`, so a scenario in `elsewhere/` cannot read it.
         assert!(parse_at("elsewhere/a.toml", SCENARIO).is_err());
         for set in [&[][..], &["own.file=./invoice.tif"]] {
-            let loaded = parse("scenarios/a.toml", SCENARIO, &overrides(set)).unwrap();
+            let loaded = parse(&beside_invoice, SCENARIO, &overrides(set)).unwrap();
             let exporters = [
                 LoadedScenario::to_toml,
                 LoadedScenario::text_with_overrides,
@@ -298,7 +300,7 @@ mod tests {
                 assert!(reloaded.scenario == loaded.scenario, "{exported}");
             }
         }
-        let loaded = parse_at("scenarios/a.toml", SCENARIO).unwrap();
+        let loaded = parse_at(&beside_invoice, SCENARIO).unwrap();
         assert!(
             loaded.explain().contains("file = \"invoice.tif\""),
             "explain shows the original path"

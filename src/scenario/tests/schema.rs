@@ -9,6 +9,7 @@ use serde_json::Value as Json;
 
 use super::{FULL_SCENARIO, parse_text};
 use crate::scenario::schema;
+use crate::tests::repository;
 
 /// A minimal JSON Schema validator. Returns the first violation of `schema` in `value`, if any.
 /// `path` locates `value` in the messages. Panics on an unsupported keyword.
@@ -124,8 +125,9 @@ fn find_violation_in_toml(schema: &Json, text: &str) -> Option<String> {
 fn schema_accepts_every_scenario_in_the_repository() {
     let schema = schema();
     assert_eq!(find_violation_in_toml(&schema, FULL_SCENARIO), None);
-    let folders = ["scenarios", "tests/scenarios", "tests/fixtures"].map(Path::new);
-    let paths: Vec<_> = folders.into_iter().flat_map(scenario_files).collect();
+    let folders = ["scenarios", "tests/scenarios", "tests/fixtures"];
+    let paths: Vec<_> =
+        folders.iter().flat_map(|name| scenario_files(&repository().join(name))).collect();
     assert!(paths.len() > 100, "{paths:?}");
     for path in paths {
         let text = fs::read_to_string(&path).expect("the file is readable");

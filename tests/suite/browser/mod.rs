@@ -20,19 +20,13 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::support::{programs, repository};
+use crate::support::{programs, repository, tools};
 
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
 /// Returns the command name of an installed Chromium, or `None` if the test should be skipped.
 fn find_browser() -> Option<&'static str> {
-    let found =
-        BROWSERS.into_iter().find(|name| Command::new(name).arg("--version").output().is_ok());
-    if found.is_none() {
-        assert!(std::env::var_os("CI").is_none(), "Chromium must be installed under CI");
-        eprintln!("skipped: no Chromium is here (Debian's chromium)");
-    }
-    found
+    tools::find_installed(&BROWSERS)
 }
 
 /// Viewport widths in pixels. Each is emulated by an iframe, because a Chromium window is at least

@@ -9,7 +9,7 @@ use std::process::Command;
 use faxsim::record::revision::REVISION;
 use tempfile::TempDir;
 
-use crate::support::{programs, repository};
+use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
 const RELEASES: [&str; 5] = ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6"];
@@ -387,7 +387,7 @@ fn protocol_written_for_980094f6_can_be_run_and_checked() {
 
 #[test]
 fn python_node_of_980094f6_matches_its_golden_record_and_counterexample() {
-    if !programs::is_installed("python3") {
+    if !tools::is_installed("python3") {
         return;
     }
     let files = ReleaseFiles::new("980094f6");

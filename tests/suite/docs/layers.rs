@@ -286,7 +286,7 @@ fn every_module_is_assigned_to_a_layer() {
     let listed: BTreeSet<_> = LAYERS.iter().map(|(module, _)| (*module).to_owned()).collect();
     let unlisted: Vec<_> = modules
         .difference(&listed)
-        .filter(|module| *module != "lib" && *module != "compat")
+        .filter(|module| !["lib", "compat", "tests"].contains(&module.as_str()))
         .collect();
     assert!(unlisted.is_empty(), "{unlisted:?}: add these modules to LAYERS");
     let stale: Vec<_> = listed.difference(&modules).collect();

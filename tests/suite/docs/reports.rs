@@ -14,9 +14,8 @@ fn faxsim() -> Command {
     Command::from_std(programs::faxsim())
 }
 
-/// Generates a report with `command`, which must exit with `exit_code`, and checks the report in a
-/// browser. With `FAXSIM_BLESS=1`, also copies it to the folder `committed`. Returns the folder of
-/// the generated report.
+/// Generates a report with `command`, which must exit with `exit_code`, checks it in a browser, and
+/// compares it with the folder `committed`. Returns the folder of the generated report.
 #[track_caller]
 fn generate_and_publish(command: &[&str], exit_code: i32, committed: &str) -> TempDir {
     let folder = TempDir::new().expect("a temporary folder can be created");

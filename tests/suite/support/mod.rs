@@ -4,6 +4,7 @@ pub(super) mod doc_figures;
 pub(super) mod programs;
 pub(super) mod showcase;
 pub(super) mod tiff;
+pub(super) mod tools;
 
 use std::path::Path;
 

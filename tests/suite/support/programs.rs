@@ -28,13 +28,6 @@ pub(crate) fn example(name: &str) -> PathBuf {
     FOLDER.join(name)
 }
 
-/// Returns whether `program` can be run. Tests that need a missing one are skipped, except under CI.
-pub(crate) fn is_installed(program: &str) -> bool {
-    let is_installed = Command::new(program).arg("--version").output().is_ok();
-    assert!(is_installed || env::var_os("CI").is_none(), "{program} must be installed under CI");
-    is_installed
-}
-
 /// Builds the targets that an option of Cargo selects, and returns the profile's folder.
 fn build(targets: &str) -> PathBuf {
     let test_binary = env::current_exe().unwrap();

@@ -1,34 +1,68 @@
-//! Publishes the sample reports that are committed under `reports/`. A freshly generated report is
-//! checked in a browser, but is not compared with the committed one. Running `reports/regenerate`
-//! replaces the committed reports.
+//! Keeps the sample reports under `reports/` up to date. A freshly generated report is checked in a
+//! browser, and compared with the committed one byte for byte. `reports/regenerate` replaces the
+//! committed reports instead.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
+
+use tempfile::TempDir;
 
 use super::doc_figures;
 use super::repository;
 use crate::browser;
 
-/// Checks the report in the folder `generated`, and that the folder `committed` holds a report.
-/// With `FAXSIM_BLESS=1`, first replaces `committed` with a copy of `generated`. The copy omits the
-/// journals, in which a study records the raw results of each run.
+/// The contents of a folder's files, by name.
+type Files = BTreeMap<String, Vec<u8>>;
+
+/// Checks the report in the folder `generated`, and that the folder `committed` holds the same
+/// files. With `FAXSIM_BLESS=1`, first replaces `committed` with a copy of `generated`.
 pub(crate) fn publish(generated: &Path, committed: &str) {
     browser::assert_readable(generated);
-    let committed = &repository().join(committed);
+    let folder = repository().join(committed);
     if doc_figures::is_blessing() {
-        let _ = fs::remove_dir_all(committed);
-        fs::create_dir_all(committed).expect("the folder can be created");
-        for entry in fs::read_dir(generated).expect("the report folder is readable") {
-            let name = entry.expect("the directory entry is readable").file_name();
-            if !name.to_string_lossy().starts_with("journal-") && name != "design-runs.jsonl" {
-                fs::copy(generated.join(&name), committed.join(&name))
-                    .expect("the file can be copied");
-            }
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder).expect("the folder can be created");
+        for (name, contents) in published_files(generated) {
+            fs::write(folder.join(name), contents).expect("the file can be written");
         }
     }
-    assert!(
-        committed.join("index.html").is_file(),
-        "{}: run reports/regenerate",
-        committed.display()
-    );
+    let stale = differing_files(generated, &folder);
+    assert!(stale.is_empty(), "{committed} is stale in {stale:?}; run reports/regenerate");
+}
+
+/// Reads a report without its journals, in which a study records the raw results of each run.
+fn published_files(folder: &Path) -> Files {
+    let mut files = Files::new();
+    for entry in
+        fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
+    {
+        let entry = entry.expect("the directory entry is readable");
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if !name.starts_with("journal-") && name != "design-runs.jsonl" {
+            files.insert(name, fs::read(entry.path()).expect("the file is readable"));
+        }
+    }
+    files
+}
+
+/// Returns the names of the files that differ between two reports, or that only one of them has.
+fn differing_files(first: &Path, second: &Path) -> Vec<String> {
+    let [first, second] = [first, second].map(published_files);
+    let names: BTreeSet<_> = first.keys().chain(second.keys()).collect();
+    names.into_iter().filter(|&name| first.get(name) != second.get(name)).cloned().collect()
+}
+
+#[test]
+fn changed_missing_and_extra_files_make_a_report_stale() {
+    let folder_with = |files: [(&str, &str); 4]| {
+        let folder = TempDir::new().unwrap();
+        for (name, text) in files {
+            fs::write(folder.path().join(name), text).unwrap();
+        }
+        folder
+    };
+    let generated = folder_with([("same", "1"), ("changed", "1"), ("new", ""), ("journal-0", "1")]);
+    let committed = folder_with([("same", "1"), ("changed", "2"), ("old", ""), ("journal-0", "2")]);
+    assert_eq!(differing_files(generated.path(), committed.path()), ["changed", "new", "old"]);
 }

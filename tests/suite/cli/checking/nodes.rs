@@ -12,7 +12,7 @@ use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};
-use crate::support::{programs, repository};
+use crate::support::{repository, tools};
 
 const RING: &str = include_str!("../../../../examples/node.py");
 const PYTHON_NODE: &str = "ring=python3 node.py";
@@ -21,7 +21,7 @@ const PYTHON_NODE: &str = "ring=python3 node.py";
 fn with_node(source: &str) -> Option<TestDir> {
     let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}"));
     fs::write(dir.path("node.py"), source).unwrap();
-    programs::is_installed("python3").then_some(dir)
+    tools::is_installed("python3").then_some(dir)
 }
 
 fn fixed_ring() -> String {
@@ -111,7 +111,7 @@ fn python_and_rust_agree_on_many_scenarios() {
 
 #[test]
 fn javascript_behaves_like_python() {
-    let Some(dir) = with_node(&fixed_ring()).filter(|_| programs::is_installed("node")) else {
+    let Some(dir) = with_node(&fixed_ring()).filter(|_| tools::is_installed("node")) else {
         return;
     };
     let javascript = format!("ring=node {}", fixture("ring.mjs"));

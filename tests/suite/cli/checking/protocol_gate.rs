@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir};
-use crate::support::programs;
+use crate::support::{programs, tools};
 
 const STEAL: &str = include_str!("../../../fixtures/nodes/steal.py");
 const GATE: &str =
@@ -19,7 +19,7 @@ fn expecting(keys: &str) -> String {
 fn with_steal(scenario: &str) -> Option<TestDir> {
     let dir = TestDir::new(scenario);
     fs::write(dir.path("steal.py"), STEAL).unwrap();
-    programs::is_installed("python3").then_some(dir)
+    tools::is_installed("python3").then_some(dir)
 }
 
 impl TestDir {

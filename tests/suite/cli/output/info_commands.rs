@@ -7,7 +7,7 @@ use std::process::Command;
 use faxsim::record::revision::REVISION;
 
 use crate::cli::{OFFICE, TestDir};
-use crate::support::repository;
+use crate::support::{repository, tools};
 
 const COMMANDS: [&str; 18] = [
     "run",
@@ -65,7 +65,7 @@ fn version_shows_package_version_and_model_revision() {
 fn the_version_names_the_commit_in_a_clone() {
     let git = Command::new("git").args(["rev-parse", "HEAD"]).current_dir(repository()).output();
     if !repository().join(".git").exists() || !git.is_ok_and(|it| it.status.success()) {
-        return;
+        return tools::report_skipped("this is not a Git clone");
     }
     let version = TestDir::new(OFFICE).faxsim("--version").expect_success();
     let commit = version.split("(commit ").nth(1).and_then(|it| it.get(..10));

@@ -3,10 +3,10 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::process::Command;
 
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::tiff::tiff;
+use crate::support::tools;
 
 const OFFICE: &str = r#"
 length = "1 h"
@@ -198,16 +198,6 @@ fn number_of_pages_is_limited() {
     );
 }
 
-/// Returns whether Ghostscript is installed. Panics in CI if it is not.
-fn has_ghostscript() -> bool {
-    let is_installed = Command::new("gs").arg("--version").output().is_ok();
-    if !is_installed {
-        assert!(std::env::var_os("CI").is_none(), "Ghostscript must be installed in CI");
-        eprintln!("skipped: gs is not installed (Debian's ghostscript)");
-    }
-    is_installed
-}
-
 /// Returns a PDF whose two pages are as wide as a fax and an inch high, and are drawn by `content`.
 fn pdf(content: &str) -> String {
     let page = "<< /Type /Page /Parent 2 0 R /MediaBox [0 0 609.88 72] /Resources << >> \
@@ -243,7 +233,7 @@ fn explain_tidily(dir: &TestDir, name: &str) -> CommandOutput {
 
 #[test]
 fn pdf_has_the_sizes_of_the_same_pages_as_bitmaps_whatever_its_name() {
-    if !has_ghostscript() {
+    if !tools::is_installed("gs") {
         return;
     }
     let dir = dir_with_bill(OFFICE);
@@ -267,7 +257,7 @@ fn pdf_has_the_sizes_of_the_same_pages_as_bitmaps_whatever_its_name() {
 
 #[test]
 fn faulty_pdf_is_refused_or_noted() {
-    if !has_ghostscript() {
+    if !tools::is_installed("gs") {
         return;
     }
     let dir = dir_with_bill(OFFICE);
@@ -290,7 +280,7 @@ fn without_ghostscript_the_error_gives_a_command_that_yields_the_same_sizes() {
         let stderr = CommandOutput::from(output).expect_error(2);
         assert!(stderr.contains("is not on the PATH") && stderr.contains(command), "{stderr}");
     }
-    if has_ghostscript() {
+    if tools::is_installed("gs") {
         let command = command.replace("FILE", "bill.pdf");
         let output = dir.command_for("gs", command.split(' ').skip(1)).output().unwrap();
         assert!(output.status.success(), "{output:?}");

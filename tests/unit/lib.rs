@@ -1,0 +1,1 @@
+//! Empty: `cargo package` packages every default member, and each needs a target in its own folder.
