@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 5] = ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6"];
+const RELEASES: [&str; 6] = ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -192,9 +192,14 @@ fn studies_are_extended_unless_their_revision_differs() {
 
 #[test]
 fn failover_folder_is_merged_to_the_same_results() {
-    for (release, folder) in
-        [("69334d15", "failover"), ("980094f6", "failover"), ("980094f6", "decision")]
-    {
+    for (release, folder) in [
+        ("69334d15", "failover"),
+        ("980094f6", "failover"),
+        ("980094f6", "decision"),
+        ("852759ee", "failover"),
+        ("852759ee", "decision"),
+        ("852759ee", "two-designs"),
+    ] {
         let files = ReleaseFiles::new(release);
         let tables = ["failures.csv", "backlog.csv"].map(|table| format!("{folder}/{table}"));
         let read_tables = || tables.each_ref().map(|table| files.read(table));
@@ -229,6 +234,79 @@ fn saved_searches_of_every_kind_are_resumed_without_further_runs() {
         let printed = files.faxsim(&format!("{command} {options}"), exit_code);
         assert!(printed.contains("do not test the default target"), "{printed}");
         assert!(files.read(runs) == original, "{runs} has changed");
+    }
+}
+
+#[test]
+fn searches_of_852759ee_keep_their_runs_and_their_proposal() {
+    let files = ReleaseFiles::new("852759ee");
+    let plan = "plan --replications 10 --target outgoing.delivery_time.mean<=2min";
+    let growth = "--also 20\u{a0}%\u{a0}more";
+    let designs = "--choose fax.lines=1..3 --choose sip.channels=1..4";
+    let failover = "failover busy.toml --for 1\u{a0}h --replications 2 --report decision";
+    let searches: [(String, &[&str], i32); 5] = [
+        (
+            format!("{plan} busy.toml --choose fax.lines=1..3 --out plan"),
+            &["plan/journal-0-of-1.csv"],
+            0,
+        ),
+        (format!("{plan} busy.toml {growth} --out capacity"), &["capacity/plan-runs.jsonl"], 0),
+        (
+            format!("{plan} no-policy.toml {growth} --out no-policy"),
+            &["no-policy/plan-runs.jsonl"],
+            0,
+        ),
+        (format!("{plan} busy.toml {designs} --out designs"), &["designs/plan-runs.jsonl"], 0),
+        (
+            failover.to_owned(),
+            &[
+                "decision/journal-0-of-1.csv",
+                "decision/design-runs.jsonl",
+                "decision/proposed.toml",
+            ],
+            1,
+        ),
+    ];
+    for (command_line, names, exit_code) in searches {
+        let originals: Vec<_> = names.iter().map(|name| files.read(name)).collect();
+        files.faxsim(&command_line, exit_code);
+        for (name, original) in names.iter().zip(originals) {
+            assert!(files.read(name) == original, "{name} has changed");
+        }
+    }
+    files.faxsim("run decision/proposed.toml", 0);
+}
+
+#[test]
+fn comparison_of_two_files_is_merged_to_the_same_results() {
+    let files = ReleaseFiles::new("852759ee");
+    let tables =
+        ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
+    let read_tables = || tables.each_ref().map(|table| files.read(table));
+    let originals = read_tables();
+    // The folder has its own copies of both scenarios.
+    for name in tables.iter().map(String::as_str).chain(["busy.toml", "larger.toml"]) {
+        fs::remove_file(files.path(name)).expect("the file exists");
+    }
+    let printed = files.faxsim("merge two-files", 0);
+    assert!(printed.contains("servers.fax.lines: 2 → 3"), "{printed}");
+    assert_eq!(read_tables(), originals);
+}
+
+/// The log has 60 outgoing faxes, 60 incoming ones and 60 voice calls. Only the mapping says which
+/// extension is the fax.
+#[test]
+fn saved_mapping_keeps_its_meaning() {
+    let files = ReleaseFiles::new("852759ee");
+    files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
+    for name in ["fitted.toml", "again.toml"] {
+        let model = files.read(name);
+        for expected in
+            ["{ fax-sent = 60 }", "{ fax-received = 60 }", "other-call-time = \"300 s\""]
+        {
+            assert!(model.contains(expected), "{name} lacks {expected}:\n{model}");
+        }
+        files.faxsim(&format!("run {name}"), 0);
     }
 }
 
@@ -273,10 +351,11 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 4] = [
+    let commits: [(_, &[&str]); 5] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
         ("980094f6", &["front", "back"]),
+        ("852759ee", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -291,10 +370,11 @@ fn live_journals_are_replayed() {
 /// These journals name the type of the replicated records by the Rust path that it had then.
 #[test]
 fn journals_with_two_copies_match_the_simulation() {
-    let files = ReleaseFiles::new("980094f6");
-    assert!(files.read("live-two-copies/servers/front/journal").contains("::RecordMessage"));
-    let replayed = files.faxsim("replay live-two-copies", 0);
-    assert!(replayed.contains("match the simulation"), "{replayed}");
+    for files in ["980094f6", "852759ee"].map(ReleaseFiles::new) {
+        assert!(files.read("live-two-copies/servers/front/journal").contains("::RecordMessage"));
+        let replayed = files.faxsim("replay live-two-copies", 0);
+        assert!(replayed.contains("match the simulation"), "{replayed}");
+    }
 }
 
 /// The servers of this run keep two copies by a protocol that has since been replaced.
@@ -379,7 +459,17 @@ fn protocol_written_for_69334d15_can_be_run_and_checked() {
 
 #[test]
 fn protocol_written_for_980094f6_can_be_run_and_checked() {
-    let (files, program) = (ReleaseFiles::new("980094f6"), programs::example("compat-980094f6"));
+    assert_ring_can_be_run_and_checked("980094f6");
+}
+
+#[test]
+fn protocol_written_for_852759ee_can_be_run_and_checked() {
+    assert_ring_can_be_run_and_checked("852759ee");
+}
+
+fn assert_ring_can_be_run_and_checked(release: &'static str) {
+    let files = ReleaseFiles::new(release);
+    let program = programs::example(&format!("compat-{release}"));
     files.run(&program, "run ring.toml --out ring", 0);
     assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
     files.run(&program, "check --rules ring", 1);
@@ -387,13 +477,25 @@ fn protocol_written_for_980094f6_can_be_run_and_checked() {
 
 #[test]
 fn python_node_of_980094f6_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("980094f6", 2);
+}
+
+#[test]
+fn python_node_of_852759ee_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("852759ee", 3);
+}
+
+fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
     if !tools::is_installed("python3") {
         return;
     }
-    let files = ReleaseFiles::new("980094f6");
+    let files = ReleaseFiles::new(release);
     let node = "--node ring=python3\u{a0}node.py";
     let passed = files.faxsim(&format!("test ring.toml {node}"), 0);
-    assert!(passed.contains("ok    ring.toml: golden") && passed.contains("2 passed"), "{passed}");
+    assert!(
+        passed.contains("ok    ring.toml: golden") && passed.contains(&format!("{checks} passed")),
+        "{passed}"
+    );
     let replayed = files.faxsim(&format!("replay ring.log {node}"), 1);
     assert!(replayed.contains("none skipped"), "{replayed}");
 }
