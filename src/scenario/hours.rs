@@ -10,6 +10,7 @@ use super::syntax::error::ScenarioError;
 use super::syntax::parsers::ValueParser;
 use super::syntax::reader::ScenarioReader;
 use super::syntax::tree::{Node, Value};
+use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
@@ -136,7 +137,7 @@ impl FromStr for WeeklyHours {
         }
         windows.extend(pending_days.into_iter().map(|day| (DAY * day, DAY * (day + 1))));
         windows.retain(|&(from, to)| from < to);
-        windows.sort_unstable();
+        windows.stable_sort();
         let mut merged: Vec<(Span, Span)> = Vec::new();
         for (from, to) in windows {
             match merged.last_mut() {
@@ -252,6 +253,7 @@ mod tests {
 
     use super::*;
     use crate::engine::{RandomStream, RandomStreams};
+    use crate::tests::size::quick_or_full;
 
     fn minutes(minutes: u64) -> Span {
         Span::from_secs(minutes * 60)
@@ -377,6 +379,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(quick_or_full(4, 256)))]
+
         #[test]
         fn queries_match_a_minute_by_minute_scan(
             // All in minutes: `start` since Monday 00:00, and `now` since the start of the run.

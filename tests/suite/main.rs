@@ -2,7 +2,7 @@
 //! Only the files in `standalone` are binaries of their own.
 //!
 //! Tests that are slow, or that check numbers and images in the docs, are ignored by default; the
-//! script `.ci/full` runs them.
+//! script `.ci/full` runs them, and the others at their full size (see `support/size.rs`).
 
 mod browser;
 mod cli;

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::rules::{outgoing_count, table};
 use super::*;
+use crate::tests::size::quick_or_full;
 
 fn refusal(text: &str) -> String {
     read_with(&[text.as_bytes()], &ReadOptions::default()).unwrap_err()
@@ -28,8 +29,8 @@ fn dates_in_any_style_are_read_as_written_or_refused() {
         "%A, %B %-d %H:%M:%S",
     ];
     let mut random = ChaCha8Rng::seed_from_u64(1);
-    let mut refused = 0;
-    for style in STYLES.iter().cycle().take(600) {
+    let (logs, mut refused) = (quick_or_full(60, 600), 0);
+    for style in STYLES.iter().cycle().take(logs) {
         // A weekday identifies one of the last five years.
         let first = Date::from_ymd(2025, 1, 1).unwrap() + DAY * random.random_range(0..600_u64);
         let days = [1, 3, 20, 90][random.random_range(0..4_usize)];
@@ -54,7 +55,7 @@ fn dates_in_any_style_are_read_as_written_or_refused() {
             }
         }
     }
-    assert!(refused < 100, "{refused}");
+    assert!(refused < logs / 6, "{refused}");
 }
 
 #[test]

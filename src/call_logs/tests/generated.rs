@@ -6,6 +6,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::super::reading::{EXTRA_LEGS, INTERNAL_CALLS, INVALID_ROWS, STRAY_DATES, STUCK_CALLS};
 use super::*;
+use crate::tests::size::quick_or_full;
 
 /// A call as it took place. Times are in seconds.
 #[derive(Clone, Copy)]
@@ -432,7 +433,7 @@ fn read_calls(log: &CallLog) -> Vec<ReadCall> {
 
 #[test]
 fn calls_are_read_back_from_every_layout_despite_extra_legs_and_stray_rows() {
-    for seed in 0..8 {
+    for seed in 0..quick_or_full(1, 8) {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let calls = random_calls(&mut random, 70);
         let plain = |id| TrueCall {

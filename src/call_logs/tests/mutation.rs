@@ -12,8 +12,8 @@ use rand_chacha::ChaCha8Rng;
 
 use super::*;
 use crate::tests::repository;
+use crate::tests::size::quick_or_full;
 
-const QUICK_RUNS: u64 = 400;
 /// Samples are cut to this many lines, so that a run takes little time.
 const SAMPLE_LINES: usize = 14;
 
@@ -124,7 +124,7 @@ fn damaged_logs_never_cause_a_panic() {
     let seconds = std::env::var("FAXSIM_RECORD_FUZZ_SECONDS").map_or(0, |it| it.parse().unwrap());
     let (samples, deadline) = (samples(), Instant::now() + Duration::from_secs(seconds));
     let (mut seed, mut accepted) = (0, 0);
-    while seed < QUICK_RUNS || Instant::now() < deadline {
+    while seed < quick_or_full(80, 400) || Instant::now() < deadline {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let mut content = samples.choose(&mut random).unwrap().clone();
         for _ in 0..*[1, 1, 1, 2, 3, 10].choose(&mut random).unwrap() {

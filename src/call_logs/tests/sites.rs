@@ -9,6 +9,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::systems::{Facts, System};
 use super::*;
+use crate::tests::size::quick_or_full;
 
 const RINGING: u64 = 5;
 
@@ -264,7 +265,7 @@ fn check_sites(seeds: Range<u64>, max_calls: u64) -> u64 {
 fn logs_of_every_system_are_right_or_have_a_warning() {
     let written: BTreeSet<_> = systems::all().iter().flat_map(|system| system.names).collect();
     assert!(mapping::systems::FORMATS.iter().all(|format| written.contains(&format.name)));
-    check_sites(0..48, 240);
+    check_sites(0..quick_or_full(systems::all().len() as u64, 48), 240);
 }
 
 #[test]

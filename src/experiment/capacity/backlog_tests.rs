@@ -4,6 +4,7 @@
 use super::CapacityRequest;
 use super::tests::{build_request, solve};
 use crate::experiment::evaluation::{Extent, RunLimit};
+use crate::tests::size::{first_if_quick, quick_or_full};
 
 const INBOUND_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
 
@@ -17,14 +18,14 @@ fn site(tables: &str) -> String {
     )
 }
 
-/// Returns the fraction of calls that fail the first target at `capacity`, over 400 full runs.
+/// Returns the fraction of calls that fail the first target at `capacity`, over many full runs.
 fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
     let situation = &request.situations[0];
     let mut scenario = situation.scenario().clone();
     request.resource.set_capacity(&mut scenario, capacity);
     let simulate =
         |seed| situation.run(0, &scenario, Extent::Full, seed).simulate(&mut || true).unwrap();
-    let runs: Vec<_> = (1_001..=1_400).map(simulate).collect();
+    let runs: Vec<_> = (1_001..=quick_or_full(1_020, 1_400)).map(simulate).collect();
     let sample = situation.criteria.estimate(&situation.criteria.checks[0], &runs).moments;
     let value = sample.mean().unwrap();
     if situation.criteria.claims[0].is_upper_bound() { value } else { 1.0 - value }
@@ -34,8 +35,10 @@ fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
 /// reference's own error. `target` allows 1 % of calls to fail.
 #[track_caller]
 fn assert_agrees_with_full_runs(text: &str, target: &str) {
-    let request =
-        CapacityRequest { limit: RunLimit::fixed(200), ..build_request(text, &[target], &[]) };
+    let request = CapacityRequest {
+        limit: RunLimit::fixed(quick_or_full(8, 200)),
+        ..build_request(text, &[target], &[])
+    };
     let needed = solve(&request).situations.remove(0).needed;
     let [enough, too_few] = [needed.min_sufficient, needed.max_insufficient]
         .map(|capacity| failing_fraction(&request, capacity.unwrap()));
@@ -48,7 +51,7 @@ fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
     let random_batch = "at = '08:30'\nbatch = { geometric = 140 }";
     let early_rush =
         "stages = [{ at = '07:00', rate = '400 /h' }, { at = '08:00', rate = '0 /h' }]";
-    for arrivals in [random_batch, early_rush] {
+    for arrivals in first_if_quick(1, [early_rush, random_batch]) {
         let text = site(&format!("[[traffic]]\n{arrivals}\n{server}"));
         assert_agrees_with_full_runs(&text, INBOUND_TARGET);
     }
@@ -67,8 +70,11 @@ fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
 fn headroom_is_found_where_days_differ() {
     let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[terminals.office]");
     let request = build_request(&text, &[INBOUND_TARGET], &[]);
-    let plan =
-        solve(&CapacityRequest { limit: RunLimit::fixed(200), wants_headroom: true, ..request });
+    let plan = solve(&CapacityRequest {
+        limit: RunLimit::fixed(quick_or_full(40, 200)),
+        wants_headroom: true,
+        ..request
+    });
     // With twice the mean volume, Erlang B blocks 0.006 % of the calls on an average day.
     assert!(plan.situations[0].headroom[0].met_at >= 2.0, "{plan:#?}");
 }

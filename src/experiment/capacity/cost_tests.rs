@@ -29,6 +29,7 @@ fn plan_with_cost(text: &str, targets: &[&str]) -> (CapacityPlan, [f64; 2]) {
 }
 
 #[test]
+#[ignore = "simulates half a million faxes"]
 fn three_server_site_is_planned_in_few_runs() {
     let (plan, [verdict, total]) = plan_with_cost(include_str!("../../../benches/site.toml"), &[]);
     assert!(verdict <= 25.0 && total <= 150.0, "{verdict}, {total}");

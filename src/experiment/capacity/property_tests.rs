@@ -13,6 +13,7 @@ use super::tests::{build_request, solve};
 use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::SituationResult;
 use crate::record::sizing::TargetVerdict;
+use crate::tests::size::quick_or_full;
 
 /// Maximum runs for each capacity, as in `faxsim plan`.
 const MAX_RUNS: u32 = 200;
@@ -256,7 +257,7 @@ fn assert_agrees_with_erlang(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn verdicts_and_capacities_agree_with_erlang() {
-    assert_agrees_with_erlang(0..24);
+    assert_agrees_with_erlang(0..quick_or_full(1, 24));
 }
 
 #[test]
@@ -310,7 +311,7 @@ fn assert_total_outage_misses_targets(seed: u64) {
 
 #[test]
 fn total_outage_never_meets_targets() {
-    for_seeds(0..30, assert_total_outage_misses_targets);
+    for_seeds(0..quick_or_full(2, 30), assert_total_outage_misses_targets);
 }
 
 #[test]

@@ -114,12 +114,13 @@ mod tests {
     use super::*;
     use crate::experiment::design::run_scenario;
     use crate::scenario::{Overrides, parse};
+    use crate::tests::size::quick_or_full;
 
     #[test]
     fn all_forms_of_an_outage_give_the_same_run() {
         const PARTS: [&str; 7] = ["fax1", "fax2.unit", "fax1.storage", "sip", "lan", "fax", "rack"];
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        for _ in 0..40 {
+        for _ in 0..quick_or_full(5, 40) {
             let policy = ["conventional", "hardened", "shared-queue"].choose(&mut random).unwrap();
             let text = format!(
                 "rules = '{policy}'\nstart = 'Tue 23:00'\nlength = '3 h'\nlans.lan = {{}}\n\

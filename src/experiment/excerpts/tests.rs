@@ -7,6 +7,7 @@ use crate::experiment::criteria::{Period, Targets};
 use crate::scenario::{Overrides, parse};
 use crate::simulation::measure_probes;
 use crate::statistics::interval::mean_from_moments;
+use crate::tests::size::quick_or_full;
 
 const BUSY_HOUR_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
 
@@ -41,7 +42,8 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
 #[test]
 fn excerpt_has_the_calls_of_the_full_run_in_its_windows() {
     let (mut runs_with_blocking, mut equal_runs) = (0, 0);
-    for seed in 0..20 {
+    let sites = quick_or_full(4, 20);
+    for seed in 0..sites {
         let (scenario, criteria) = site(4, 3 + seed, "");
         let plan = ExcerptPlan::new(&scenario, &criteria).unwrap();
         // The busy hour of the calls on each day, and at most one hour with the most faxes.
@@ -61,7 +63,8 @@ fn excerpt_has_the_calls_of_the_full_run_in_its_windows() {
         equal_runs += u32::from(full == excerpt);
     }
     // The runs differ only if the lead-in has not absorbed the idle start.
-    assert!(runs_with_blocking >= 15 && equal_runs >= 15, "{runs_with_blocking}, {equal_runs}");
+    let most = sites * 3 / 4;
+    assert!(runs_with_blocking >= most && equal_runs >= most, "{runs_with_blocking}, {equal_runs}");
 }
 
 #[test]

@@ -242,6 +242,7 @@ mod tests {
     use crate::experiment::cases::{Outage, Requirements};
     use crate::record::metrics::{self, MetricSpec};
     use crate::scenario::{Overrides, parse};
+    use crate::tests::size::quick_or_full;
 
     const POLICIES: [&str; 7] = [
         "conventional",
@@ -339,8 +340,12 @@ mod tests {
 
     #[test]
     fn spliced_runs_have_the_values_of_full_runs() {
-        let savings = compare_with_full_runs(0..80);
-        assert!(savings.iter().all(|count| (4..80).contains(count)), "{savings:?}");
+        let sites = quick_or_full(6_usize, 80);
+        let savings = compare_with_full_runs(0..sites as u32);
+        assert!(
+            savings.iter().all(|count| (sites.div_ceil(20)..sites).contains(count)),
+            "{savings:?}"
+        );
     }
 
     #[test]

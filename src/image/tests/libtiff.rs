@@ -15,6 +15,7 @@ use super::super::codec::encode_lines;
 use super::super::tiff::first_strip;
 use super::builder::{SHADED_FORMATS, shaded_noise};
 use super::*;
+use crate::tests::size::first_if_quick;
 
 /// Converts `file` with one of libtiff's tools, and returns the result and the tool's warnings.
 fn convert(tool: &str, folder: &Path, file: &[u8], options: &str) -> (Vec<u8>, String) {
@@ -104,7 +105,9 @@ fn reads_files_written_by_libtiff() {
         ["none", "packbits", "lzw", "zip", "g3:1d", "g3:2d", "g3:1d:fill", "g3:2d:fill", "g4"]
     {
         // `-L` and `-B` select the byte order, `-f` the bit order, and `-r` the rows per strip.
-        for layout_options in ["-L", "-B", "-B -f lsb2msb", "-L -f lsb2msb -r 100", "-r 1"] {
+        for layout_options in
+            first_if_quick(2, ["-B -f lsb2msb", "-r 1", "-L", "-B", "-L -f lsb2msb -r 100"])
+        {
             let options = format!("{layout_options} -c {compression}");
             assert!(
                 read(&tiffcp(folder.path(), &file, &options)).as_ref() == Ok(&pages),

@@ -11,6 +11,7 @@ use super::layout::{Dimensions, Layout};
 use super::wiring::Relation;
 use super::{Diagram, Kind, Mark, Wiring, cards};
 use crate::scenario::{Overrides, Scenario, parse};
+use crate::tests::size::quick_or_full;
 
 const EXAMPLE: &str = include_str!("../../../scenarios/two-data-centres.toml");
 
@@ -97,7 +98,7 @@ fn linked_to<'w>(
 
 #[test]
 fn boxes_are_wired_as_the_scenario_says() {
-    for seed in 0..200 {
+    for seed in 0..quick_or_full(50, 200) {
         let scenario = generate_site(seed);
         let wiring = Wiring::of_scenario(&scenario);
         let groups = Groups::new(&wiring);
@@ -149,8 +150,9 @@ fn boxes_are_wired_as_the_scenario_says() {
 fn boxes_are_apart_and_frames_hold_exactly_their_parts() {
     let (mut frames, marks_of) =
         (0, |_: Kind, _: &[&str]| vec![Mark { figure: "12 / 345".to_owned(), ..Mark::default() }]);
+    let sites = quick_or_full(120, 400);
     for (seed, dimensions) in
-        (0..400).zip([Dimensions::WIDE, Dimensions::NARROW].into_iter().cycle())
+        (0..sites).zip([Dimensions::WIDE, Dimensions::NARROW].into_iter().cycle())
     {
         let scenario = generate_site(seed);
         let wiring = Wiring::of_scenario(&scenario);
@@ -174,7 +176,7 @@ fn boxes_are_apart_and_frames_hold_exactly_their_parts() {
         }
         frames += framed.len();
     }
-    assert!(frames > 20, "too few frames are tested: {frames}");
+    assert!(frames as u64 > sites / 20, "too few frames are tested: {frames}");
 }
 
 #[test]

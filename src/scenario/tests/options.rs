@@ -10,6 +10,7 @@ use crate::protocol::Mutant;
 use crate::scenario::{
     Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError, parse, template,
 };
+use crate::tests::size::quick_or_full;
 use crate::units::{Octets, Span};
 
 /// Loads the full scenario with each of `options` as a `--set` option.
@@ -230,6 +231,8 @@ fn explain_output_round_trips() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(quick_or_full(48, 256)))]
+
     #[test]
     fn arbitrary_option_is_applied_or_gives_located_error(path in "[a-z0-9.=-]{0,20}", value in ".{0,10}") {
         if let Err(error) = load_with(&[&format!("{path}={value}")]) {

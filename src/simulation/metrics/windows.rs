@@ -403,6 +403,7 @@ mod tests {
 
     use super::*;
     use crate::scenario::{self, Overrides};
+    use crate::tests::size::quick_or_full;
 
     const BUSY_TRUNK: &str = r#"
         length = "4 h"
@@ -484,7 +485,7 @@ mod tests {
         let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
         let rare_counts = ["accepted_with_one_copy", "damaged", "referred", "sip.calls.dropped"];
         let mut totals = [0.0; 4];
-        for seed in 1..=6 {
+        for seed in 1..=quick_or_full(2, 6) {
             let set = vec![format!("remote.ecm={}", seed % 2 == 0)];
             let loaded =
                 scenario::parse("site.toml", TROUBLED_SITE, &Overrides { seed: Some(seed), set });

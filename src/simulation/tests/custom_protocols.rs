@@ -4,6 +4,7 @@ use super::{network, network_with};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
 use crate::systems::{Rules, wrap_as_registered};
+use crate::tests::size::quick_or_full;
 
 const SERVER_FAULT: &str = r#"
 [[faults]]
@@ -24,10 +25,11 @@ fn run_summary(scenario: &Scenario, rules: Rules) -> String {
 
 #[test]
 fn built_in_protocol_runs_the_same_when_registered_as_custom() {
+    let length = quick_or_full("length=2h", "length=1d");
     for policy_name in ["shared-queue", "ideal-pool"] {
         for scenario in [
-            network(&[&format!("rules={policy_name}")]),
-            network_with(&[&format!("rules={policy_name}")], SERVER_FAULT),
+            network(&[&format!("rules={policy_name}"), length]),
+            network_with(&[&format!("rules={policy_name}"), length], SERVER_FAULT),
         ] {
             let built_in = scenario.rules_of(policy_name).unwrap();
             assert_eq!(

@@ -171,6 +171,7 @@ fn equal_messages_all_arrive_whatever_their_job_even_through_a_wrapper() {
 }
 
 #[test]
+#[ignore = "sends a million messages"]
 fn flood_of_messages_stops_at_a_limit() {
     let (scenario, settings) =
         (network(&[]), Settings { copies: 1, multiplies: true, ..Settings::default() });

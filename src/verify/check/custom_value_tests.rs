@@ -14,6 +14,7 @@ use crate::protocol::{
     Node, NodeView, Outbox, Output, Protocol, Timer,
 };
 use crate::systems::Entry;
+use crate::tests::size::quick_or_full;
 use crate::units::Span;
 use crate::verify::log::{ActionLine, LogStart};
 use crate::verify::replay::replay;
@@ -176,9 +177,14 @@ fn search(settings: &Settings, reductions: Reductions, threads: usize) -> Report
         losses: 1,
         reductions,
     };
-    check(&system, &Limits { states: 20_000, threads: NonZeroUsize::new(threads).unwrap() }, |_| {
-        true
-    })
+    check(
+        &system,
+        &Limits {
+            states: quick_or_full(5_000, 20_000),
+            threads: NonZeroUsize::new(threads).unwrap(),
+        },
+        |_| true,
+    )
 }
 
 #[test]

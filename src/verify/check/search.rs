@@ -415,6 +415,7 @@ mod tests {
     use super::*;
     use crate::protocol::{self, HardenedSettings};
     use crate::systems::{SharedQueueSettings, wrap_as_registered};
+    use crate::tests::size::quick_or_full;
     use crate::verify::check::{ExtraFaults, timeless};
 
     /// A user-defined protocol has the same state space as the built-in protocol that it wraps.
@@ -450,6 +451,7 @@ mod tests {
     /// second copy.
     #[test]
     fn every_state_can_be_traced() {
+        let states = quick_or_full(3_000, 60_000);
         for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
             let settings = HardenedSettings { copies, ..HardenedSettings::default() };
             let rules = timeless(protocol::Rules::Hardened(settings).into());
@@ -458,7 +460,7 @@ mod tests {
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
             let space = SearchSpace::new(system, ExtraFaults::default());
             let mut search = Search::new(&space);
-            search.run(1, |explored| explored.graph.len() < 60_000);
+            search.run(1, |explored| explored.graph.len() < states);
             for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {
                 let (_, steps) = search.trace(state);
                 assert_eq!(steps.len() as u32, search.explored.graph.depth(state));

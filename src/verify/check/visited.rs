@@ -84,20 +84,22 @@ impl VisitedTable {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::tests::size::quick_or_full;
 
     #[test]
     fn finds_exactly_the_inserted_fingerprints() {
         let mut visited = VisitedTable::new();
         // Multiples of 4096, the initial number of slots, cause many collisions.
         let fingerprint = |n: u32| u64::from(n) * 4096;
-        for n in 0..20_000 {
+        let count = quick_or_full(5_000, 20_000);
+        for n in 0..count {
             assert_eq!(visited.get(fingerprint(n)), None);
             if visited.must_grow(1) {
                 visited.grow();
             }
             visited.insert(fingerprint(n), n);
         }
-        assert!((0..20_000).all(|n| visited.get(fingerprint(n)) == Some(n)));
+        assert!((0..count).all(|n| visited.get(fingerprint(n)) == Some(n)));
         assert_eq!(visited.get(1), None);
     }
 }

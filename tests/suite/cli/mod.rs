@@ -13,10 +13,11 @@ mod records;
 mod scenarios;
 mod studies;
 
-use std::ffi::OsStr;
-use std::fs;
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output};
+use std::sync::LazyLock;
+use std::{env, fs};
 
 use tempfile::TempDir;
 
@@ -72,6 +73,17 @@ fn endless_office() -> String {
         .replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"")
 }
 
+/// `PATH`, with the folder of the real Python first. A version manager's wrapper can take ten times
+/// as long to start, and the tests start hundreds of nodes.
+static SEARCH_PATH: LazyLock<OsString> = LazyLock::new(|| {
+    let script = "import os, sys; print(os.path.dirname(sys.executable), end='')";
+    let output = Command::new("python3").args(["-c", script]).output();
+    let folder = output.ok().and_then(|output| String::from_utf8(output.stdout).ok());
+    let folder = folder.filter(|folder| !folder.is_empty()).map(PathBuf::from);
+    let path = env::var_os("PATH").unwrap_or_default();
+    env::join_paths(folder.into_iter().chain(env::split_paths(&path))).unwrap()
+});
+
 /// A temporary working directory that contains `office.toml` and is deleted on drop.
 struct TestDir(TempDir);
 
@@ -100,7 +112,7 @@ impl TestDir {
         arguments: impl IntoIterator<Item = I>,
     ) -> Command {
         let mut command = Command::new(program);
-        command.args(arguments).current_dir(self.0.path());
+        command.args(arguments).current_dir(self.0.path()).env("PATH", &*SEARCH_PATH);
         let terminal_variables = ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"];
         for variable in terminal_variables.into_iter().chain([
             "CI",

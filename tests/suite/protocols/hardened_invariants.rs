@@ -33,6 +33,8 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
 
+use crate::support::size::quick_or_full;
+
 /// Returns the `hardened` policy with `copies` copies of each fax and the given delivery guarantee.
 fn hardened(copies: u32, delivery: Delivery) -> Rules {
     let span = Span::from_secs(30);
@@ -174,7 +176,7 @@ fn fixed_seed_config(cases: u32) -> ProptestConfig {
 }
 
 proptest! {
-    #![proptest_config(fixed_seed_config(6_000))]
+    #![proptest_config(fixed_seed_config(quick_or_full(1_000, 6_000)))]
 
     #[test]
     fn invariants_hold_for_two_servers(
@@ -223,7 +225,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(fixed_seed_config(6_000))]
+    #![proptest_config(fixed_seed_config(quick_or_full(1_000, 6_000)))]
 
     #[test]
     fn invariants_hold_for_non_broadcast_selection_strategies(
@@ -288,7 +290,7 @@ fn is_found_by_walks(mutant: Mutant, max_walks: u32) -> bool {
 
 #[test]
 fn walks_find_every_mutant() {
-    for &mutant in Mutant::ALL {
+    for &mutant in Mutant::ALL.iter().step_by(quick_or_full(5, 1)) {
         assert!(is_found_by_walks(mutant, 10_000), "no walk finds {mutant}");
     }
 }

@@ -6,7 +6,8 @@ use faxsim::units::Time;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-const SITES: u64 = 150;
+use crate::support::size::quick_or_full;
+
 const OUTWARD: (&str, &str) = ("s1", "s");
 const INWARD: (&str, &str) = ("s", "s1");
 
@@ -48,7 +49,7 @@ fn measure<const COUNT: usize>(
 
 #[test]
 fn no_fax_waits_for_the_repair_of_a_path_that_fails_in_one_direction() {
-    for seed in 0..SITES {
+    for seed in 0..quick_or_full(25, 150) {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         for (copies, loss) in [(1, OUTWARD), (1, INWARD), (2, OUTWARD), (2, INWARD)] {
             let mut text = generate_site(&mut random, copies, &[loss]) + "length = '90 min'\n";
@@ -66,7 +67,7 @@ fn no_fax_waits_for_the_repair_of_a_path_that_fails_in_one_direction() {
 
 #[test]
 fn drained_owner_tells_a_cut_off_mirror_which_faxes_it_has_sent() {
-    for seed in 0..SITES {
+    for seed in 0..quick_or_full(25, 150) {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         for losses in [&[OUTWARD][..], &[INWARD], &[OUTWARD, INWARD]] {
             let site = generate_site(&mut random, 2, losses);
@@ -94,7 +95,7 @@ impl Observer for DrainWatcher {
 /// The mirror gets an answer for at least one of its twelve copies in each `check-after`.
 #[test]
 fn drain_of_a_cut_off_mirror_ends_before_the_repair() {
-    for seed in 0..SITES {
+    for seed in 0..quick_or_full(25, 150) {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let site = generate_site(&mut random, 2, &[OUTWARD, INWARD])
             .replace("{ copies", "{ check-after = '3 min', copies");

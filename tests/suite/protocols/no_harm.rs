@@ -23,6 +23,8 @@ use faxsim::simulation;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
+use crate::support::size::quick_or_full;
+
 /// Harm in the first run counts if new seeds confirm it. Among thousands of cases, twenty runs alone
 /// would show a difference of 10 % by chance.
 const SCREENING_SEEDS: Range<u64> = 1..2;
@@ -322,17 +324,16 @@ fn assert_no_harm(seeds: Range<u64>, policy: &[&str], baselines: &[&[&str]]) -> 
     f64::from(excused) / f64::from(cases)
 }
 
-const FEW_SITES: Range<u64> = 0..10;
 const MANY_SITES: Range<u64> = 90_000..90_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
-    assert_no_harm(FEW_SITES, ONE_COPY, &[PATENT, CONVENTIONAL]);
+    assert_no_harm(0..quick_or_full(2, 10), ONE_COPY, &[PATENT, CONVENTIONAL]);
 }
 
 #[test]
 fn second_copy_does_no_harm() {
-    assert_no_harm(FEW_SITES, TWO_COPIES, &[ONE_COPY]);
+    assert_no_harm(0..quick_or_full(1, 10), TWO_COPIES, &[ONE_COPY]);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 pub(super) mod doc_figures;
 pub(super) mod programs;
 pub(super) mod showcase;
+pub(super) mod size;
 pub(super) mod tiff;
 pub(super) mod tools;
 

@@ -26,6 +26,8 @@ use faxsim::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
 use faxsim::verify::walk::{self, ActionWeights};
 use faxsim::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World};
 
+use crate::support::size::quick_or_full;
+
 fn parse_log(text: &str) -> (LogStart, Vec<ActionLine>) {
     let log = ActionLog::parse("a.log", text).expect("the log is valid");
     let start = LogStart::read(&log).expect("the header is valid");
@@ -193,7 +195,8 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
 #[test]
 fn safety_violations_of_mutants_replay_identically() {
     let mut log_count = 0;
-    for &mutant in Mutant::ALL {
+    let step = quick_or_full(5, 1);
+    for &mutant in Mutant::ALL.iter().step_by(step) {
         let report = find(mutant, || true);
         for counterexample in
             report.broken.iter().filter(|it| it.violation.law != "every job comes to an end")
@@ -206,7 +209,7 @@ fn safety_violations_of_mutants_replay_identically() {
             log_count += 1;
         }
     }
-    assert!(log_count > 20, "{log_count}");
+    assert!(log_count > 20 / step, "{log_count}");
 }
 
 /// A peer takes a job over, and then the peer's disk fails. The former owner learns of the takeover

@@ -25,6 +25,8 @@ use faxsim::verify::fuzz::shrink::shrink;
 use faxsim::verify::fuzz::trial;
 use faxsim::verify::invariants::Violation;
 
+use crate::support::size::quick_or_full;
+
 const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
 fn office(policy: &str) -> BaseNetwork {
@@ -252,7 +254,7 @@ fn ideal_pool_has_no_violations() {
 #[test]
 fn every_policy_fuzzes_deterministically_without_panics() {
     for policy in scenario::rule_names() {
-        let result = run_campaign(&office(policy), 1, 10, 2);
+        let result = run_campaign(&office(policy), 1, quick_or_full(3, 10), 2);
         let policy_independent_invariants = ["nothing panics", DETERMINISM];
         let failure = result
             .broken

@@ -22,6 +22,8 @@ use faxsim::verify::walk;
 use faxsim::verify::world::{Action, Budget, Envelope, JobSpec, Payload, Setting, World};
 use rustc_hash::FxHashSet;
 
+use crate::support::size::first_if_quick;
+
 fn hardened() -> Rules {
     hardened_with(HardenedSettings::default())
 }
@@ -348,16 +350,19 @@ const WITHOUT_DEAD_VARIABLE_CLEARING: Reductions = Reductions { dead: false, ..W
 const WITHOUT_SYMMETRY: Reductions = Reductions { exchange: false, ..Reductions::ALL };
 
 /// Returns `hardened` systems that are small enough to search with fewer reductions.
-fn small_systems() -> [System; 5] {
+fn small_systems() -> Vec<System> {
     let two_copies = HardenedSettings { copies: 2, ..HardenedSettings::default() };
     let hardened_system = |servers, faults, losses| system(hardened(), servers, faults, losses);
-    [
-        hardened_system(2, 1, 1),
-        hardened_system(3, 1, 0),
-        System { room: 1, ..hardened_system(2, 1, 0) },
-        System { services: true, ..hardened_system(2, 1, 0) },
-        System { room: 1, ..system(hardened_with(two_copies), 2, 1, 0) },
-    ]
+    first_if_quick(
+        2,
+        [
+            hardened_system(2, 1, 1),
+            hardened_system(3, 1, 0),
+            System { room: 1, ..hardened_system(2, 1, 0) },
+            System { services: true, ..hardened_system(2, 1, 0) },
+            System { room: 1, ..system(hardened_with(two_copies), 2, 1, 0) },
+        ],
+    )
 }
 
 /// A message classified as a no-op changes nothing when delivered. It also remains a no-op after

@@ -21,6 +21,8 @@ use faxsim::verify::check::{Limits, Report, check};
 use faxsim::verify::mutants::{MutantSetup, find};
 use regex_lite::Regex;
 
+use crate::support::size::quick_or_full;
+
 /// The model checker's report for each mutant, in the order of [`Mutant::ALL`]. A report's `broken`
 /// field holds its counterexamples.
 static SEARCH_REPORTS: LazyLock<Vec<Report>> = LazyLock::new(|| {
@@ -30,7 +32,8 @@ static SEARCH_REPORTS: LazyLock<Vec<Report>> = LazyLock::new(|| {
 
 #[test]
 fn search_finds_every_mutant_and_passes_without_it() {
-    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
+    for &mutant in Mutant::ALL.iter().step_by(quick_or_full(4, 1)) {
+        let report = find(mutant, || true);
         assert!(!report.broken.is_empty(), "{mutant} is not found: {report:?}");
         let setup = MutantSetup::for_mutant(mutant);
         // Without the mutant, explore only as many states as it took to find the mutant.

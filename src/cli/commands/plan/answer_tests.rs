@@ -11,9 +11,19 @@ use crate::report::capacity::details::{
 use crate::report::capacity::verdict::{describe_needed, headline};
 use crate::report::origin::Command;
 use crate::report::page::capacity::{ScenarioSource, html};
+use crate::tests::size::quick_or_full;
 use crate::units::Span;
 
 const BUSY_SIGNAL_TARGET: [&str; 1] = ["calls.busy <= 2 %"];
+
+/// Like [`answer_for`], but the quick size tries only the site's present capacity.
+fn present_answer_for(text: &str, targets: &[&str], also: &[&str]) -> CapacityPlan {
+    let request = build_request(text, targets, also);
+    let loaded =
+        crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
+    let present = request.resource.capacity(&loaded.unwrap().scenario);
+    solve(&CapacityRequest { candidates: quick_or_full(vec![present], Vec::new()), ..request })
+}
 
 /// Returns the headline for the scenario `text`, given values of `--target` and `--also`.
 fn headline_for(text: &str, targets: &[&str], also: &[&str]) -> String {
@@ -72,15 +82,16 @@ fn a_borderline_result_is_inconclusive_with_its_margin() {
 fn situations_that_miss_targets_come_first() {
     let ample = inbound_scenario(40, "180 /h", "redials = 0");
     assert_eq!(
-        headline_for(&ample, &BUSY_SIGNAL_TARGET, &["40 % more"]),
+        headline(&present_answer_for(&ample, &BUSY_SIGNAL_TARGET, &["40 % more"])).join(" "),
         "40 lines are enough, even with 40 % more faxes."
     );
+    let growth = quick_or_full("100 % more", "300 % more");
     let more = headline_for(
         &inbound_scenario(20, "180 /h", "redials = 0"),
         &BUSY_SIGNAL_TARGET,
-        &["300 % more"],
+        &[growth],
     );
-    assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
+    assert!(more.starts_with(&format!("With {growth} faxes, 20 lines are too few: ")), "{more}");
     assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
     let fewer = headline_for(
         &inbound_scenario(8, "180 /h", "redials = 0"),
@@ -147,7 +158,7 @@ fn with_fast_imaging(text: &str) -> String {
 #[test]
 fn the_main_cause_of_waiting_is_named() {
     let main_wait_for = |text: &str| {
-        let answer = answer_for(text, &[], &[]);
+        let answer = present_answer_for(text, &[], &[]);
         describe_main_wait(&answer.situations[0])
     };
     let outage = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
@@ -176,7 +187,7 @@ fn the_main_cause_of_waiting_is_named() {
 #[test]
 fn peak_time_is_reported_only_for_varying_traffic() {
     let peak_hours_for = |arrivals: &str| {
-        describe_peak_hours(&answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
+        describe_peak_hours(&present_answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
     };
     let varying_rate = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
                { at = \"02:00\", rate = \"5 /h\" }]";
@@ -189,7 +200,8 @@ fn outage_notes_report_lost_and_stuck_faxes() {
     let target = ["outgoing.within(10 min) >= 20 %"];
     let busier = "40 % more: outgoing.within(10 min) >= 20 %";
     let text = outgoing_scenario(20, 0.0, CONSTANT_RATE);
-    let outage_notes = all_notes(&answer_for(&text, &target, &[busier, "server down at 01:00"]));
+    let outage_notes =
+        all_notes(&present_answer_for(&text, &target, &[busier, "server down at 01:00"]));
     assert!(
         outage_notes
             .iter()
@@ -197,7 +209,7 @@ fn outage_notes_report_lost_and_stuck_faxes() {
         "{outage_notes:?}"
     );
     // Without the outage, there are no notes.
-    assert_eq!(all_notes(&answer_for(&text, &target, &[busier])), [""; 0]);
+    assert_eq!(all_notes(&present_answer_for(&text, &target, &[busier])), [""; 0]);
 }
 
 #[test]
@@ -226,7 +238,7 @@ fn formula_is_shown_only_where_it_applies() {
 
 #[test]
 fn notes_report_failures_that_more_lines_cannot_prevent() {
-    let notes_for = |text: &str, target| all_notes(&answer_for(text, &[target], &[]));
+    let notes_for = |text: &str, target| all_notes(&present_answer_for(text, &[target], &[]));
     let in_time = "outgoing.within(10 min) >= 95 %";
     let expiring =
         outgoing_scenario(1, 0.0, &format!("{CONSTANT_RATE}\nexpires-after = \"20 min\""));

@@ -5,7 +5,6 @@
 //! the model leaves out, and `notes` names them. `turnaround` estimates the time between the calls of
 //! a HylaFAX modem. `replay` writes a scenario with the logged faxes instead of the fitted ones.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use smallvec::SmallVec;
@@ -40,7 +39,7 @@ use crate::call_logs::{
     Call, CallLog, CallOutcome, LogCapabilities, LogServers, LoggedFax, ObservedCall, ReadOptions,
     StringId,
 };
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::scenario::calendar::Clock;
 use crate::scenario::sections::traffic::Direction;
 use crate::scenario::syntax::error::ScenarioError;
@@ -168,7 +167,7 @@ impl SiteLog {
         }
         let early_counts = early.hourly_counts([].into_iter());
         let slot = |hour: usize| pool_business_days(early_counts.hour_of_week(hour));
-        let covered: BTreeSet<usize> =
+        let covered: CompactSet<usize> =
             early_counts.observed().map(|(hour, _)| slot(hour)).collect();
         let is_compared =
             |(hour, is_included): (usize, &bool)| *is_included && covered.contains(&slot(hour));
@@ -240,7 +239,7 @@ impl SiteLog {
     /// submission time forms its own batch.
     fn group_into_batches<'f>(&self, faxes: &[&'f LoggedFax]) -> Vec<SmallVec<[&'f LoggedFax; 1]>> {
         let mut batches: Vec<SmallVec<_>> = Vec::with_capacity(faxes.len());
-        let mut indices = BTreeMap::new();
+        let mut indices = CompactMap::new();
         for fax in faxes {
             let Call { submitted, near, .. } = self.first_call(fax);
             let next = batches.len();
@@ -322,7 +321,7 @@ impl SiteLog {
     /// resolution, a peak is the fewest lines with which every call could start within its minute.
     fn lines_per_server(&self) -> Vec<u32> {
         let slack = self.start_slack();
-        let mut per_modem = vec![BTreeMap::<StringId, Vec<_>>::new(); self.servers.names.len()];
+        let mut per_modem = vec![CompactMap::<StringId, Vec<_>>::new(); self.servers.names.len()];
         let mut per_server = vec![Vec::new(); self.servers.names.len()];
         for call in &self.log.calls {
             let (server, times) = (self.servers.index_of(call), (call.start, self.line_time(call)));

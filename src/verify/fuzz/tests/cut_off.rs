@@ -9,6 +9,7 @@ use std::ops::Range;
 use super::sites::Site;
 use crate::scenario::{self, Overrides};
 use crate::simulation;
+use crate::tests::size::quick_or_full;
 
 /// The fraction of faxes by which chance may favour the crash.
 const TOLERANCE: f64 = 0.05;
@@ -79,7 +80,7 @@ fn assert_relation_holds(seeds: Range<u64>) {
 
 #[test]
 fn cutting_a_server_off_is_no_worse_than_crashing_it() {
-    assert_relation_holds(0..100);
+    assert_relation_holds(0..quick_or_full(8, 100));
 }
 
 #[test]

@@ -9,9 +9,10 @@ use super::sites::Site;
 use crate::engine::RandomStreams;
 use crate::scenario::Scenario;
 use crate::simulation;
+use crate::tests::size::{first_if_quick, quick_or_full};
 use crate::verify::fuzz::random::Sampler;
 
-/// Each relation, with the number of sites on which the quick test tries it.
+/// Each relation, with the number of sites on which to try it.
 const RELATIONS: [(&str, Relation, usize); 9] = [
     ("rename parts", relations::rename_parts, 40),
     ("rename everything", relations::rename_everything, 8),
@@ -169,11 +170,11 @@ fn violations(relation: Relation, first_seed: u64, site_count: usize) -> Vec<(St
     violations
 }
 
-/// Tries every relation on `scale` times its quick number of sites. A failure saves the sites.
-fn assert_relations_hold(first_seed: u64, scale: usize) {
+/// Tries every relation on its number of sites, as changed by `scale`. A failure saves the sites.
+fn assert_relations_hold(first_seed: u64, scale: fn(usize) -> usize) {
     let (mut report, mut folder) = (Vec::new(), None);
     for (name, relation, site_count) in RELATIONS {
-        for (summary, pair) in violations(relation, first_seed, site_count * scale) {
+        for (summary, pair) in violations(relation, first_seed, scale(site_count)) {
             let folder = folder.get_or_insert_with(|| tempfile::tempdir().unwrap().keep());
             let path = folder.join(report.len().to_string());
             for (extension, site) in [("before.toml", pair.before), ("after.toml", pair.after)] {
@@ -187,13 +188,13 @@ fn assert_relations_hold(first_seed: u64, scale: usize) {
 
 #[test]
 fn changes_that_cannot_matter_change_nothing() {
-    assert_relations_hold(0, 1);
+    assert_relations_hold(0, |site_count| quick_or_full(site_count / 16, site_count));
 }
 
 #[test]
 #[ignore = "slow"]
 fn changes_that_cannot_matter_change_nothing_on_many_sites() {
-    assert_relations_hold(10_000, 15);
+    assert_relations_hold(10_000, |site_count| 15 * site_count);
 }
 
 #[test]
@@ -208,7 +209,7 @@ fn both_kinds_of_comparison_detect_a_change_that_matters() {
         pair.after.0.insert("setup-time".into(), "5 s".into());
         Some(pair)
     }
-    for relation in [add_load, add_setup_time] {
+    for relation in first_if_quick(1, [add_setup_time, add_load]) {
         assert!(violations(relation, 0, 3).len() >= 2);
     }
 }

@@ -8,6 +8,7 @@ use super::sites::Site;
 use crate::engine::RandomStreams;
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{self, Simulation};
+use crate::tests::size::quick_or_full;
 use crate::units::Time;
 use crate::verify::fuzz::InvariantObserver;
 use crate::verify::fuzz::invariants::waste::{self, SharedQueueMonitor};
@@ -44,7 +45,7 @@ fn assert_nothing_is_wasted(seeds: Range<u64>) {
 
 #[test]
 fn nothing_waits_beside_an_idle_resource() {
-    assert_nothing_is_wasted(0..300);
+    assert_nothing_is_wasted(0..quick_or_full(20, 300));
 }
 
 #[test]

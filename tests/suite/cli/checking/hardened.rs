@@ -12,6 +12,7 @@
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/fixtures/protocol");
 
@@ -77,7 +78,7 @@ fn assert_no_duplicate(fixture: &str, setting: &str) {
 /// A crash just after a last page leaves a doubt that only the servers behind the link know.
 #[test]
 fn data_centre_that_returns_before_its_link_duplicates_nothing() {
-    for second in (400..520).step_by(2) {
+    for second in (400..520).step_by(quick_or_full(8, 2)) {
         assert_no_duplicate("data-centre-returns-before-link", &format!("fault2.at={second}s"));
     }
 }

@@ -3,6 +3,7 @@
 
 use super::hardened::read_fixture;
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const POLICIES: [&str; 9] = [
     "conventional",
@@ -150,7 +151,7 @@ fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
         ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
     for policy in &POLICIES[..4] {
         let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
-        for seed in 1..=10 {
+        for seed in 1..=quick_or_full(2, 10) {
             let command = format!("run office.toml --all --policy {policy} --seed {seed}");
             anyway +=
                 count_in_sentences(&healthy.faxsim(&command).expect_success(), "undelivered:");
@@ -174,7 +175,7 @@ fn control_runs_agree_with_runs_of_the_changed_scenario() {
         faxes["failed"].as_u64().unwrap() + faxes["lost"].as_u64().unwrap()
     };
     let (mut advised, mut rejected) = (0, 0);
-    for (seed, policy) in (1..=24).zip(POLICIES[1..4].iter().cycle()) {
+    for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {
         let outage = if seed % 2 == 0 {
             format!("drains = [{{ server = 's1', at = '5 min', for = '{seed} min' }}]")
         } else {

@@ -12,6 +12,7 @@ use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::size::quick_or_full;
 use crate::support::{repository, tools};
 
 const RING: &str = include_str!("../../../../examples/node.py");
@@ -86,6 +87,8 @@ const STORY: &str = "trace office.toml --format story";
 
 fn assert_python_equals_rust(seeds: std::ops::Range<u64>) {
     let Some(dir) = with_node(RING) else { return };
+    // Twenty scenarios have more than 20 handovers and 200 deliveries.
+    let count = seeds.clone().count().min(20);
     let (mut handovers, mut deliveries) = (0, 0);
     for scenario in generated_scenarios(seeds) {
         fs::write(dir.path("office.toml"), &scenario).unwrap();
@@ -95,12 +98,15 @@ fn assert_python_equals_rust(seeds: std::ops::Range<u64>) {
         handovers += rust.stdout.matches(" hands job ").count();
         deliveries += rust.stdout.matches(" is delivered after ").count();
     }
-    assert!(handovers > 20 && deliveries > 200, "{handovers} handovers, {deliveries} deliveries");
+    assert!(
+        handovers > count && deliveries > 10 * count,
+        "{handovers} handovers, {deliveries} deliveries"
+    );
 }
 
 #[test]
 fn python_and_rust_deliver_the_same_faxes_at_the_same_times() {
-    assert_python_equals_rust(1..21);
+    assert_python_equals_rust(1..quick_or_full(6, 21));
 }
 
 #[test]
@@ -116,7 +122,7 @@ fn javascript_behaves_like_python() {
     };
     let javascript = format!("ring=node {}", fixture("ring.mjs"));
     dir.run(arguments("check --policy ring", &javascript)).expect_success();
-    for scenario in generated_scenarios(1..4) {
+    for scenario in generated_scenarios(1..quick_or_full(2, 4)) {
         fs::write(dir.path("office.toml"), scenario).unwrap();
         let story = dir.run(arguments(STORY, &javascript)).stdout;
         assert!(story.contains(" sends Request to ") && story == dir.run_node(STORY).stdout);
@@ -135,9 +141,10 @@ fn node_without_the_spooler_can_do_all_that_the_spooler_does() {
             .iter()
             .any(|it| text.contains(it))
     };
+    let count = quick_or_full(2, 10);
     let scenarios: Vec<_> =
-        generated_scenarios(1..60).filter(|it| !needs_queue(it)).take(10).collect();
-    assert_eq!(scenarios.len(), 10);
+        generated_scenarios(1..60).filter(|it| !needs_queue(it)).take(count).collect();
+    assert_eq!(scenarios.len(), count);
     for scenario in scenarios {
         fs::write(dir.path("office.toml"), &scenario).unwrap();
         let story = dir.run(arguments(STORY, &standalone)).stdout;
@@ -390,6 +397,10 @@ fn each_failure_gets_one_error_with_its_input_and_standard_error() {
         ("seen.append(0); state = len(seen)", 3, "hidden state"),
     ];
     for (failure, code, expected) in cases {
+        // A node that writes without end keeps both cores busy.
+        if quick_or_full(failure.contains("while True"), false) {
+            continue;
+        }
         let body = format!("print('about to fail', file=sys.stderr, flush=True)\n{failure}");
         let Some(dir) = with_node(&script(r#""inputs": ["fax-submitted"]"#, &body)) else { return };
         let timeout = if expected.starts_with("did not reply") { "3s" } else { "1min" };
@@ -550,6 +561,8 @@ fn commands_of_a_new_python_project_work() {
     let lines = text.lines().map(|line| line.trim().trim_start_matches("run: "));
     let commands: Vec<_> = lines.filter_map(|line| line.strip_prefix("faxsim ")).collect();
     assert_eq!(commands.len(), 7, "{commands:?}");
+    let scenario = read("office.toml").replace("runs = 50", quick_or_full("runs = 3", "runs = 50"));
+    fs::write(dir.path("mine/office.toml"), scenario).unwrap();
     let exit_code = |command: &str| {
         let command = command.replace("--runs 100", "--runs 5");
         let (before, rest) = command.split_once('"').unwrap();

@@ -5,6 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::size::first_if_quick;
 use crate::support::{programs, tools};
 
 const STEAL: &str = include_str!("../../../fixtures/nodes/steal.py");
@@ -55,7 +56,7 @@ fn one_command_passes_the_protocol_and_fails_each_planted_bug() {
         ("raises", 1, "AssertionError"),
         ("global-state", 3, "hidden state"),
     ];
-    for (bug, code, cause) in cases {
+    for (bug, code, cause) in first_if_quick(2, cases) {
         let Some(dir) = with_steal(GATE) else { return };
         assert_result(&dir.run_steal(bug, "test office.toml --junit results.xml"), code, cause);
         if code != 3 {
@@ -87,7 +88,7 @@ fn saved_log_with_skipped_steps_is_searched_again() {
 
 #[test]
 fn exception_gives_a_log_that_shows_state_and_standard_error() {
-    for command in ["check", "fuzz office.toml --runs 20"] {
+    for command in first_if_quick(1, ["check", "fuzz office.toml --runs 20"]) {
         let Some(dir) = with_steal(GATE) else { return };
         let output = dir.run_steal("raises", &format!("{command} --out found --json"));
         let result: Json = serde_json::from_str(&output.stdout).unwrap();

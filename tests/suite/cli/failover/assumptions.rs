@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::cli::TestDir;
 use crate::support::repository;
+use crate::support::size::quick_or_full;
 
 const SITE: &str = "rules = 'conventional'\nlength = '3 h'\nservers.fax = { count = 2, lines = 4 }\n\
     traffic = [{ rate = '20 /h' }]\n";
@@ -73,7 +74,9 @@ fn standalone_servers_in_two_data_centres_pass_with_a_service_check() {
     );
     let command = "failover office.toml --set north.lines=20 --set south.lines=20 \
         --set sip-north.channels=40 --set sip-south.channels=40";
-    let text = dir.faxsim(&format!("{command} --set health-check=service")).expect_success();
+    let parts = quick_or_full("--part north1.unit", "");
+    let text =
+        dir.faxsim(&format!("{command} --set health-check=service {parts}")).expect_success();
     assert!(text.contains("not tested: campus and the load balancer main."), "{text}");
     assert_eq!(dir.faxsim(&format!("{command} --part north1.unit")).code, 1);
 }

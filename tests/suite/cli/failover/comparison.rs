@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 
 use crate::browser;
 use crate::cli::studies::alternatives::two_files;
+use crate::support::size::quick_or_full;
 
 const OPTIONS: &str = "--replications 8";
 
@@ -104,7 +105,9 @@ fn target_that_is_missed_by_more_is_worse() {
         .replace("90 %", "99.9 %")
         .replace("redials = 0", "redials = 20");
     let dir = two_files(&old, &old.replace("lines = 4", "lines = 3"));
-    let findings = dir.faxsim("failover old.toml new.toml --part s1 --json").json();
+    let runs = quick_or_full("--replications 20", "");
+    let findings =
+        dir.faxsim(&format!("failover old.toml new.toml --part s1 {runs} --json")).json();
     let change = change_of(&findings, "s1");
     assert_eq!([&change["before"]["verdict"], &change["after"]["verdict"]], ["missed"; 2]);
     assert_eq!(change["differences"]["missed"]["mean"], 0.0);

@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::programs;
+use crate::support::size::quick_or_full;
 
 /// Two unequal servers behind one number and one trunk. Callers do not retry.
 const INBOUND: &str = r#"
@@ -475,7 +476,8 @@ fn invalid_requests_get_one_clear_error() {
 
 #[test]
 fn jobs_shards_and_resumption_do_not_change_the_results() {
-    let (dir, options) = (TestDir::new(INBOUND), "--replications|3|--for|20 min");
+    let dir = TestDir::new(&INBOUND.replace("90 /h", quick_or_full("20 /h", "90 /h")));
+    let options = "--replications|3|--for|20 min";
     failover(&dir, &format!("{options}|--jobs|1|--report|whole"));
     failover(&dir, "--replications|2|--for|20 min|--jobs|3|--report|resumed");
     failover(&dir, &format!("{options}|--jobs|3|--report|resumed"));
@@ -495,7 +497,8 @@ fn jobs_shards_and_resumption_do_not_change_the_results() {
 
 #[test]
 fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
-    let dir = TestDir::new(&format!("title = \"<b>A & B\"{INBOUND}"));
+    let site = INBOUND.replace("90 /h", "20 /h");
+    let dir = TestDir::new(&format!("title = \"<b>A & B\"{site}"));
     let findings = failover(&dir, "--replications|2|--json|--report|page").json();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::browser;
 use crate::cli::TestDir;
+use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{doc_figures, programs, showcase};
 
 const EXAMPLE: &str = include_str!("../../../../scenarios/two-data-centres.toml");
@@ -64,7 +65,7 @@ fn failures(findings: &Value, verdict: Option<&str>) -> Vec<String> {
 fn changes_hold_when_their_command_is_run() {
     let trunk = "trunks.sip.channels = 6";
     for (servers, lines, extra) in
-        [(2, 3, ""), (3, 1, trunk), (2, 6, "failover = true"), (1, 6, trunk)]
+        first_if_quick(1, [(2, 3, ""), (3, 1, trunk), (2, 6, "failover = true"), (1, 6, trunk)])
     {
         let dir = TestDir::new(&site(servers, lines, extra));
         let targets = [
@@ -145,7 +146,7 @@ fn last_server_without_a_second_copy_is_explained() {
 fn site_with_two_copies_gets_the_setting_before_a_server() {
     let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \
                    --set settings.hardened.copies=2 --target calls.incoming.answered>90%";
-    for extra in ["failover = true", ""] {
+    for extra in first_if_quick(1, ["failover = true", ""]) {
         let dir = TestDir::new(&site(2, 8, extra));
         dir.faxsim(&format!("{options} --target outgoing.within(10min)>85%"));
         let page = read_page(&dir);
@@ -267,8 +268,8 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
         let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
         (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    for options in ["", "--set fax.lines=1", "--choose fax.lines=1..3"] {
-        for target in ["lost<0.1", "out.calls.busy<90%", "out.blocked<90%"] {
+    for options in first_if_quick(1, ["", "--set fax.lines=1", "--choose fax.lines=1..3"]) {
+        for target in first_if_quick(1, ["lost<0.1", "out.calls.busy<90%", "out.blocked<90%"]) {
             let text = plan(&format!("--target {target} {options}"));
             let warning = between(&text, "do not count unanswered calls.", " % of incoming");
             let percentage: f64 = warning.rsplit(' ').next().unwrap().parse().unwrap();
@@ -278,7 +279,9 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
     }
     let text = plan("--target few.calls.busy<99% --set fax.lines=1 --set few.active=true");
     assert!(text.contains("do not count unanswered calls"), "{text}");
-    for target in ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"] {
+    for target in
+        first_if_quick(1, ["calls.busy<20%", "in.calls.busy<20%", "calls.incoming.answered>80%"])
+    {
         let text = plan(&format!("--target {target}"));
         assert!(text.contains("to spare") && !text.contains("do not count"), "{text}");
     }
@@ -319,11 +322,10 @@ const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lin
 
 #[test]
 fn each_size_is_within_one_of_the_lowest_that_passes() {
-    let (dir, options) = (
-        TestDir::new(BRANCH),
-        "--target calls.incoming.answered>90% --part hq,br --replications 40",
-    );
-    let (proposal, _) = super::proposal::propose(&dir, options);
+    let (dir, runs) = (TestDir::new(BRANCH), quick_or_full(10, 40));
+    let options =
+        format!("--target calls.incoming.answered>90% --part hq,br --replications {runs}");
+    let (proposal, _) = super::proposal::propose(&dir, &options);
     let mut checked = 0;
     for change in proposal["changes"].as_array().unwrap() {
         let key = &change["keys"][0];
@@ -363,7 +365,8 @@ fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
          terminals = { office.server = 'hq', shop.server = 'br' }\n\
          traffic = [{ from = 'shop', rate = '150 /h' }, { from = 'far', to = 'office', rate = '90 /h', redials = 0 }]",
     );
-    dir.faxsim("failover office.toml --target late<1 --part br --replications 10 --report page");
+    let size = quick_or_full("--replications 5 --set length=3h", "--replications 10");
+    dir.faxsim(&format!("failover office.toml --target late<1 --part br {size} --report page"));
     let page = read_page(&dir);
     assert!(changes_heading(&page).ends_with("but one failure does more harm"));
     assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "br");

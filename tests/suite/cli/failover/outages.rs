@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::repository;
+use crate::support::size::quick_or_full;
 
 /// Creates a test directory with the failover fixture `name` as `office.toml`.
 fn fixture_dir(name: &str) -> TestDir {
@@ -116,7 +117,10 @@ fn search_evaluates_targets_during_the_outage() {
 
 #[test]
 fn failover_is_recommended_when_callers_dial_a_dead_server() {
-    let outage = &plan_situations(&fixture_dir("no-failover"), &["server down"], &[])[1];
+    let runs = quick_or_full("10", "30");
+    let outage =
+        &plan_situations(&fixture_dir("no-failover"), &["server down"], &["--replications", runs])
+            [1];
     assert_eq!(
         (&outage["verdict"], &outage["remedy"]["limit"]),
         (&json!("missed"), &json!("failover"))
@@ -125,7 +129,7 @@ fn failover_is_recommended_when_callers_dial_a_dead_server() {
     let remedied = &plan_situations(
         &fixture_dir("no-failover"),
         &["server down"],
-        &["--set", "failover=true"],
+        &["--set", "failover=true", "--replications", runs],
     )[1];
     assert_eq!(remedied["verdict"], "met");
 }
@@ -160,7 +164,7 @@ fn counts_come_from_the_worst_case() {
         "--set",
         "sip-west.channels=20",
         "--choose",
-        "sip-east.channels=1..24",
+        quick_or_full("sip-east.channels=6..6", "sip-east.channels=1..24"),
     ];
     let outage = &plan_situations(&fixture_dir("two-sites"), &["provider down"], &options)[1];
     assert_eq!(outage["failed_part"], "sip-west");
@@ -207,8 +211,9 @@ fn erlang_formula_sizes_each_fax_number_separately() {
 
 #[test]
 fn remedy_is_lines_when_more_channels_do_not_help() {
+    let runs = ["--replications", quick_or_full("10", "30")];
     let remedy =
-        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &[])[1]["remedy"];
+        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &runs)[1]["remedy"];
     assert_eq!((&remedy["limit"], &remedy["capacity"]), (&json!("lines"), &json!(6)));
     assert_needs(&remedy["needed"], 10);
 }

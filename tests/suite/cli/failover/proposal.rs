@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{TestDir, interrupt};
 use crate::support::repository;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 /// Lenient targets, which a few runs decide.
 const TARGETS: &str =
@@ -97,7 +98,7 @@ fn terminal_page_json_and_file_agree() {
 
 #[test]
 fn settings_and_a_standby_come_before_purchases() {
-    for keep in ["[]", "['health-check']"] {
+    for keep in first_if_quick(1, ["[]", "['health-check']"]) {
         let (proposal, file) =
             propose(&fixture("two-branches"), &format!("--part ta,tb --set design.keep={keep}"));
         assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)));
@@ -111,7 +112,7 @@ fn settings_and_a_standby_come_before_purchases() {
 
 #[test]
 fn unreachable_target_hides_no_other_gain() {
-    for options in ["", "--set in.active=false"] {
+    for options in first_if_quick(1, ["", "--set in.active=false"]) {
         let (proposal, file) =
             propose(&fixture("wrong-numbers"), &format!("--part sip --replications 20 {options}"));
         assert_eq!(
@@ -152,19 +153,23 @@ fn policy_changes_only_if_it_is_listed() {
 
 #[test]
 fn kept_parts_and_keys_stay() {
-    for (keep, pointer) in [
-        ("'fax'", "/servers/fax"),
-        ("'lines'", "/servers/fax/lines"),
-        ("'sip.channels'", "/trunks/sip"),
-        ("'trunks'", "/trunks"),
-        ("'failover'", "/failover"),
-        ("'count'", "/servers/new-server"),
-        ("'fax.count'", "/servers/new-server"),
-    ] {
+    let options = format!("--replications {} --part fax,sip", quick_or_full(2, 5));
+    for (keep, pointer) in first_if_quick(
+        2,
+        [
+            ("'fax'", "/servers/fax"),
+            ("'lines'", "/servers/fax/lines"),
+            ("'sip.channels'", "/trunks/sip"),
+            ("'trunks'", "/trunks"),
+            ("'failover'", "/failover"),
+            ("'count'", "/servers/new-server"),
+            ("'fax.count'", "/servers/new-server"),
+        ],
+    ) {
         let dir = one_server(&format!("[trunks.sip]\nchannels = 3\n[design]\nkeep = [{keep}]\n"));
         let original: Value =
             toml::from_str(&fs::read_to_string(dir.path("office.toml")).unwrap()).unwrap();
-        let (proposal, file) = propose(&dir, "--replications 5 --part fax,sip");
+        let (proposal, file) = propose(&dir, &options);
         assert!(!changes(&proposal).is_empty());
         assert_eq!(file.pointer(pointer), original.pointer(pointer), "{keep}");
     }
@@ -186,9 +191,12 @@ fn new_parts_stand_in_a_failure_domain() {
          [terminals.pc]\nlan = 'campus'\n[trunks.sip]\nchannels = 8\nservers = ['fax']\n\
          [failure-domains]\ncellar.parts = ['fax', 'sip', 'east']\nattic.parts = ['west']\n",
     );
-    for keep in ["[]", "['sip']"] {
-        let (proposal, file) =
-            propose(&dir, &format!("--replications 10 --set fax.lines=8 --set design.keep={keep}"));
+    let parts = quick_or_full("--part cellar,campus", "");
+    for keep in first_if_quick(1, ["[]", "['sip']"]) {
+        let (proposal, file) = propose(
+            &dir,
+            &format!("--replications 10 --set fax.lines=8 --set design.keep={keep} {parts}"),
+        );
         assert_eq!(
             file["failure-domains"]["attic"]["parts"],
             json!(["west", "new-attic-server", "new-attic-trunk"])
@@ -326,11 +334,10 @@ fn only_an_unedited_proposal_is_replaced() {
 #[test]
 #[cfg(unix)]
 fn interrupted_search_is_unconfirmed_and_resumes() {
-    let (dir, command) = (
-        fixture("idle-standby"),
-        "failover office.toml --part primary,pri --jobs 1 --json --report",
-    );
-    let mut process = dir.command(command.split(' ').chain(["resumed"]));
+    let (dir, runs) = (fixture("idle-standby"), quick_or_full("--replications 10", ""));
+    let command =
+        format!("failover office.toml --part primary,pri {runs} --jobs 1 --json --report");
+    let mut process = dir.command(command.split_whitespace().chain(["resumed"]));
     let mut child = process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     while !dir.path("resumed/design-runs.jsonl").exists() {
         assert!(child.try_wait().unwrap().is_none());

@@ -10,6 +10,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const POLICIES: [&str; 4] = ["conventional", "patent", "hardened", "ideal-pool"];
 
@@ -182,7 +183,8 @@ impl Observer for Throughput {
 #[test]
 fn single_points_agree_with_reachability_and_with_busy_runs() {
     let (mut counts, mut disagreements) = ([0; 2], Vec::new());
-    for seed in 0..60 {
+    let networks = quick_or_full(15, 60);
+    for seed in 0..networks {
         let network = Network::generate(seed);
         let text = network.to_toml();
         let options = ["--json", "--replications", "2", "--at", "5 min", "--for", "20 min"];
@@ -217,5 +219,8 @@ fn single_points_agree_with_reachability_and_with_busy_runs() {
         assert_eq!(part_count, 3 * server_lans.len() + trunks.len() + 2 * parent_lans.len() + 1);
     }
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
-    assert!(counts.iter().all(|count| *count > 100), "both answers occur often: {counts:?}");
+    assert!(
+        counts.iter().all(|count| *count > networks * 5 / 3),
+        "both answers occur often: {counts:?}"
+    );
 }

@@ -7,6 +7,7 @@ use faxsim::statistics::interval::{self, Interval};
 use serde_json::Value;
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const YEAR: f64 = 365.0 * 86_400.0;
 
@@ -178,7 +179,7 @@ fn redundant_site(seed: u64) -> String {
 
 #[test]
 fn takeovers_agree_with_plain_long_runs() {
-    for seed in 0..4 {
+    for seed in 0..quick_or_full(1, 4) {
         let text = redundant_site(seed);
         let (year, dir) = (year_of(&text), TestDir::new(&text));
         let runs = (1..=20).map(|run| {

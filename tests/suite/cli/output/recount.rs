@@ -15,6 +15,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 /// The policies to sample from; `seed` is the patent's. A repeated entry is sampled twice as often.
 const POLICIES: [&str; 7] =
@@ -232,7 +233,8 @@ fn check_run_counts(seed: u64) -> bool {
 
 #[test]
 fn the_counts_of_a_run_equal_a_recount() {
-    assert!(check_seeds(0..100, check_run_counts) > 50);
+    let runs = quick_or_full(20, 100);
+    assert!(check_seeds(0..runs as u64, check_run_counts) > runs / 2);
 }
 
 /// Returns the faxes at the end of a run, but those that an outage touches at their own end. These
@@ -311,7 +313,8 @@ fn check_plan_counts(seed: u64) -> bool {
 
 #[test]
 fn the_counts_of_an_outage_in_a_plan_equal_a_recount() {
-    assert!(check_seeds(0..12, check_plan_counts) > 6);
+    let runs = quick_or_full(4, 12);
+    assert!(check_seeds(0..runs as u64, check_plan_counts) > runs / 2);
 }
 
 /// Adds one fault to a healthy site and checks that all harm is attributed to it. Returns whether
@@ -360,7 +363,8 @@ fn check_single_fault_attribution(seed: u64) -> bool {
 
 #[test]
 fn single_fault_is_reported_as_the_cause() {
-    assert!(check_seeds(0..100, check_single_fault_attribution) > 30);
+    let runs = quick_or_full(20, 100);
+    assert!(check_seeds(0..runs as u64, check_single_fault_attribution) > runs * 3 / 10);
 }
 
 /// Adds a fault to an overloaded first-in, first-out server. Checks that the delay attributed to
@@ -414,7 +418,8 @@ fn check_attributed_delay(seed: u64) -> bool {
 
 #[test]
 fn overload_is_not_blamed_on_an_outage() {
-    assert!(check_seeds(0..60, check_attributed_delay) > 15);
+    let runs = quick_or_full(12, 60);
+    assert!(check_seeds(0..runs as u64, check_attributed_delay) > runs / 4);
 }
 
 #[test]

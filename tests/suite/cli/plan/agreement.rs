@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::repository;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 fn fixture_dir(name: &str) -> TestDir {
     TestDir::new(
@@ -55,7 +56,7 @@ fn generate_site(seed: u64) -> (String, String) {
     );
     let targets =
         "--target=outgoing.within(10 min) >= 90 %;--target=calls.incoming.answered >= 90 %";
-    (site, format!("{targets};{outage};--choose=fax.lines=1..30;--replications=60"))
+    (site, format!("{targets};{outage};--choose=fax.lines=1..30"))
 }
 
 /// Returns the fewest lines that may be enough and the fewest that are, from any of the three shapes
@@ -143,7 +144,7 @@ fn what_if_page_agrees_with_plan_on_many_sites() {
 }
 
 /// Returns the number of sites whose answer is known to within two lines.
-fn assert_answers_agree(seeds: std::ops::Range<u64>) -> u64 {
+fn assert_answers_agree(seeds: std::ops::Range<u64>, replications: u32) -> u64 {
     let mut conclusive = 0;
     for seed in seeds {
         let (site, requirements) = generate_site(seed);
@@ -152,7 +153,14 @@ fn assert_answers_agree(seeds: std::ops::Range<u64>) -> u64 {
             ["", "--out=out", "--report=report", "--line-cost=10", "--choose=fax.count=2"].map(
                 |option| {
                     needed_lines(
-                        &run(&dir, "plan", &format!("{requirements};--json;{option}")).json(),
+                        &run(
+                            &dir,
+                            "plan",
+                            &format!(
+                                "{requirements};--replications={replications};--json;{option}"
+                            ),
+                        )
+                        .json(),
                     )
                 },
             );
@@ -169,13 +177,15 @@ fn assert_answers_agree(seeds: std::ops::Range<u64>) -> u64 {
 
 #[test]
 fn output_options_do_not_change_the_answer() {
-    assert!(assert_answers_agree(0..2) >= 1);
+    // Few runs decide the answer for site 5.
+    let (seeds, replications) = quick_or_full((5..6, 20), (0..2, 60));
+    assert!(assert_answers_agree(seeds, replications) >= 1);
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn output_options_do_not_change_the_answer_on_many_sites() {
-    assert!(assert_answers_agree(100..120) >= 10);
+    assert!(assert_answers_agree(100..120, 60) >= 10);
 }
 
 /// One server must send 90 of the evening's 100 one-minute faxes in ten minutes.
@@ -196,7 +206,7 @@ fn every_search_tries_every_peak() {
 fn length_of_the_run_does_not_decide_the_verdict() {
     let dir = fixture_dir("switchover-long-run");
     for (switchover, verdict) in [("5 min", "missed"), ("30 s", "met")] {
-        for length in ["13 h", "1 d", "3 d", "14 d"] {
+        for length in first_if_quick(2, ["13 h", "3 d", "1 d", "14 d"]) {
             let options = format!(
                 "--also=server down;--target=calls.incoming.answered >= 95 %;--choose=main.lines=8;\
                  --replications=30;--set=length={length};--set=spare.switchover-time={switchover};--json"
@@ -275,7 +285,7 @@ fn assert_longer_runs_agree(seeds: std::ops::Range<u64>, lengths: &[&str]) -> [u
 
 #[test]
 fn longer_run_changes_no_verdict() {
-    assert_ne!(assert_longer_runs_agree(0..2, &["1 d", "2 d"]), [0, 0]);
+    assert_ne!(assert_longer_runs_agree(quick_or_full(1, 0)..2, &["1 d", "2 d"]), [0, 0]);
 }
 
 #[test]
@@ -304,15 +314,18 @@ fn answer_is_found_below_a_design_that_is_too_large() {
     let dir = fixture_dir("more-lines-hurt");
     let requirements = "--target=calls.incoming.answered >= 98 %;--target=outgoing.within(130 min) >= 99 %;\
                         --choose=send.lines=1..23;--replications=20";
-    for (options, answer) in [
-        ("", "send.lines = 10 is the minimum"),
-        (
-            "--choose=recv.lines=8..23;--line-cost=10",
-            "Of the values given, send.lines = 10 and recv.lines",
-        ),
-        ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
-        ("--set=send.lines=23;--also=late-after=1 h", "23 lines on send are too many"),
-    ] {
+    for (options, answer) in first_if_quick(
+        1,
+        [
+            ("", "send.lines = 10 is the minimum"),
+            (
+                "--choose=recv.lines=8..23;--line-cost=10",
+                "Of the values given, send.lines = 10 and recv.lines",
+            ),
+            ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
+            ("--set=send.lines=23;--also=late-after=1 h", "23 lines on send are too many"),
+        ],
+    ) {
         let output = run(&dir, "plan", &format!("{requirements};{options}"));
         assert!(output.code == 0 && output.stdout.starts_with(answer), "{output:?}");
     }
@@ -330,7 +343,8 @@ fn lines_and_channels_are_sized_together() {
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '300 /h', redials = 0 }]",
     );
-    let plan = run(&dir, "plan", "--also=centre down;--replications=30;--json").json();
+    let options = format!("--also=centre down;--replications={};--json", quick_or_full(10, 30));
+    let plan = run(&dir, "plan", &options).json();
     let together = &plan["situations"][1]["remedy"]["together"];
     for resource in ["lines", "channels"] {
         assert!(together[resource].as_u64().is_some_and(|it| (18..=22).contains(&it)), "{plan:#}");
@@ -349,7 +363,7 @@ fn joint_remedy_meets_the_targets_on_sites_with_unequal_parts() {
         ))
     };
     let options = "--target=calls.incoming.answered >= 98 %;--replications=40;--json";
-    for (lines, channels) in [([4, 2], [3, 3]), ([1, 3], [2, 8])] {
+    for (lines, channels) in first_if_quick(1, [([4, 2], [3, 3]), ([1, 3], [2, 8])]) {
         let plan = run(&site(lines, channels), "plan", options).json();
         let together = &plan["situations"][0]["remedy"]["together"];
         let [lines, channels] = ["lines", "channels"]
@@ -405,9 +419,10 @@ fn retry_interval_of_a_dead_trunk_is_named() {
 #[test]
 fn any_search_resumes_from_its_saved_runs() {
     let dir = fixture_dir("rack-remedy");
+    let runs = quick_or_full(3, 10);
     for search in ["--also=20 % more", "--choose=fax.lines=2..6;--choose=sip.channels=6..12"] {
         let plan = |options: &str| {
-            run(&dir, "plan", &format!("{search};--replications=10;--json;{options}")).stdout
+            run(&dir, "plan", &format!("{search};--replications={runs};--json;{options}")).stdout
         };
         let expected = plan("");
         assert_eq!(plan("--out=out"), expected);
@@ -475,11 +490,16 @@ fn upper_end_of_a_range_does_not_hide_the_answer() {
     let targets =
         "--target=calls.incoming.answered >= 99 %;--target=outgoing.within(45 min) >= 95 %";
     let rejecting = "--set=sip.channels=12;--set=sip.when-full=busy;--choose=tx.lines=1..";
-    for (range, ends) in
-        [(rejecting, ["30", "100"]), ("--choose=sip.incoming-only=0..", ["10", "16"])]
-    {
+    let runs = quick_or_full(10, 30);
+    for (range, ends) in first_if_quick(
+        1,
+        [
+            (rejecting, ["30", quick_or_full("40", "100")]),
+            ("--choose=sip.incoming-only=0..", ["10", "16"]),
+        ],
+    ) {
         let [narrow, wide] = ends.map(|end| {
-            let options = format!("{targets};--replications=30;--json;{range}{end}");
+            let options = format!("{targets};--replications={runs};--json;{range}{end}");
             run(&dir, "plan", &options).json()["search"]["enough"].clone()
         });
         assert!(!narrow.is_null() && narrow == wide, "{range}: {narrow}, {wide}");

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::cli::TestDir;
 use crate::support::doc_figures;
+use crate::support::size::quick_or_full;
 
 const COMMANDS: [&str; 4] = ["compare", "test", "plan", "failover"];
 const MEASURED_HOURS: f64 = 2.0;
@@ -125,7 +126,7 @@ fn check_sites(seeds: Range<u64>) -> [[u32; 2]; 4] {
 
 #[test]
 fn commands_agree_with_erlang_b() {
-    check_sites(1_000..1_003);
+    check_sites(1_000..quick_or_full(1_001, 1_003));
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::fs;
 
 use crate::cli::TestDir;
 use crate::support::repository;
+use crate::support::size::first_if_quick;
 
 fn fixture_dir(name: &str) -> TestDir {
     TestDir::new(
@@ -42,7 +43,7 @@ fn backlog_of_an_outage_does_not_depend_on_spare_channels() {
 #[test]
 fn plan_does_not_depend_on_the_handling_of_a_full_trunk() {
     let dir = fixture_dir("two-trunks-plan");
-    for when_full in ["wait", "busy"] {
+    for when_full in first_if_quick(1, ["busy", "wait"]) {
         let settings = ["old", "sip"].map(|trunk| format!("--set={trunk}.when-full={when_full}"));
         let target = "--target=outgoing.within(10 min) >= 95 %";
         let plan = ["plan", "office.toml", "--choose=fax.lines=4..16", "--replications=40", target];

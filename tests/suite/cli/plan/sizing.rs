@@ -7,6 +7,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use crate::cli::{CommandOutput, TestDir, endless_office};
+use crate::support::size::quick_or_full;
 
 /// Returns a twelve-hour scenario that offers 300 faxes an hour to one server.
 fn busy_office() -> String {
@@ -87,8 +88,14 @@ fn invalid_target_is_rejected() {
 fn result_matches_erlang_b_where_it_is_exact() {
     let office = include_str!("../../../scenarios/reference/O02-erlang-b-5-lines.toml");
     let dir = TestDir::new(office);
-    let arguments =
-        ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "s.lines=8..24"];
+    let arguments = [
+        "plan",
+        "office.toml",
+        "--target",
+        "blocked < 1 %",
+        "--choose",
+        quick_or_full("s.lines=13..15", "s.lines=8..24"),
+    ];
     let overrides = ["--set", "calls.rate=7 /min", "--set", "length=20 h"];
     let text = dir.run(arguments.into_iter().chain(overrides)).expect_success();
     assert!(text.starts_with("s.lines = 14 is the minimum that meets blocked < 1 % "), "{text}");

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::agreement::run;
 use crate::cli::TestDir;
 use crate::support::repository;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 fn fixture(name: &str) -> TestDir {
     let path = repository().join(format!("tests/fixtures/verdicts/{name}.toml"));
@@ -38,9 +39,10 @@ fn lost_and_unreadable_faxes_are_named_without_changing_the_verdict() {
          terminals.desk = { server = 'fax1', read-after = '30 min' }\n\
          traffic = [{ from = 'remote', rate = '40 /h' }]",
     );
-    for (part, harm) in [("lan", "read"), ("fax1.storage", "lost")] {
-        let failover = run(&dir, "failover", &format!("--part={part}"));
-        let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h"));
+    let runs = quick_or_full("--replications=20", "");
+    for (part, harm) in first_if_quick(1, [("lan", "read"), ("fax1.storage", "lost")]) {
+        let failover = run(&dir, "failover", &format!("--part={part};{runs}"));
+        let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h;{runs}"));
         for output in [failover, plan] {
             let (verdict, _) = output.stdout.split_once("\n\n").unwrap();
             assert!(output.code == 0 && verdict.contains(harm), "{output:?}");
@@ -151,7 +153,7 @@ fn rate_limit_is_the_bottleneck_although_faxes_wait_for_lines() {
 #[test]
 fn report_changes_neither_the_search_nor_its_text() {
     let dir = fixture("five-or-six");
-    for choose in ["--choose=fax.lines=1..8", "--choose=load=2,1,0.5"] {
+    for choose in first_if_quick(1, ["--choose=fax.lines=1..8", "--choose=load=2,1,0.5"]) {
         let options = [choose, &format!("{choose};--report=page;--force")];
         let [plain, reported] = options.map(|options| run(&dir, "plan", options).expect_success());
         assert!(reported.starts_with(&plain), "{plain}\n{reported}");
@@ -215,13 +217,15 @@ fn callers_who_do_not_redial_are_named_as_the_cause() {
          terminals.desk.server = 'fax1'\ndocuments.long = { pages = ['itu1'], holding-time = '5 min' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '20 /h', redials = 0 }]",
     );
+    let runs = quick_or_full("--replications=60", "");
     for outage in [
         "--also=fax1 down at 01:00 for 10 min",
         "--set=faults=[{ part = 'fax1', at = '1 h', repair-after = '10 min' }]",
     ] {
-        let text = run(&dir, "plan", outage).stdout;
+        let text = run(&dir, "plan", &format!("{outage};{runs}")).stdout;
         assert!(text.lines().next().unwrap().contains("`redials`"), "{text}");
-        let text = run(&dir, "plan", &format!("{outage};--set=in.redials=3")).expect_success();
+        let text =
+            run(&dir, "plan", &format!("{outage};{runs};--set=in.redials=3")).expect_success();
         assert!(text.starts_with("12 lines per server are enough"), "{text}");
     }
 }

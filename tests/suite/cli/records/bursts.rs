@@ -8,6 +8,7 @@ use faxsim::engine::{RandomStream, RandomStreams};
 
 use crate::cli::TestDir;
 use crate::support::doc_figures;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 const HOUR: f64 = 3_600.0;
 const DAY: f64 = 86_400.0;
@@ -199,7 +200,7 @@ fn tolerance(lines: usize) -> usize {
 
 #[test]
 fn poisson_log_gets_a_poisson_model() {
-    for (seed, profile) in [(1, 0), (2, 1), (3, 2)] {
+    for (seed, profile) in first_if_quick(1, [(1, 0), (2, 1), (3, 2)]) {
         let mut stream = RandomStreams::new(seed, 0).stream("calls");
         let calls = Traffic { profile, ..POISSON }.calls(2, &mut stream);
         for (calls, direction) in [(&calls, "in"), (&queued(&calls, 2), "out")] {
@@ -212,10 +213,13 @@ fn poisson_log_gets_a_poisson_model() {
 #[test]
 fn bursty_log_gets_the_lines_that_its_traffic_needs() {
     let batches = Traffic { rate: 25.0, in_bursts: 0.4, size: 6.0, spacing: 5.0, ..POISSON };
-    for traffic in [batches, Traffic { is_random: true, spacing: 20.0, ..batches }] {
+    for traffic in
+        first_if_quick(1, [batches, Traffic { is_random: true, spacing: 20.0, ..batches }])
+    {
         let mut stream = RandomStreams::new(1, 0).stream("calls");
         let (dir, _) = fit(&traffic.calls(4, &mut stream), "in");
-        let (lines, _) = plan(&dir, &format!("{SIZE_INCOMING} --replications 40"));
+        let (lines, _) =
+            plan(&dir, &format!("{SIZE_INCOMING} --replications {}", quick_or_full(10, 40)));
         let truth = traffic.true_lines(&mut stream);
         assert!(truth >= Traffic { in_bursts: 0.0, ..traffic }.true_lines(&mut stream) + 3);
         assert!(lines.abs_diff(truth) <= 1, "{traffic:?}: {lines} instead of {truth}");
@@ -227,9 +231,11 @@ fn outgoing_batches_are_fitted_as_they_were_before_they_queued() {
     let traffic = Traffic { rate: 20.0, in_bursts: 0.4, size: 12.0, ..POISSON };
     let mut stream = RandomStreams::new(1, 0).stream("calls");
     let (dir, model) = fit(&queued(&traffic.calls(4, &mut stream), 3), "out");
-    let options =
-        "model.toml --set server1.waiting-room=0 --choose server1.lines=1..40 --replications 40";
-    let (lines, truth) = (plan(&dir, options).0, traffic.true_lines(&mut stream));
+    let options = format!(
+        "model.toml --set server1.waiting-room=0 --choose server1.lines=1..40 --replications {}",
+        quick_or_full(10, 40)
+    );
+    let (lines, truth) = (plan(&dir, &options).0, traffic.true_lines(&mut stream));
     assert!(model.contains("queued for the site's own lines"), "{model}");
     assert!(lines.abs_diff(truth) <= truth / 4, "{lines} instead of {truth}\n{model}");
 }
@@ -250,7 +256,9 @@ fn bursts_that_the_model_misses_are_reported_with_a_replay_that_sizes_them() {
     let commands: Vec<_> = output.split_once(&advice).unwrap().1.split('`').collect();
     dir.faxsim(commands[1].strip_prefix("faxsim ").unwrap()).expect_success();
     let options = commands[3].replace("faxsim plan", "").replace("--target \"blocked < 1 %\"", "");
-    assert!(plan(&dir, &options).0.abs_diff(needed) <= 1);
+    assert!(
+        plan(&dir, &(options + quick_or_full(" --replications 10", ""))).0.abs_diff(needed) <= 1
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Tests of the commands' output for a trunk with packet loss.
 
 use crate::cli::TestDir;
+use crate::support::size::first_if_quick;
 
 const SITE: &str = "rules = 'conventional'\nlength = '8 h'\n\
     servers.fax = { lines = 40, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
@@ -75,7 +76,7 @@ fn values_outside_the_measured_range_or_without_effect_get_a_warning() {
 
 #[test]
 fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
-    for lines in [40, 4] {
+    for lines in first_if_quick(1, [40, 4]) {
         let dir = TestDir::new(&SITE.replace("lines = 40", &format!("lines = {lines}")));
         let plan = ["plan", "office.toml", "--target", "outgoing.within(15 min) > 95 %"];
         let output = all_output(&dir, &plan);
@@ -90,7 +91,7 @@ fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
 
 #[test]
 fn erlang_figure_of_plan_is_the_load_that_the_trunk_carries() {
-    for holding_time in ["", ", holding-time = '1 min'"] {
+    for holding_time in first_if_quick(1, ["", ", holding-time = '1 min'"]) {
         let dir = TestDir::new(&SITE.replace("count = 3", &format!("count = 3{holding_time}")));
         let carried = dir.faxsim("run office.toml --set length=200h --json").json();
         let carried = carried["metrics"]["sip.channels_busy.mean"].as_f64().unwrap();

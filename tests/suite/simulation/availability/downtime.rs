@@ -10,6 +10,7 @@ use faxsim::units::Time;
 
 use super::broken_sites::{BrokenSite, QUICK_SEEDS};
 use super::{fault, observe, run, stream};
+use crate::support::size::quick_or_full;
 
 /// Counts, by direction, the outbound faxes that were delivered and the others that were accepted.
 #[derive(Default)]
@@ -103,7 +104,7 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
 
 #[test]
 fn availability_is_the_fraction_of_faxes_that_get_through() {
-    assert_availability_matches_deliveries(QUICK_SEEDS);
+    assert_availability_matches_deliveries(quick_or_full(0..100, QUICK_SEEDS));
 }
 
 #[test]

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use faxsim::protocol::CallEnd;
 
 use crate::simulation::server_behaviour::{metric, simulate};
+use crate::support::size::first_if_quick;
 use crate::support::{doc_figures, repository};
 
 const CALLS_PER_CELL: u32 = 10_000;
@@ -112,7 +113,7 @@ fn errors(traffic: &str) -> [Errors; 3] {
 
 #[test]
 fn simulated_calls_match_the_validation_cells_in_both_directions() {
-    for traffic in ["", "from = 'far'\nredials = 0"] {
+    for traffic in first_if_quick(1, ["", "from = 'far'\nredials = 0"]) {
         let [failed, duration, damaged] = errors(traffic);
         assert!(failed.0.len() >= 20);
         assert!(failed.mean() <= 6.0, "failed calls are off by {} points", failed.mean());
