@@ -135,7 +135,8 @@ impl Storage {
     }
 
     /// Returns whether a document of `job` is stored, even in part, or is being received.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+    #[inline(always)]
     pub fn has_or_is_receiving(&self, job: JobId) -> bool {
         let is_receiving = || {
             let mut incoming = self.incoming.range((job, None)..=(job, Some(ServerId(u32::MAX))));

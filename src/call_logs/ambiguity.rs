@@ -1,13 +1,12 @@
 //! The warning that guesses decide too many calls of a log.
 
-use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
 use super::CallLog;
 use super::assembly::leg::Leg;
 use super::input::words::shorten;
 use super::mapping::rule::{Aspect, Meaning, Origin, Rule, Rules};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 
 /// There is a warning if guesses concern more than one in this many fax calls.
 const CALLS_PER_GUESS: usize = 20;
@@ -34,7 +33,7 @@ struct Route {
 impl Ambiguity {
     /// Examines `calls`, which `rules` have classified.
     pub(super) fn find(log: &CallLog, calls: &[Leg], rules: &Rules) -> Option<Self> {
-        let (mut routes, mut guessed_calls, mut doubtful_faxes) = (BTreeMap::new(), 0, 0);
+        let (mut routes, mut guessed_calls, mut doubtful_faxes) = (CompactMap::new(), 0, 0);
         for call in calls {
             let mut is_guessed = false;
             for aspect in [Aspect::Kind, Aspect::Direction] {

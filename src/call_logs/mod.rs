@@ -12,7 +12,7 @@
 //! Several files, such as rotated logs or the logs of several servers, are read as one log. Rows
 //! may be in any order.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -57,7 +57,7 @@ use input::{hylafax, values};
 use interner::StringInterner;
 use reading::{DUPLICATE_ROWS, INVALID_ROWS, TRUNCATED_ROW};
 
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::units::{Date, Span};
 
 const DAY: Span = Span::from_secs(86_400);
@@ -99,7 +99,7 @@ pub(crate) struct CallLog {
     /// Timestamps of HylaFAX rows that are not send or receive attempts.
     other_row_dates: Vec<Date>,
     /// The number of skipped rows for each reason.
-    skipped_rows: BTreeMap<&'static str, u32>,
+    skipped_rows: CompactMap<&'static str, u32>,
     /// The account of the rows. Copies of the log share it.
     pub(crate) reading: Arc<Reading>,
 }
@@ -118,7 +118,7 @@ impl CallLog {
             interner: StringInterner::default(),
             sessions: sessions::Sessions::default(),
             other_row_dates: Vec::new(),
-            skipped_rows: BTreeMap::new(),
+            skipped_rows: CompactMap::new(),
             reading: Arc::default(),
         }
     }

@@ -5,6 +5,7 @@ use super::input::words;
 use super::mapping::Mapping;
 use super::mapping::rule::{Origin, Rule};
 use super::{Ambiguity, Call, CallLog};
+use crate::ordering::StableSort as _;
 
 // Skip reasons: the labels under which rows that did not become a fax call are counted.
 /// A row that also occurs in an earlier file.
@@ -189,7 +190,7 @@ impl CallLog {
     pub(crate) fn notes(&self) -> Vec<String> {
         let mut bad_rows: Vec<_> =
             self.reading.bad_rows.iter().map(|it| (it.place, &it.message)).collect();
-        bad_rows.sort_unstable();
+        bad_rows.stable_sort();
         let describe = |((file, line, column), message): ((u32, u32, u32), _)| {
             format!("skipped {}:{line}:{column}: {message}", self.files[file as usize])
         };

@@ -1,7 +1,6 @@
 //! The design of a study: its variations (sets of changes to the scenario), policies and metrics,
 //! and the units of work into which it is split. This module does no I/O.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::cases;
@@ -9,7 +8,7 @@ use super::error::StudyError;
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
@@ -95,7 +94,7 @@ impl Design {
         let mut plan = StudyPlan { variations, rules, baseline, metrics: Vec::new(), batches: 1 };
         // The first variation of each file shows which metrics there are.
         let (mut scenarios, mut samples, mut sampled_files) =
-            (Vec::new(), Vec::new(), BTreeSet::new());
+            (Vec::new(), Vec::new(), CompactSet::new());
         for (index, variation) in plan.variations.iter().enumerate() {
             let file =
                 files.iter().find(|(name, _)| files.len() > 1 && variation.file() == Some(name));
@@ -309,7 +308,7 @@ impl Design {
 /// Looks up the value of each of `metrics` in a run's results.
 fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
     let names: Vec<_> = metrics.iter().map(String::as_str).collect();
-    let mut values = BTreeMap::new();
+    let mut values = CompactMap::new();
     for MetricValue { name, value, .. } in results.values_of(&names) {
         values.entry(name).or_insert(value);
     }
@@ -357,7 +356,7 @@ fn resolve_metrics(
     };
     let study_metrics = names.iter().map(metric).collect::<Result<_, StudyError>>()?;
     let mut all_names = names;
-    let mut listed: BTreeSet<String> = all_names.iter().cloned().collect_by_insertion();
+    let mut listed: CompactSet<String> = all_names.iter().cloned().collect();
     let available = values.into_iter().map(|value| value.name).chain(weights);
     all_names.extend(available.filter(|name| listed.insert(name.clone())));
     Ok((study_metrics, all_names))

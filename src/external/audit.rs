@@ -4,12 +4,12 @@
 //! process thus has another history than the first, and another clock and hash seed. A short command
 //! may have too few requests for that, so the first of each type are finally repeated in several orders.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::error::{NodeError, Problem};
 use super::process::Process;
 use super::program::Exchange;
+use crate::ordering::CompactMap;
 
 /// The first requests of each type are all repeated, so that rare inputs are covered.
 const ALWAYS_REPEATED: u64 = 100;
@@ -24,7 +24,7 @@ const STRIDES: [usize; 4] = [1, 3, 7, 13];
 #[derive(Default)]
 pub(super) struct Audit {
     /// The number of requests of each type so far.
-    counts: BTreeMap<String, u64>,
+    counts: CompactMap<String, u64>,
     batch: Vec<Arc<Exchange>>,
     reordered: Vec<Arc<Exchange>>,
     second_process: Option<Process>,

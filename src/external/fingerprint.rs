@@ -1,9 +1,10 @@
 //! Identifies a node's program, so that a study never mixes the runs of two.
 
-use std::collections::BTreeSet;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
+
+use crate::ordering::CompactSet;
 
 /// Returns a hash of a command's words and of the program's reply to `hello`. A word that names a
 /// file counts by its contents and those of the [modules](sibling_modules) that it uses.
@@ -85,8 +86,8 @@ fn contents_with_modules(file: PathBuf) -> Vec<Vec<u8>> {
 
 /// Returns the files of the same language that the source `text` of `file` may import: those beside
 /// it whose name it mentions, and all in the folders that it mentions.
-fn sibling_modules(file: &Path, text: &str) -> BTreeSet<PathBuf> {
-    let words: BTreeSet<_> =
+fn sibling_modules(file: &Path, text: &str) -> CompactSet<PathBuf> {
+    let words: CompactSet<_> =
         text.split(|it: char| !it.is_alphanumeric() && !"_-".contains(it)).collect();
     let is_mentioned = |path: &PathBuf| {
         path.file_stem().and_then(|stem| stem.to_str()).is_some_and(|stem| words.contains(stem))
@@ -102,11 +103,11 @@ fn sibling_modules(file: &Path, text: &str) -> BTreeSet<PathBuf> {
 
 /// Returns the programs of any language that `text` names by their path, as a shell script does.
 /// Other files do not count, because a node may write to them.
-fn scripts_named_in(text: &str, folder: &Path) -> BTreeSet<PathBuf> {
+fn scripts_named_in(text: &str, folder: &Path) -> CompactSet<PathBuf> {
     const EXTENSIONS: [&str; 14] = [
         "bat", "cjs", "cmd", "jar", "js", "lua", "mjs", "php", "pl", "ps1", "py", "rb", "sh", "ts",
     ];
-    let mut scripts = BTreeSet::new();
+    let mut scripts = CompactSet::new();
     for word in text.split(|it: char| it.is_whitespace() || "\"'`;()=&|".contains(it)) {
         let path = Path::new(word);
         let is_script =

@@ -1,7 +1,6 @@
 //! The telephone exchange of a live run, in which servers are real processes: a TCP proxy that
 //! connects calls between them.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -9,9 +8,10 @@ use std::thread;
 
 use super::wire::{PeerFrame, receive};
 use crate::ids::ServerId;
+use crate::ordering::CompactMap;
 
 /// The listening port of each running server.
-pub(super) type PortDirectory = Arc<Mutex<BTreeMap<ServerId, u16>>>;
+pub(super) type PortDirectory = Arc<Mutex<CompactMap<ServerId, u16>>>;
 
 /// Starts the exchange on a background thread and returns its port.
 pub(super) fn spawn(directory: &PortDirectory) -> io::Result<u16> {

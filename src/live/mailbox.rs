@@ -1,7 +1,6 @@
 //! Receives the messages that peers send to a server. Each inbound connection is read by its own
 //! thread.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::mpsc::{self, Receiver, Sender};
@@ -10,7 +9,7 @@ use std::time::Duration;
 
 use super::wire::{Pages, PeerFrame, receive};
 use crate::ids::{JobId, ServerId};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::Message;
 
 /// The longest wait for a message from another process on the same machine, with a margin for heavy
@@ -22,9 +21,9 @@ pub(super) struct Mailbox {
     /// The frames from all connections, each with its sender and its pages.
     inbox: Receiver<(ServerId, PeerFrame, Pages)>,
     /// Every message received so far, with its sender.
-    messages: BTreeSet<(ServerId, Message)>,
+    messages: CompactSet<(ServerId, Message)>,
     /// The page files of each document, keyed by sender and job, then by zero-based page number.
-    documents: BTreeMap<(ServerId, JobId), BTreeMap<u32, Vec<u8>>>,
+    documents: CompactMap<(ServerId, JobId), CompactMap<u32, Vec<u8>>>,
 }
 
 impl Mailbox {
@@ -40,7 +39,7 @@ impl Mailbox {
                 thread::spawn(move || read_connection(connection, shared_secret, &inbox_sender));
             }
         });
-        Ok((Self { inbox, messages: BTreeSet::new(), documents: BTreeMap::new() }, port))
+        Ok((Self { inbox, messages: CompactSet::new(), documents: CompactMap::new() }, port))
     }
 
     /// Blocks until `message` has arrived, or fails after a timeout. If the message carries a
@@ -79,7 +78,7 @@ impl Mailbox {
         match *frame {
             PeerFrame::Message(message) => {
                 if let Some(job) = message.job().filter(|_| message.is_document()) {
-                    self.documents.insert((from, job), (0..).zip(pages).collect_by_insertion());
+                    self.documents.insert((from, job), (0..).zip(pages).collect());
                 }
                 self.messages.insert((from, message));
             }

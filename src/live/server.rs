@@ -3,7 +3,6 @@
 //! step is the handling of one input. The simulator dictates the order of the server's steps, but
 //! gives it only information that a real server could observe locally.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
@@ -15,7 +14,7 @@ use super::wire::{ControlReply, ControlRequest, Pages, PeerFrame, ServerError, r
 use super::{InjectedBug, JOURNAL_FILE};
 use crate::ids::{JobId, ServerId};
 use crate::image::{self, PageImage};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::{HandoverPurpose, Input, Medium, Message, Node, Outbox, Output};
 use crate::scenario::Scenario;
 use crate::simulation::{build_node, negotiated_encoding};
@@ -65,7 +64,7 @@ struct PageIndex {
     stored: PageSet,
     /// For each job, the number of a page that has arrived in a call but that the node has not yet
     /// told the server to store or relay.
-    pending: BTreeMap<JobId, u32>,
+    pending: CompactMap<JobId, u32>,
 }
 
 impl PageIndex {
@@ -131,11 +130,11 @@ struct LiveServer<'s> {
     page_index: PageIndex,
     mailbox: Mailbox,
     /// For each job being forwarded, the peer that gets its further pages.
-    relays: BTreeMap<JobId, RelayTarget>,
+    relays: CompactMap<JobId, RelayTarget>,
     shared_secret: u64,
     exchange_port: u16,
-    peer_ports: BTreeMap<ServerId, u16>,
-    connections: BTreeMap<(ServerId, Medium), TcpStream>,
+    peer_ports: CompactMap<ServerId, u16>,
+    connections: CompactMap<(ServerId, Medium), TcpStream>,
     bug: Option<InjectedBug>,
 }
 
@@ -182,11 +181,11 @@ impl<'s> LiveServer<'s> {
             store,
             page_index,
             mailbox,
-            relays: BTreeMap::new(),
+            relays: CompactMap::new(),
             shared_secret,
             exchange_port,
-            peer_ports: BTreeMap::new(),
-            connections: BTreeMap::new(),
+            peer_ports: CompactMap::new(),
+            connections: CompactMap::new(),
             bug,
         })
     }
@@ -210,8 +209,8 @@ impl<'s> LiveServer<'s> {
                     (ControlReply::StepDone { outputs, output_indices }, pages)
                 }
                 ControlRequest::ListJobs => {
-                    let jobs: BTreeSet<_> =
-                        self.store.list()?.iter().map(|(job, _)| *job).collect_by_insertion();
+                    let jobs: CompactSet<_> =
+                        self.store.list()?.iter().map(|(job, _)| *job).collect();
                     (ControlReply::StoredJobs(jobs.into_iter().collect()), Pages::new())
                 }
             };

@@ -4,7 +4,7 @@
 //! in the middle of a step (the handling of one input).
 
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufReader, Write as _};
 use std::path::{Path, PathBuf};
@@ -20,6 +20,7 @@ use crate::ids::{JobId, Part, ServerId};
 use crate::image::{self, PageImage, write_tiff};
 use crate::network::facsimile::Coding;
 use crate::network::page::Resolution;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::{DispatcherAction, Input, Message, Node, Output};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, Step, TraceEvent, negotiated_encoding};
@@ -114,10 +115,10 @@ pub(crate) struct Supervisor<'a> {
     /// The page count and TIFF file of each document that was sent to a client or remote fax
     /// machine but has no final outcome yet. The file is empty unless
     /// [`SupervisorOptions::output_folder`] is set.
-    sent_documents: BTreeMap<JobId, (usize, Vec<u8>)>,
+    sent_documents: CompactMap<JobId, (usize, Vec<u8>)>,
     /// For each job, the index of its document type in the scenario, and the index of each of its
     /// pages in that document type. Together they identify the original pages (see [`PageImages`]).
-    document_kinds: BTreeMap<JobId, (u32, Vec<u16>)>,
+    document_kinds: CompactMap<JobId, (u32, Vec<u16>)>,
     port_directory: PortDirectory,
     exchange_port: u16,
     options: SupervisorOptions,
@@ -156,8 +157,8 @@ impl<'a> Supervisor<'a> {
             folder,
             make_command,
             servers,
-            sent_documents: BTreeMap::new(),
-            document_kinds: BTreeMap::new(),
+            sent_documents: CompactMap::new(),
+            document_kinds: CompactMap::new(),
             port_directory,
             exchange_port,
             options,
@@ -192,7 +193,11 @@ impl<'a> Supervisor<'a> {
     }
 
     /// Checks that each process stores pages only of jobs that `expected` lists for its server.
-    pub(crate) fn check_stored_jobs(&mut self, now: Time, expected: &BTreeSet<(ServerId, JobId)>) {
+    pub(crate) fn check_stored_jobs(
+        &mut self,
+        now: Time,
+        expected: &CompactSet<(ServerId, JobId)>,
+    ) {
         for index in 0..self.servers.len() {
             let server = ServerId::from(index);
             let Some(process) = &mut self.servers[index].process else { continue };
@@ -402,7 +407,7 @@ impl<'a> Supervisor<'a> {
         output_indices: &[usize],
         files: Pages,
     ) -> Result<(), String> {
-        let mut documents: BTreeMap<usize, Pages> = BTreeMap::new();
+        let mut documents: CompactMap<usize, Pages> = CompactMap::new();
         for (&output_index, file) in output_indices.iter().zip(files) {
             documents.entry(output_index).or_default().push(file);
         }

@@ -4,7 +4,6 @@
 //! A scenario defines an expression, which is evaluated for each peer's offer to find the best one.
 //! This module also defines the variables that such expressions can use.
 
-use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
 use super::expression::Expression;
@@ -12,6 +11,7 @@ use super::message::FreeCapacity;
 use super::parts::Part;
 use super::setup::ServerSetup;
 use crate::ids::ServerId;
+use crate::ordering::CompactSet;
 use crate::units::{Octets, Span};
 
 /// The criterion by which a custom policy ranks offers.
@@ -49,7 +49,7 @@ struct PolicyDefinition {
 impl CustomPolicy {
     /// Interns a policy. `call_costs` is indexed by server.
     pub(crate) fn new(name: &str, ranking: &OfferRanking, call_costs: Vec<Span>) -> Self {
-        static INTERNED: Mutex<BTreeSet<&PolicyDefinition>> = Mutex::new(BTreeSet::new());
+        static INTERNED: Mutex<CompactSet<&PolicyDefinition>> = Mutex::new(CompactSet::new());
         let definition =
             PolicyDefinition { name: name.to_owned(), ranking: ranking.clone(), call_costs };
         Self(intern(&INTERNED, Box::new(definition)))
@@ -89,7 +89,7 @@ impl CustomPolicy {
 
 /// Returns the entry of `pool` that equals `value`. If there is none, leaks `value` and adds it.
 pub(crate) fn intern<T: Ord + ?Sized>(
-    pool: &Mutex<BTreeSet<&'static T>>,
+    pool: &Mutex<CompactSet<&'static T>>,
     value: Box<T>,
 ) -> &'static T {
     let mut pool = pool.lock().unwrap_or_else(PoisonError::into_inner);

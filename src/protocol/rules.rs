@@ -1,6 +1,5 @@
 //! The built-in decentralised policies and their settings.
 
-use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use super::contract::{Assumptions, Guarantees};
@@ -9,6 +8,7 @@ use super::hardened::{self, HardenedSettings};
 use super::load_sharing::{LoadSharing, Negotiation, PeersTried, QueueOffers, RenderedBy};
 use super::options::{Delivery, WaitsAt, WhenCongested};
 use super::selection::SelectionStrategy;
+use crate::ordering::CompactSet;
 use crate::settings::settings;
 use crate::units::Span;
 
@@ -70,7 +70,7 @@ settings! {
 /// Uses [`Rules::HardenedWith`] only if [`HardenedSettings`] cannot represent the settings.
 impl From<hardened::Settings> for Rules {
     fn from(settings: hardened::Settings) -> Self {
-        static INTERNED: Mutex<BTreeSet<&hardened::AllSettings>> = Mutex::new(BTreeSet::new());
+        static INTERNED: Mutex<CompactSet<&hardened::AllSettings>> = Mutex::new(CompactSet::new());
         let public = settings.public_subset();
         if hardened::Settings::from(public) == settings {
             return Self::Hardened(public);

@@ -1,12 +1,11 @@
 //! Arranges a study as groups of alternatives. An *alternative* is a policy, a value of a varied key,
 //! or a file. The alternatives of one *group* run under the same condition, such as one load.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use serde::{Deserialize, Serialize};
 
 use super::conclusion::{FindingIndex, IDEAL_POLICY};
 use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
+use crate::ordering::{CompactMap, CompactSet};
 use crate::units::Span;
 
 /// The key that scales the traffic. It is a condition rather than a choice.
@@ -53,7 +52,7 @@ impl Grouping {
             keys = sweep.iter().map(|sweep| sweep.axis.path.as_str()).collect();
         }
         let (settings, names) = split_names(plan, &keys);
-        let groups: BTreeSet<_> = settings.iter().collect();
+        let groups: CompactSet<_> = settings.iter().collect();
         if keys.is_empty() || groups.len() == settings.len() {
             let names = plan.variations.iter().map(|variation| variation.name.clone()).collect();
             return Self {
@@ -119,7 +118,7 @@ impl Group {
 
 /// Groups the alternatives that differ only in `dimension`.
 pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension) -> Vec<Group> {
-    let (mut groups, mut indices) = (Vec::new(), BTreeMap::new());
+    let (mut groups, mut indices) = (Vec::new(), CompactMap::new());
     for policy in 0..plan.rules.len() {
         for variation in 0..plan.variations.len() {
             let member = Alternative { variation, policy };
@@ -181,7 +180,7 @@ impl Sweep {
         }
         let texts: Vec<_> = settings.iter().map(|setting| &setting[prefix.len()..]).collect();
         let axis = SweepAxis::parse(key, &texts).or_else(|| axis_of_durations(key, &texts))?;
-        let distinct: BTreeSet<_> = axis.values.iter().map(|value| value.to_bits()).collect();
+        let distinct: CompactSet<_> = axis.values.iter().map(|value| value.to_bits()).collect();
         if distinct.len() == settings.len() {
             remainders.fill(String::new());
         }

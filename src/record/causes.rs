@@ -316,6 +316,8 @@ impl CauseTotals {
     }
 
     /// Adds a fax's times only.
+    #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+    #[inline(always)]
     pub(crate) fn add_time(&mut self, spent: &TimeByCause) {
         self.faxes += 1;
         for (sum, span) in self.spent.iter_mut().zip(spent.0) {

@@ -1,8 +1,6 @@
 //! Compares the failures of two designs. Counts are totals: a design that is bad without a failure
 //! would otherwise seem to suffer little from one.
 
-use std::collections::BTreeMap;
-
 use super::capacity::TargetResult;
 use super::failover::{FailoverFindings, HarmEstimates, Impact, PolicyFindings};
 use super::file_changes::FileChanges;
@@ -10,7 +8,7 @@ use super::metrics::ValueKind;
 use super::ranking::is_negligible;
 use super::sizing::TargetVerdict;
 use super::window::Window;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
@@ -181,17 +179,17 @@ type FailureRow<'a> = (Vec<String>, [Option<&'a Impact>; 2]);
 
 /// Pairs the failures of both designs by name. The first row is that without a failure.
 fn pair_failures(designs: [&PolicyFindings; 2]) -> Vec<FailureRow<'_>> {
-    let mut indices = BTreeMap::<String, [Option<usize>; 2]>::new();
+    let mut indices = CompactMap::<String, [Option<usize>; 2]>::new();
     for (side, design) in designs.iter().enumerate() {
         for (index, failure) in design.failures.iter().enumerate() {
             for mut parts in std::iter::once(&failure.parts).chain(&failure.identical).cloned() {
-                parts.sort_unstable();
+                parts.stable_sort();
                 indices.entry(super::failover::failure_name(&parts)).or_default()[side] =
                     Some(index);
             }
         }
     }
-    let mut groups = BTreeMap::<_, Vec<String>>::new();
+    let mut groups = CompactMap::<_, Vec<String>>::new();
     for (name, [before, after]) in indices {
         groups.entry((after, before)).or_default().push(name);
     }

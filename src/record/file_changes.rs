@@ -1,8 +1,8 @@
 //! The differences between two scenario files.
 
-use std::collections::BTreeSet;
-
 use serde::{Deserialize, Serialize};
+
+use crate::ordering::CompactSet;
 
 /// The differences of one file from the first that a command compares.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +47,7 @@ impl KeyChange {
 
 impl FileChanges {
     /// Returns the conditions that differ.
-    pub(crate) fn conditions(&self) -> BTreeSet<Condition> {
+    pub(crate) fn conditions(&self) -> CompactSet<Condition> {
         self.keys.iter().filter_map(KeyChange::condition).collect()
     }
 }

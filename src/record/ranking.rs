@@ -5,12 +5,11 @@
 //! cannot be distinguished.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Sweep};
 use super::conclusion::{Conclusion, FindingsTable};
 use super::metrics::{Better, MetricSpec, ValueKind, population_suffix};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
@@ -79,7 +78,7 @@ pub(crate) struct Ranking {
     pub(crate) trade_offs: Vec<Gap>,
     pub(crate) shortfall: Option<Shortfall>,
     /// The differences from the group's baseline, by alternative and metric.
-    pub(crate) from_baseline: BTreeMap<(Alternative, usize), Gap>,
+    pub(crate) from_baseline: CompactMap<(Alternative, usize), Gap>,
 }
 
 impl Ranking {
@@ -219,8 +218,15 @@ fn rank_all(
     let mut rankings = Vec::new();
     for group in groups {
         rankings.push(
-            Ranker { table, group, baseline_pairs, all_pairs, pair_runs, moments: BTreeMap::new() }
-                .rank(metrics),
+            Ranker {
+                table,
+                group,
+                baseline_pairs,
+                all_pairs,
+                pair_runs,
+                moments: CompactMap::new(),
+            }
+            .rank(metrics),
         );
     }
     rankings
@@ -235,7 +241,7 @@ struct Ranker<'a> {
     baseline_pairs: usize,
     all_pairs: usize,
     pair_runs: PairRuns<'a>,
-    moments: BTreeMap<[Alternative; 2], Option<Vec<Moments>>>,
+    moments: CompactMap<[Alternative; 2], Option<Vec<Moments>>>,
 }
 
 impl Ranker<'_> {
@@ -265,7 +271,7 @@ impl Ranker<'_> {
         for &metric in metrics {
             trade_offs.extend(self.deficit(best, self.sorted(&ranked, metric)[0], metric));
         }
-        let mut from_baseline = BTreeMap::new();
+        let mut from_baseline = CompactMap::new();
         for member in self.group.members.clone() {
             for metric in 0..self.table.plan.metrics.len() {
                 from_baseline.extend(

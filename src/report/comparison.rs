@@ -5,7 +5,6 @@
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
 
-use std::collections::BTreeMap;
 use std::io;
 
 use anstyle::Style;
@@ -18,7 +17,7 @@ use super::json::round_portably;
 pub use super::json::verdict_name;
 use super::metric_labels::{direction_hint, prose_term};
 use super::tables::render_table;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::FindingsTable;
 pub use crate::record::conclusion::constant_value;
@@ -136,7 +135,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
     let mut text =
         format!("{bold}{}{bold:#}{unit}{preference}{term}{per_run}\n", study_metric.name);
     let mut headings = ["variation", "policy", "mean", ""].map(str::to_owned).to_vec();
-    let mut rows = BTreeMap::new();
+    let mut rows = CompactMap::new();
     for &Finding { at: [variation, policy, _], mean, .. } in findings {
         let member = Alternative { variation, policy };
         let name = if policy == 0 { study.variation_name(variation) } else { "" };

@@ -221,7 +221,7 @@ impl RankedStudy<'_> {
     fn run_counts(&self, gap: &Gap) -> [usize; 2] {
         let mut counts = [gap.own, gap.other]
             .map(|member| self.table.get(member.at(gap.metric)).mean.map_or(0, |mean| mean.count));
-        counts.sort_unstable();
+        counts.stable_sort();
         counts
     }
 

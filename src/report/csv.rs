@@ -1,13 +1,12 @@
 //! Writes the results of a run as CSV files. Values are not rounded and have no unit suffix;
 //! `faxsim metrics` lists the unit of each metric. A cell is empty if there were no samples.
 
-use std::collections::BTreeMap;
 use std::io::Write;
 
 use csv::{Result, Writer};
 use serde::Serialize;
 
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactMap;
 use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
@@ -43,7 +42,7 @@ pub(crate) fn servers_with_values(
     out: impl Write,
 ) -> Result<()> {
     let values = values.into_iter().map(|metric| (metric.name, metric.value));
-    let values: BTreeMap<_, _> = values.collect_by_insertion();
+    let values: CompactMap<_, _> = values.collect();
     let names: Vec<_> =
         metrics::all().filter_map(|metric| metric.name.strip_prefix("SERVER.")).collect();
     let mut out = Writer::from_writer(out);

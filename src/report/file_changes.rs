@@ -1,12 +1,12 @@
 //! Words the differences between scenario files.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use maud::{Markup, html};
 
 use super::format::{abbreviate, join_with_and};
 use super::headline::pluralise;
+use crate::ordering::CompactSet;
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
 
 /// A terminal lists no more changes, and shortens longer values.
@@ -14,7 +14,7 @@ const MAX_LISTED: usize = 20;
 const MAX_VALUE_LENGTH: usize = 200;
 
 /// Returns the sentence that precedes a headline if these `conditions` differ, with a trailing space.
-pub(super) fn conditions_prefix(conditions: &BTreeSet<Condition>) -> String {
+pub(super) fn conditions_prefix(conditions: &CompactSet<Condition>) -> String {
     let name = |condition: &Condition| match condition {
         Condition::Traffic => "traffic".to_owned(),
         Condition::RemoteMachines => "remote fax machines".to_owned(),

@@ -3,7 +3,6 @@
 //! gets a row, such as a server, LAN or trunk.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use anstyle::Style;
@@ -13,7 +12,7 @@ use super::headline;
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use crate::ids::Part;
-use crate::ordering::{CollectByInsertion as _, StableSort as _};
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
 use crate::record::{
@@ -146,7 +145,7 @@ type FormatFn = fn(f64) -> String;
 /// Builds tables from the metric values of a run.
 struct MetricTables {
     /// The values by metric name. `None` means that there were no samples.
-    values: BTreeMap<String, Option<f64>>,
+    values: CompactMap<String, Option<f64>>,
     show_all: bool,
     /// Whether a LAN is known to have failed. It then counted as congested.
     has_lan_outage: bool,
@@ -179,7 +178,7 @@ fn describe_run(record: &Record) -> String {
 impl MetricTables {
     fn new(values: Vec<MetricValue>, show_all: bool) -> Self {
         let values = values.into_iter().map(|value| (value.name, value.value));
-        Self { values: values.collect_by_insertion(), show_all, has_lan_outage: false }
+        Self { values: values.collect(), show_all, has_lan_outage: false }
     }
 
     fn format_metric(&self, name: &str, formatter: FormatFn) -> String {

@@ -5,7 +5,6 @@
 //! A log consists of a TOML header that describes the initial state, a `---` line, and one action
 //! per line. `#` starts a comment. The actions are kept as text; the caller interprets them.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 use std::path::Path;
@@ -25,6 +24,7 @@ use super::syntax::reader::ScenarioReader;
 use super::syntax::section::{Section, section};
 use super::syntax::spelling;
 use super::syntax::tree::{self, Node, Table, Value};
+use crate::ordering::CompactMap;
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::record::revision::REVISION;
 use crate::systems;
@@ -257,7 +257,7 @@ impl ActionLog {
 
     fn read_header<S: Section>(&self) -> Result<S::Output, ScenarioError> {
         let source = &self.source;
-        let names = NameTable::collect(&self.header, BTreeMap::new(), &[], source)?;
+        let names = NameTable::collect(&self.header, CompactMap::new(), &[], source)?;
         let (root, start) = (&self.header, Clock::default());
         let reader = ScenarioReader {
             source,

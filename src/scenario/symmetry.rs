@@ -6,7 +6,6 @@
 //! other. The graph is read from the file's tables, so that a new key counts without being listed
 //! here.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::sections::extensions::named_tables;
@@ -14,7 +13,7 @@ use super::syntax::groups;
 use super::syntax::kind::EntityKind;
 use super::syntax::tree::{Node, Table, Value};
 use super::{Arrivals, LoadedScenario, Part, PeerTopology, Scenario};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Assumptions;
 
 /// The kinds of entity that are nodes, apart from traffic sources.
@@ -33,12 +32,12 @@ const KINDS: [EntityKind; 8] = [
 #[derive(Debug, Default)]
 pub(crate) struct NetworkGraph {
     /// The index of each named node.
-    nodes: BTreeMap<String, usize>,
+    nodes: CompactMap<String, usize>,
     labels: Vec<u64>,
     /// Each edge is `(from, label, to)`.
     edges: Vec<(usize, u64, usize)>,
     /// The number that stands for each label's text.
-    label_numbers: BTreeMap<String, u64>,
+    label_numbers: CompactMap<String, u64>,
     /// Whether the order of the servers counts only in hunt groups that prefer the first.
     is_approximate: bool,
 }

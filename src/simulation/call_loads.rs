@@ -2,9 +2,8 @@
 //! modem, a server that takes no calls behind a least-busy balancer, and a server or trunk that
 //! takes calls but drops them.
 
-use std::collections::BTreeMap;
-
 use crate::ids::ServerId;
+use crate::ordering::CompactMap;
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Scenario, Traffic};
@@ -116,10 +115,10 @@ impl CallLoad {
 pub(super) fn by_number<'s>(
     scenario: &'s Scenario,
     numbers_of: &dyn Fn(&'s Traffic) -> Vec<(&'s [ServerId], f64)>,
-) -> BTreeMap<&'s [ServerId], CallLoad> {
+) -> CompactMap<&'s [ServerId], CallLoad> {
     let run = scenario.measured_window();
     let hour = scenario.busy_hour_within(run, Some(Direction::Incoming)).unwrap_or(run);
-    let mut loads = BTreeMap::<_, CallLoad>::new();
+    let mut loads = CompactMap::<_, CallLoad>::new();
     for traffic in scenario.traffic.iter().filter(|it| it.active) {
         let load = CallLoad::of_source(scenario, traffic, hour);
         for (number, fraction) in numbers_of(traffic) {

@@ -15,7 +15,6 @@ mod second_copies;
 
 use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use super::call_loads::{self, CallLoad, overflow_fraction};
 use super::detection::Detection;
@@ -27,7 +26,7 @@ use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::{Assumptions, LoadSharing, ServerSetup};
 use crate::record::events::Direction;
 use crate::scenario::{
@@ -74,7 +73,7 @@ pub(crate) struct ServiceModel<'s> {
     /// Each demand with the trunk channels that its calls take, and its expected number of faxes.
     demands: Vec<((u32, Demand<'s>), f64)>,
     /// The load on each number. Filled on demand.
-    call_loads: OnceCell<BTreeMap<&'s [ServerId], CallLoad>>,
+    call_loads: OnceCell<CompactMap<&'s [ServerId], CallLoad>>,
     /// Filled on demand.
     site_load: OnceCell<CallLoad>,
     /// The trunks that drop every call with a remote fax machine.
@@ -94,14 +93,14 @@ pub(crate) struct ServiceModel<'s> {
     setups: Vec<OnceCell<ServerSetup>>,
     /// The fraction of the inbound faxes that one server can copy to another by a call. Filled on
     /// demand.
-    copies_in_time: RefCell<BTreeMap<(ServerId, ServerId), f64>>,
+    copies_in_time: RefCell<CompactMap<(ServerId, ServerId), f64>>,
 }
 
 impl<'s> ServiceModel<'s> {
     pub(crate) fn new(scenario: &'s Scenario) -> Self {
         let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
         let assumptions = rules.assumptions();
-        let mut demands = BTreeMap::new();
+        let mut demands = CompactMap::new();
         let (mut volumes, mut outbound_lifetime) = ([0.0; 3], Span::ZERO);
         for (traffic, faxes) in active_traffic(scenario) {
             for_each_demand(scenario, traffic, &mut |demand, fraction| {
@@ -327,7 +326,7 @@ fn for_each_demand<'s>(
     // Only a sender's LAN matters for a fax that goes to its recipient's server. Grouping the
     // senders avoids one step for each pair of clients.
     let by_lan = |senders: &[TerminalId]| {
-        let mut groups = BTreeMap::new();
+        let mut groups = CompactMap::new();
         for &sender in senders {
             groups.entry(client(sender).lan.id()).or_insert((sender, 0.0)).1 +=
                 share(senders.len());

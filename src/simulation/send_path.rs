@@ -631,6 +631,7 @@ impl Core<'_, '_> {
 
     /// Records that the client has been notified, either of the result of its outgoing fax or of
     /// the arrival of a fax for it.
+    #[inline(always)]
     pub(super) fn mark_client_notified(&mut self, id: JobId) {
         let now = self.context.now;
         let job = self.faxes.get_mut(id);

@@ -324,7 +324,8 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+    #[inline(always)]
     fn emit(&mut self, effect: StationEffect<W::TimerKey>) {
         self.env.push_effect(effect);
     }

@@ -9,7 +9,6 @@
 //! In files from model revision 2, the header may list only the metrics. Files from model revision
 //! 1 have no header and hold only the metrics that their study requested.
 
-use std::collections::{BTreeMap, BTreeSet};
 #[cfg(not(windows))]
 use std::fs::TryLockError;
 use std::fs::{self, File, OpenOptions};
@@ -20,7 +19,7 @@ use std::time::{Duration, Instant};
 use super::StoreError;
 use super::shard::Shard;
 use crate::experiment::design::WorkUnit;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
 use crate::user_files::Signature;
@@ -71,7 +70,7 @@ pub(crate) struct Journal {
     /// The number of rows in an outcome: policies times batches.
     rows_per_unit: usize,
     files: Vec<JournalFile>,
-    units: BTreeMap<WorkUnit, LinePosition>,
+    units: CompactMap<WorkUnit, LinePosition>,
     /// The file that was read last, with its index. Only one is kept open, because a study may have
     /// more shards than a process may have open files.
     reader: Option<(usize, BufReader<File>)>,
@@ -99,7 +98,7 @@ impl Journal {
         let mut journal = Self {
             rows_per_unit: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
-            units: BTreeMap::new(),
+            units: CompactMap::new(),
             reader: None,
             writer: None,
         };
@@ -295,8 +294,8 @@ impl Journal {
     /// Returns the index, name and header of each file that contains runs. A unit that appears in
     /// several files counts only for the first.
     pub(crate) fn files(&self) -> Vec<(usize, String, &JournalHeader)> {
-        let files_with_runs: BTreeSet<_> =
-            self.units.values().map(|position| position.file).collect_by_insertion();
+        let files_with_runs: CompactSet<_> =
+            self.units.values().map(|position| position.file).collect();
         let describe = |file: usize| {
             let JournalFile { path, header, .. } = &self.files[file];
             (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), header)
@@ -467,7 +466,7 @@ pub(super) fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>())
         .map_err(|error| StoreError::reading(folder, error))?;
     paths.retain(|path| is_journal(path));
-    paths.sort_unstable();
+    paths.stable_sort();
     Ok(paths)
 }
 

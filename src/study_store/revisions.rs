@@ -2,13 +2,12 @@
 //! (a file of finished runs) that does not record its revision is accepted as current if a sample
 //! of its runs can be reproduced.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
 use crate::experiment::design::WorkUnit;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 use crate::record::window::has_window;
@@ -49,7 +48,7 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     let revision_of_new_runs = will_add_runs.then_some(REVISION);
     let distinct_revisions = |journal: &Journal| {
         let revisions = journal.files().into_iter().map(|(.., header)| header.revision);
-        revisions.chain(revision_of_new_runs).collect_by_insertion::<BTreeSet<_>>()
+        revisions.chain(revision_of_new_runs).collect::<CompactSet<_>>()
     };
     if distinct_revisions(journal).len() <= 1 {
         return Ok(());

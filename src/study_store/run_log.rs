@@ -2,7 +2,6 @@
 //! under a hash of all that its result depends on. A run is therefore never used for another
 //! scenario or model revision, and searches can share a folder.
 
-use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Write as _};
 use std::path::PathBuf;
@@ -13,6 +12,7 @@ use serde_json::value::{RawValue, to_raw_value};
 
 use super::StoreError;
 use crate::experiment::capacity::RunSpec;
+use crate::ordering::CompactMap;
 use crate::record::revision::REVISION;
 use crate::user_files::Signature;
 
@@ -44,7 +44,7 @@ pub(crate) fn key_of(revision: u32, run: &RunSpec<'_>) -> String {
 pub(crate) struct RunLog {
     /// Without a path, new runs are kept only in memory.
     pub(crate) path: Option<PathBuf>,
-    runs: BTreeMap<String, Box<RawValue>>,
+    runs: CompactMap<String, Box<RawValue>>,
     /// Whether the file had only runs of that model when it was read.
     pub(crate) is_revision_5: bool,
     /// The text that must precede the next run: the header, or the end of an incomplete line.
@@ -76,7 +76,7 @@ impl RunLog {
             prefix.extend([&header, "\n"]);
         }
         let is_revision_5 = !has_current_runs && text.starts_with(REVISION_5_HEADER);
-        let mut runs = BTreeMap::new();
+        let mut runs = CompactMap::new();
         runs.extend(text.lines().filter_map(|line| serde_json::from_str::<(String, _)>(line).ok()));
         Ok(Self { path: Some(path), runs, is_revision_5, prefix, file: None })
     }

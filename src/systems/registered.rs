@@ -2,7 +2,6 @@
 
 use std::any::TypeId;
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Mutex;
@@ -11,6 +10,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::node::DynNode;
+use crate::ordering::CompactMap;
 use crate::protocol::{Assumptions, ClusterLayout, Invariant, NodeState, PropertyKind, Protocol};
 
 /// A [registered](super::Entry) protocol with its settings. Values are interned for the lifetime of
@@ -75,7 +75,7 @@ type PropertyResults = Vec<(&'static str, Result<(), String>)>;
 type InternKey = (&'static str, String, TypeId);
 
 /// All interned protocols.
-static INTERNED: Mutex<BTreeMap<InternKey, RegisteredProtocol>> = Mutex::new(BTreeMap::new());
+static INTERNED: Mutex<CompactMap<InternKey, RegisteredProtocol>> = Mutex::new(CompactMap::new());
 
 impl RegisteredProtocol {
     /// Interns protocol `P` with `name` and `settings`.

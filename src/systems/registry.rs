@@ -1,7 +1,6 @@
 //! The registry of protocols by name. The built-in protocols are listed here, and downstream code
 //! can register more. A *policy* ([`Rules`]) is a protocol together with its settings.
 
-use std::collections::BTreeSet;
 use std::sync::{Mutex, OnceLock};
 
 use serde::Serialize;
@@ -11,6 +10,7 @@ use serde_json::{Value as Json, json};
 use super::node::DynNode;
 use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, PolicyInfo, Rules, SharedQueueSettings};
+use crate::ordering::CompactSet;
 use crate::protocol::{
     ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as ServerRules,
     SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
@@ -183,9 +183,9 @@ impl Rules {
     /// there is one. An ideal pool has only its dispatcher.
     pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         // Nodes hold a `&'static` reference to their settings, so the settings are interned.
-        static INTERNED_RULES: Mutex<BTreeSet<&Rules>> = Mutex::new(BTreeSet::new());
-        static INTERNED_HARDENED: Mutex<BTreeSet<&hardened::Settings>> =
-            Mutex::new(BTreeSet::new());
+        static INTERNED_RULES: Mutex<CompactSet<&Rules>> = Mutex::new(CompactSet::new());
+        static INTERNED_HARDENED: Mutex<CompactSet<&hardened::Settings>> =
+            Mutex::new(CompactSet::new());
         if let Some(settings) = self.full_hardened_settings() {
             let settings = intern(&INTERNED_HARDENED, Box::new(settings));
             return DynNode::create_all::<hardened::Server>(settings, layout);

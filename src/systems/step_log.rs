@@ -4,10 +4,10 @@
 //! A node is a pure value, and a crash unwinds its driver, so the log belongs to the thread.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 use super::DynNode;
 use crate::ids::{JobId, ServerId};
+use crate::ordering::CompactMap;
 use crate::protocol::Input;
 use crate::units::Time;
 
@@ -39,7 +39,7 @@ struct Recorder {
     /// The step in progress, and the lines that it has added.
     step: Option<(Time, ServerId, Input)>,
     lines: Vec<String>,
-    states: BTreeMap<ServerId, String>,
+    states: CompactMap<ServerId, String>,
     notes: Vec<StepNote>,
 }
 

@@ -3,14 +3,13 @@
 //! expectation has claims about metrics, such as `lost == 0`, and may have a sequence of expected
 //! messages.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use super::Host;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, is_log};
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{
@@ -299,9 +298,9 @@ impl TestSuite {
 pub(crate) fn filter_checks(
     suites: &mut Vec<TestSuite>,
     filter: Option<&str>,
-    failed: Option<&BTreeSet<String>>,
-) -> BTreeSet<String> {
-    let names: BTreeSet<_> = suites.iter().flat_map(TestSuite::names).collect_by_insertion();
+    failed: Option<&CompactSet<String>>,
+) -> CompactSet<String> {
+    let names: CompactSet<_> = suites.iter().flat_map(TestSuite::names).collect();
     let mut selections = Vec::new();
     let mut needed_policies = Vec::new();
     for TestSuite { file, loaded, cases, .. } in suites.iter() {

@@ -1,12 +1,11 @@
 //! Sequence charts of failed checks, for the report.
 
-use std::collections::BTreeSet;
-
 use super::cases::TestSuite;
 use super::culprit::FailedRun;
 use super::evaluate::CulpritFax;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::{Host, TestError};
+use crate::ordering::CompactSet;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
 use crate::systems::crash;
@@ -28,7 +27,7 @@ pub(crate) fn failure_charts(
     suites: &[TestSuite],
 ) -> Result<Vec<page::FailureChart>, TestError> {
     let mut charts: Vec<page::FailureChart> = Vec::new();
-    let mut charted_files = BTreeSet::new();
+    let mut charted_files = CompactSet::new();
     for (check, culprit) in checks.iter().zip(culprits) {
         let Some(suite) = suites.iter().find(|it| it.file == check.file) else { continue };
         // A comparison with a stored file is named after that file's extension.

@@ -36,7 +36,7 @@ pub(super) fn logs_in(folder: &Path) -> Vec<PathBuf> {
             logs.push(entry.path());
         }
     }
-    logs.sort_unstable();
+    logs.stable_sort();
     logs
 }
 
@@ -127,7 +127,7 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
             _ => {}
         }
     }
-    scenarios.sort_unstable();
+    scenarios.stable_sort();
     scenarios.dedup();
     found.extend(scenarios.into_iter().map(|path| ScenarioFile { path, is_named: false }));
     Ok(())

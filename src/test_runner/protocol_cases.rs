@@ -1,13 +1,13 @@
 //! Lists the checks of a protocol: those that an expectation asks for, and those that the protocol
 //! declares itself.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::Host;
 use super::cases::{CaseKind, TestSuite};
 use super::find::logs_in;
 use super::runs::{runs_of, seeds};
+use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::PropertyKind;
 use crate::report::format;
 use crate::report::headline::pluralise;
@@ -145,15 +145,15 @@ impl TestSuite {
     /// Adds a check of the protocol's own invariants for the runs that no other check of invariants
     /// covers.
     pub(super) fn add_own_invariants(&mut self) {
-        let (mut runs, mut covered) = (BTreeSet::new(), BTreeSet::new());
+        let (mut runs, mut covered) = (CompactSet::new(), CompactSet::new());
         for case in &self.cases {
             let Some((variant, seeds)) = runs_of(&case.kind) else { continue };
             let set =
                 if matches!(case.kind, CaseKind::Protocol(_)) { &mut covered } else { &mut runs };
             set.extend(seeds.into_iter().map(|seed| (variant, seed)));
         }
-        let mut seeds_by_variant: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for &(variant, seed) in runs.difference(&covered) {
+        let mut seeds_by_variant: CompactMap<_, Vec<_>> = CompactMap::new();
+        for &(variant, seed) in runs.iter().filter(|run| !covered.contains(run)) {
             seeds_by_variant.entry(variant).or_default().push(seed);
         }
         for (variant, seeds) in seeds_by_variant {
@@ -194,7 +194,7 @@ impl TestSuite {
 /// Adds a check for each situation that a policy must reach sometimes. It goes at the end of the last
 /// suite with that policy, so that all the evidence comes before it.
 pub(crate) fn add_situations(suites: &mut [TestSuite]) {
-    let mut last_suites = BTreeMap::new();
+    let mut last_suites = CompactMap::new();
     let mut situations = Vec::new();
     for (index, suite) in suites.iter().enumerate() {
         for policy in suite.cases.iter().filter_map(|case| suite.observed_policy(&case.kind)) {

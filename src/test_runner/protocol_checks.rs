@@ -1,6 +1,5 @@
 //! Executes the checks of a protocol, and collects the situations that they reach.
 
-use std::collections::BTreeMap;
 use std::path;
 
 use super::cases::TestSuite;
@@ -8,6 +7,7 @@ use super::evaluate::CaseResult;
 use super::protocol_cases::{ProtocolCase, SETTLED, search_space};
 use super::runs::RunOutput;
 use super::{Host, TestError, saved_logs, violations};
+use crate::ordering::CompactMap;
 use crate::record::verdict::CheckVerdict;
 use crate::report::headline::pluralise;
 use crate::scenario::{FuzzCampaign, Overrides};
@@ -32,12 +32,12 @@ struct Evidence {
 
 pub(super) struct ProtocolChecker<'h> {
     host: &'h dyn Host,
-    evidence: BTreeMap<&'static str, Evidence>,
+    evidence: CompactMap<&'static str, Evidence>,
 }
 
 impl<'h> ProtocolChecker<'h> {
     pub(super) fn new(host: &'h dyn Host) -> Self {
-        Self { host, evidence: BTreeMap::new() }
+        Self { host, evidence: CompactMap::new() }
     }
 
     /// Executes one check. `runs` are those of the scenario that it needs, each with its seed.

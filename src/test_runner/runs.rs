@@ -1,13 +1,12 @@
 //! Executes the simulation runs that the checks need, in parallel. A run that several checks share
 //! is executed only once.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestSuite};
 use super::protocol_cases::ProtocolCase;
 use super::{Host, TestError};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::record::metrics;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
@@ -37,9 +36,9 @@ type ClaimKey = (usize, usize);
 #[derive(Clone, Default)]
 struct RequiredOutputs {
     /// The claims whose metric values are needed.
-    claims: BTreeSet<ClaimKey>,
+    claims: CompactSet<ClaimKey>,
     /// The indices of the expectations that have a message sequence.
-    sequence_expectations: BTreeSet<usize>,
+    sequence_expectations: CompactSet<usize>,
     /// Whether to record the data for the golden record.
     golden: bool,
     /// Whether to record the story, which is the event log in sentences.
@@ -77,14 +76,14 @@ pub(crate) struct RunOutput {
     /// Whether any fax was submitted.
     pub(super) has_jobs: bool,
     /// The value of each claim's metric.
-    values: BTreeMap<ClaimKey, Option<Observation>>,
+    values: CompactMap<ClaimKey, Option<Observation>>,
     /// Whether a fault never happened, because its trigger was not reached.
     pub(super) lacks_fault: bool,
     /// Counts of calls that got a busy signal, for claims about blocked faxes.
-    busy_calls: BTreeMap<ClaimKey, BusyCallCounts>,
+    busy_calls: CompactMap<ClaimKey, BusyCallCounts>,
     /// For each expected message sequence, keyed by the index of its expectation: the fax that
     /// matched the longest prefix of the sequence.
-    best_matches: BTreeMap<usize, BestMatch>,
+    best_matches: CompactMap<usize, BestMatch>,
     wall_time: Duration,
     /// The data for the golden record, if requested.
     pub(super) golden: Option<RecordedRun>,
@@ -114,12 +113,12 @@ impl RunOutput {
 }
 
 /// The outputs of all runs.
-pub(super) struct RunOutputs(BTreeMap<RunKey, RunOutput>);
+pub(super) struct RunOutputs(CompactMap<RunKey, RunOutput>);
 
 impl RunOutputs {
     /// Executes every run that the checks need.
     pub(super) fn execute(host: &dyn Host, suites: &[TestSuite]) -> Result<Self, TestError> {
-        let mut required: BTreeMap<RunKey, RequiredOutputs> = BTreeMap::new();
+        let mut required: CompactMap<RunKey, RequiredOutputs> = CompactMap::new();
         for (index, suite) in suites.iter().enumerate() {
             for case in &suite.cases {
                 let Some((variant, seeds)) = runs_of(&case.kind) else { continue };
@@ -139,7 +138,7 @@ impl RunOutputs {
                 None => execute_run(scenario, required, progress),
             }
         })?;
-        Ok(Self(runs.into_iter().map(|(key, _)| key).zip(outputs).collect_by_insertion()))
+        Ok(Self(runs.into_iter().map(|(key, _)| key).zip(outputs).collect()))
     }
 
     /// Returns the output of a run. See [`RunKey`] for the parameters.
@@ -276,19 +275,19 @@ fn record_run(
         ))
     };
     Some(RunOutput {
-        busy_calls: required.claims.iter().filter_map(busy_calls).collect_by_insertion(),
+        busy_calls: required.claims.iter().filter_map(busy_calls).collect(),
         seed: record.seed,
         lacks_fault: values
             .iter()
             .any(|metric| metric.name == metrics::UNTRIGGERED_FAULTS && metric.value > Some(0.0)),
         has_jobs: record.jobs().offered > 0,
-        values: required.claims.iter().map(claim_value).collect_by_insertion(),
+        values: required.claims.iter().map(claim_value).collect(),
         best_matches: required
             .sequence_expectations
             .iter()
             .copied()
             .zip(sequence_matcher.finish())
-            .collect_by_insertion(),
+            .collect(),
         golden,
         named_golden,
         story: has_story.then_some(lines),

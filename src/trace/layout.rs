@@ -5,11 +5,9 @@
 //! replayed model checker log have step numbers instead, and an arrow can end in a later row than
 //! it starts.
 
-use std::collections::BTreeMap;
-
 use super::participants::Participants;
 use super::rows::{ChartRow, EventMark, MessageFate, StateChange};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Medium;
 use crate::report::format::{self, Timestamp};
 use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, StateBar};
@@ -166,7 +164,7 @@ fn state_bars(
 ) -> Vec<StateBar> {
     // For each lifeline and state: the number of overlapping intervals that are open, and the row
     // position where the bar starts.
-    let mut active: BTreeMap<(usize, BarState), (u32, f64)> = BTreeMap::new();
+    let mut active: CompactMap<(usize, BarState), (u32, f64)> = CompactMap::new();
     let mut bars = Vec::new();
     for &(at, rows_before, StateChange { node, state, is_start, .. }) in changes {
         let position = rows.interpolate_row(at, rows_before);

@@ -2,8 +2,7 @@
 //! facsimiles (remote fax machines) that have a lifeline. Also checks whether the text form of the
 //! chart fits the available width.
 
-use std::collections::BTreeMap;
-
+use crate::ordering::CompactMap;
 use crate::protocol::Node;
 use crate::report::sequence::TextChart;
 use crate::scenario::Scenario;
@@ -30,7 +29,7 @@ pub(super) struct Participants<'s> {
     scenario: &'s Scenario,
     /// Maximum chart width, in characters.
     max_width: usize,
-    names: BTreeMap<ColumnKey, String>,
+    names: CompactMap<ColumnKey, String>,
     max_label_len: usize,
     max_job_id: u32,
 }
@@ -38,7 +37,7 @@ pub(super) struct Participants<'s> {
 impl<'s> Participants<'s> {
     /// Creates an empty set for a chart at most `max_width` characters wide.
     pub(super) fn new(scenario: &'s Scenario, max_width: usize) -> Self {
-        Self { scenario, max_width, names: BTreeMap::new(), max_label_len: 0, max_job_id: 0 }
+        Self { scenario, max_width, names: CompactMap::new(), max_label_len: 0, max_job_id: 0 }
     }
 
     pub(super) fn add_node(&mut self, node: Node) {
@@ -77,7 +76,8 @@ impl<'s> Participants<'s> {
 
     /// Returns the index of `node`'s lifeline, counted from the left.
     pub(super) fn column(&self, node: Node) -> usize {
-        self.names.range(..column_key(node)).count()
+        let key = column_key(node);
+        self.names.keys().take_while(|&&other| other < key).count()
     }
 }
 

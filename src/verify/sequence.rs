@@ -1,10 +1,9 @@
 //! Checks whether any one fax's messages contain an expected sequence, allowing other messages in
 //! between. The sequences come from the `messages` key of the scenario's `expect` entries.
 
-use std::collections::BTreeMap;
-
 use super::letters;
 use crate::ids::JobId;
+use crate::ordering::CompactMap;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
@@ -19,7 +18,7 @@ struct SequenceProgress<'s> {
     /// The expected messages, as written in the scenario.
     expected: &'s [String],
     /// The number of expected messages that each fax has matched.
-    matched: BTreeMap<JobId, usize>,
+    matched: CompactMap<JobId, usize>,
     best: BestMatch,
 }
 
@@ -35,7 +34,7 @@ impl<'s> SequenceMatcher<'s> {
     ) -> Self {
         let new_progress = |index: usize| SequenceProgress {
             expected: &scenario.expect[index].messages,
-            matched: BTreeMap::new(),
+            matched: CompactMap::new(),
             best: None,
         };
         Self { scenario, sequences: expectation_indices.into_iter().map(new_progress).collect() }

@@ -13,12 +13,11 @@
 mod peaks;
 mod site;
 
-use std::collections::BTreeMap;
-
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
+use crate::ordering::CompactMap;
 use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
@@ -60,7 +59,7 @@ pub struct WhatIfSession {
     /// run one after the other. Empty if the scenario has no targets.
     planners: Vec<(usize, PeakPlanners)>,
     /// The runs for earlier choices, by [`cache_key`] and then by peak.
-    caches: BTreeMap<(usize, Vec<usize>), Vec<RunCache>>,
+    caches: CompactMap<(usize, Vec<usize>), Vec<RunCache>>,
     /// The reason why a run for `choices` has no result. Replaces the answer.
     limit_error: Option<ScenarioError>,
 }
@@ -118,7 +117,7 @@ impl WhatIfSession {
         for (slider, planners) in self.planners.drain(..) {
             self.caches.insert(cache_key(slider, &self.choices), planners.into_caches());
         }
-        let mut by_slider = BTreeMap::<_, Vec<_>>::new();
+        let mut by_slider = CompactMap::<_, Vec<_>>::new();
         for (slider, request) in requests {
             by_slider.entry(slider).or_default().push(request);
         }

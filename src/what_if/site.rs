@@ -11,6 +11,7 @@ use crate::experiment::cases::{CaseError, Requirements};
 use crate::experiment::cases::{CaseRules, Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
+use crate::ordering::StableSort as _;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
 use crate::report::page::what_if::{Control, ControlKind};
@@ -178,7 +179,7 @@ impl Site {
                 .collect();
         }
         capacities.push(current);
-        capacities.sort_unstable();
+        capacities.stable_sort();
         capacities.dedup();
         let paths = axis.map_or_else(|| resource.paths(scenario), |axis| vec![axis.path]);
         let initial = capacities.iter().position(|capacity| *capacity == current).unwrap_or(0);

@@ -1,7 +1,6 @@
 //! Reads what a row says about the path of its call: the identifiers that tie it to other legs, and
 //! the context, devices and types of its ends.
 
-use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use super::labels::RowLabels;
@@ -11,6 +10,7 @@ use crate::call_logs::input::words;
 use crate::call_logs::mapping::column::Column;
 use crate::call_logs::mapping::field::CallField;
 use crate::call_logs::mapping::rule::Subject;
+use crate::ordering::CompactSet;
 
 /// Indices of the two ends of a call.
 pub(crate) const CALLER: usize = 0;
@@ -121,7 +121,7 @@ impl Routing {
     }
 
     /// Returns whether the leg was passed on from one that has one of `ids`.
-    pub(crate) fn continues(&self, ids: &BTreeSet<u64>) -> bool {
+    pub(crate) fn continues(&self, ids: &CompactSet<u64>) -> bool {
         self.is_passed_on && self.ids.iter().any(|id| *id != 0 && ids.contains(id))
     }
 }

@@ -2,10 +2,10 @@
 //! or `north:ttyS0`. Otherwise a call belongs to the server of its file.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 
 use crate::call_logs::input::words;
 use crate::call_logs::{Call, CallLog, StringId};
+use crate::ordering::CompactMap;
 
 /// The servers from which the files of a log come.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,7 +20,7 @@ pub(crate) struct LogServers {
     /// The name of each server, or an empty string if unknown.
     pub(crate) names: Vec<String>,
     /// Server index for each modem whose name includes a server.
-    by_modem: BTreeMap<StringId, usize>,
+    by_modem: CompactMap<StringId, usize>,
     /// Server index for each file. It applies to calls whose modem name includes no server.
     by_file: Vec<usize>,
 }
@@ -28,15 +28,15 @@ pub(crate) struct LogServers {
 impl LogServers {
     pub(crate) fn new(log: &CallLog) -> Self {
         let mut servers =
-            Self { names: Vec::new(), by_modem: BTreeMap::new(), by_file: Vec::new() };
-        let mut indices = BTreeMap::new();
+            Self { names: Vec::new(), by_modem: CompactMap::new(), by_file: Vec::new() };
+        let mut indices = CompactMap::new();
         let mut index_for = |key: String, name: &str| {
             *indices.entry(key).or_insert_with(|| {
                 servers.names.push(name.to_owned());
                 servers.names.len() - 1
             })
         };
-        let mut by_modem = BTreeMap::new();
+        let mut by_modem = CompactMap::new();
         let mut by_file = vec![None; log.files.len()];
         for call in &log.calls {
             let modem = log.interner.resolve(call.modem);

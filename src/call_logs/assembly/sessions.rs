@@ -4,10 +4,9 @@
 //! communication ID. A `CALL` row with that ID follows those of an incoming call. Its duration
 //! starts at the answer, a few seconds before that of the first `RECV` row.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use crate::call_logs::input::hylafax::{Attempt, IncomingCall};
 use crate::call_logs::{Call, CallLog, CallOutcome, Direction};
+use crate::ordering::{CompactMap, CompactSet};
 use crate::units::{Date, Span};
 
 /// The index of a row's file, and its line number.
@@ -24,13 +23,13 @@ const MAX_EXTRA_TIME: Span = Span::from_secs(120);
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Sessions {
     /// The latest session of each modem.
-    latest: BTreeMap<String, Session>,
+    latest: CompactMap<String, Session>,
     /// For each row that continues a call: the row before it, and the communication ID.
-    previous_rows: BTreeMap<RowId, (RowId, String)>,
+    previous_rows: CompactMap<RowId, (RowId, String)>,
     /// IDs that turned out not to identify a call, because other programs write a constant.
-    reused_ids: BTreeSet<String>,
+    reused_ids: CompactSet<String>,
     /// For the last `RECV` row of a call, the time that only its `CALL` row includes.
-    extra_times: BTreeMap<RowId, Span>,
+    extra_times: CompactMap<RowId, Span>,
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,7 +1,5 @@
 //! Collects the rows of tables of call detail records (CDRs), and adds the finished calls to a log.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::labels::Texts;
 use super::leg::{Leg, LegParser};
 use super::matcher::Matcher;
@@ -21,7 +19,7 @@ use crate::call_logs::reading::{
     TRAILING_ROWS, TRUNCATED_ROW, UNCLEAR_CALLS, tolerated_count,
 };
 use crate::call_logs::{CallLog, CallLogError, LogText, ReadOptions, SeenRows, StringId};
-use crate::ordering::{CollectByInsertion as _, StableSort as _};
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::units::Span;
 
 /// How many rows without a date may follow the last call as totals or remarks.
@@ -254,7 +252,7 @@ false });
     /// Names the results of `calls` that are not known. Returns an error if they decide the outcome
     /// of too many calls.
     fn check_results(&mut self, calls: &[&Leg]) -> Result<(), CallLogError> {
-        let mut counts: BTreeMap<StringId, usize> = BTreeMap::new();
+        let mut counts: CompactMap<StringId, usize> = CompactMap::new();
         let mut first = None;
         for call in calls {
             let Some(result) = call.unknown_result else { continue };
@@ -294,7 +292,7 @@ false });
 
     /// Lists the site's numbers that have fax calls in `files`, busiest first.
     pub(crate) fn list_fax_numbers(&mut self, files: &[u32]) {
-        let mut counts: BTreeMap<StringId, usize> = BTreeMap::new();
+        let mut counts: CompactMap<StringId, usize> = CompactMap::new();
         for call in self.calls.iter().filter(|call| files.binary_search(&call.file).is_ok()) {
             *counts.entry(call.near.name).or_default() += 1;
         }
@@ -428,8 +426,7 @@ impl CdrTable {
     /// changes only a few times over the log: such changes are due to daylight saving time, so the
     /// times are already local.
     pub(crate) fn unify_utc_offsets(&mut self) {
-        let offsets: BTreeSet<_> =
-            self.legs.iter().filter_map(|leg| leg.utc_offset).collect_by_insertion();
+        let offsets: CompactSet<_> = self.legs.iter().filter_map(|leg| leg.utc_offset).collect();
         if offsets.len() < 2 {
             return;
         }

@@ -3,8 +3,6 @@
 //! Inference applies to the legs that the rules so far leave open. It qualifies a vendor's rule only
 //! where the rows of that rule contradict each other.
 
-use std::collections::BTreeSet;
-
 use super::own_numbers::{self, KnownNumbers};
 use super::{lists, trunks};
 use crate::call_logs::StringId;
@@ -16,7 +14,7 @@ use crate::call_logs::input::values::is_digits;
 use crate::call_logs::mapping::pattern::EXTENSION;
 use crate::call_logs::mapping::rule::{Meaning, Origin, Rule, Subject};
 use crate::call_logs::reading::tolerated_count;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 
 /// The subjects for the numbers at the two ends of a call.
 pub(super) const PARTIES: [Subject; 2] = [Subject::Caller, Subject::Callee];
@@ -112,8 +110,8 @@ impl<'t> Routes<'t> {
     }
 
     /// Returns the site's numbers in the legs of the rules that `is_wanted` selects.
-    fn own_numbers(&self, is_wanted: &dyn Fn(&Rule) -> bool) -> BTreeSet<StringId> {
-        let mut numbers = BTreeSet::new();
+    fn own_numbers(&self, is_wanted: &dyn Fn(&Rule) -> bool) -> CompactSet<StringId> {
+        let mut numbers = CompactSet::new();
         for (rule, legs) in self.taken.iter().filter(|route| is_wanted(&route.0)) {
             if let Some(near) = near_end(rule.meaning) {
                 numbers.extend(legs.iter().map(|leg| leg.parties()[near]));
@@ -174,15 +172,15 @@ pub(crate) fn add_inferred(table: &CdrTable, fax_numbers: &[String], rules: &mut
         routes.open.iter().partition(|leg| table.layout_of(leg).has_both_parties());
     rules.extend(lists::infer(table, &listed));
     // The leg that was passed on gives the direction, if the log has it.
-    let first_legs: BTreeSet<_> = if open.iter().any(|leg| leg.routing.is_passed_on) {
+    let first_legs: CompactSet<_> = if open.iter().any(|leg| leg.routing.is_passed_on) {
         table
             .legs
             .iter()
             .filter(|leg| !leg.routing.is_passed_on)
             .flat_map(|leg| leg.routing.ids)
-            .collect_by_insertion()
+            .collect()
     } else {
-        BTreeSet::new()
+        CompactSet::new()
     };
     open.retain(|leg| !leg.routing.continues(&first_legs));
     let known = fax_numbers.is_empty().then(|| routes.known_numbers(table));
@@ -248,8 +246,7 @@ fn divide_two_way_routes(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<
         else {
             continue;
         };
-        let mut own: BTreeSet<_> =
-            legs.iter().map(|leg| leg.parties()[near]).collect_by_insertion();
+        let mut own: CompactSet<_> = legs.iter().map(|leg| leg.parties()[near]).collect();
         own.retain(|number| is_digits(table.texts.resolve(*number)));
         let contradictions =
             legs.iter().filter(|leg| own.contains(&leg.parties()[1 - near])).count();
@@ -284,7 +281,7 @@ fn divide_two_way_routes(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<
 fn calls_in_reverse(
     routes: &Routes<'_>,
     direction: Meaning,
-    numbers: &BTreeSet<StringId>,
+    numbers: &CompactSet<StringId>,
 ) -> usize {
     let near = near_end(direction.opposite()).unwrap_or(CALLER);
     let routes = routes.taken.iter().filter(|route| route.0.meaning == direction.opposite());

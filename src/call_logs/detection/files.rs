@@ -1,14 +1,13 @@
 //! Decides which files of a log come from the same server. Pages, weeks, sheets, and lists of sent
 //! and received faxes do. Files with calls in the same direction during the same period do not.
 
-use std::collections::BTreeMap;
-
 use crate::call_logs::assembly::servers::{
     FileServers, server_name_from_path, strip_rotation_suffix,
 };
 use crate::call_logs::input::words::file_name;
 use crate::call_logs::mapping::pattern::{Comparison, Patterns};
 use crate::call_logs::{CallLog, Direction};
+use crate::ordering::CompactMap;
 use crate::units::{Date, Span};
 
 /// Consecutive files may overlap a little, because rows are written when their calls end. The
@@ -52,7 +51,7 @@ pub(crate) fn assign_servers(
         names: given.iter().map(|server| server.0.clone()).collect(),
         indices: vec![0; log.files.len()],
     };
-    let mut parts: BTreeMap<&str, Part<'_>> = BTreeMap::new();
+    let mut parts: CompactMap<&str, Part<'_>> = CompactMap::new();
     for (file, path) in log.files.iter().enumerate() {
         if let Some(index) = given
             .iter()
@@ -128,7 +127,7 @@ fn union(a: Option<Period>, b: Option<Period>) -> Option<Period> {
 
 /// Returns the servers of `log` as a mapping lists them, each under a name of its own.
 pub(crate) fn list_servers(log: &CallLog) -> Vec<(String, Patterns)> {
-    let mut name_counts: BTreeMap<String, usize> = BTreeMap::new();
+    let mut name_counts: CompactMap<String, usize> = CompactMap::new();
     for path in &log.files {
         *name_counts.entry(file_name(path).to_lowercase()).or_default() += 1;
     }

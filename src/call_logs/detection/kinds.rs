@@ -3,7 +3,6 @@
 //! A call is a fax if its own rows mark it as one. The others are judged by the marked calls of
 //! their device or number. In a log without marks, all calls are faxes.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use crate::call_logs::assembly::leg::Leg;
@@ -17,7 +16,7 @@ use crate::call_logs::mapping::rule::Meaning::{Fax, Voice};
 use crate::call_logs::mapping::rule::{Condition, Meaning, Origin, Rule, Subject};
 use crate::call_logs::reading::tolerated_count;
 use crate::call_logs::{CallOutcome, StringId};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::units::Span;
 
 /// How many calls it takes before the names of remote parties alone mark a number as a fax number.
@@ -136,7 +135,7 @@ fn type_rules(table: &CdrTable) -> Vec<Rule> {
 
 /// Returns the tables in which nearly all completed calls have pages.
 fn tables_of_faxes(table: &CdrTable) -> Vec<usize> {
-    let mut counts: BTreeMap<usize, [usize; 2]> = BTreeMap::new();
+    let mut counts: CompactMap<usize, [usize; 2]> = CompactMap::new();
     for call in table.legs.iter().filter(|call| call.outcome() == CallOutcome::Completed) {
         counts.entry(table.layout_of(call).table).or_default()[usize::from(call.has_pages())] += 1;
     }
@@ -210,10 +209,10 @@ struct Marks<'t> {
     table: &'t CdrTable,
     /// The external calls that no rule takes.
     open: Vec<&'t Leg>,
-    numbers: BTreeMap<StringId, Tally>,
-    devices: BTreeMap<StringId, Tally>,
+    numbers: CompactMap<StringId, Tally>,
+    devices: CompactMap<StringId, Tally>,
     all: Tally,
-    remote_fax_numbers: BTreeSet<StringId>,
+    remote_fax_numbers: CompactSet<StringId>,
     /// The number of calls that are marked by more than a name, and of the other marked ones.
     typed: usize,
     named: usize,
@@ -225,10 +224,10 @@ impl<'t> Marks<'t> {
         let mut marks = Self {
             table,
             open: Vec::new(),
-            numbers: BTreeMap::new(),
-            devices: BTreeMap::new(),
+            numbers: CompactMap::new(),
+            devices: CompactMap::new(),
             all: Tally::default(),
-            remote_fax_numbers: BTreeSet::new(),
+            remote_fax_numbers: CompactSet::new(),
             typed: 0,
             named: 0,
         };
@@ -266,7 +265,7 @@ impl<'t> Marks<'t> {
     /// Returns the rules for the open calls.
     fn infer(&self) -> Vec<Rule> {
         let texts = &self.table.texts;
-        let (mut devices, mut numbers, mut retried) = (Vec::new(), BTreeSet::new(), Vec::new());
+        let (mut devices, mut numbers, mut retried) = (Vec::new(), CompactSet::new(), Vec::new());
         for call in &self.open {
             match own_device(self.table, call).filter(|device| self.devices[device].is_dedicated())
             {
@@ -299,10 +298,8 @@ impl<'t> Marks<'t> {
         } else {
             Voice
         };
-        let verdicts: BTreeMap<_, _> = numbers
-            .into_iter()
-            .map(|number| (number, self.judge(number, guess)))
-            .collect_by_insertion();
+        let verdicts: CompactMap<_, _> =
+            numbers.into_iter().map(|number| (number, self.judge(number, guess))).collect();
         for verdict in [(Fax, Origin::Inferred), (Fax, Origin::Guessed), (Voice, Origin::Guessed)] {
             let numbers = verdicts.iter().filter(|entry| *entry.1 == verdict).map(|entry| *entry.0);
             rules.push(Rule::new(

@@ -1,7 +1,5 @@
 //! Proposes the direction of lists that name only one party, such as an inbox or a carrier's bill.
 
-use std::collections::BTreeMap;
-
 use super::layout::TableLayout;
 use super::own_numbers::{self, CLEAR_RATIO};
 use crate::call_logs::assembly::leg::Leg;
@@ -11,11 +9,12 @@ use crate::call_logs::input::values::{self, CallDirection, DirectionWord};
 use crate::call_logs::input::words;
 use crate::call_logs::mapping::field::CallField;
 use crate::call_logs::mapping::rule::{Meaning, Origin, Rule, Subject};
+use crate::ordering::{CompactMap, StableSort as _};
 
 /// Returns rules for `legs`, which have no direction yet.
 pub(super) fn infer(table: &CdrTable, legs: &[&Leg]) -> Vec<Rule> {
     let mut rules = Vec::new();
-    let mut by_table: BTreeMap<usize, Vec<&Leg>> = BTreeMap::new();
+    let mut by_table: CompactMap<usize, Vec<&Leg>> = CompactMap::new();
     for file in legs.chunk_by(|a, b| a.file == b.file) {
         let layout = table.layout_of(file[0]);
         // Unknown words in a direction column are asked about.
@@ -63,7 +62,7 @@ fn are_concurrent(files: &[&[&Leg]]) -> bool {
         let starts = file.iter().map(|leg| leg.start);
         periods.push((starts.clone().min(), starts.max()));
     }
-    periods.sort_unstable();
+    periods.stable_sort();
     periods.windows(2).any(|pair| pair[1].0 < pair[0].1)
 }
 

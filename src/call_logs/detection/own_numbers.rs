@@ -3,7 +3,7 @@
 //! Calls divide numbers into two sides, but do not say which is the site. That is taken to be the
 //! side with fewer blocks of numbers. Unless the difference is clear, the rules are guesses.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 
 use super::directions::PARTIES;
 use crate::call_logs::StringId;
@@ -14,6 +14,7 @@ use crate::call_logs::input::values::{is_extension_number, is_subscriber_number}
 use crate::call_logs::mapping::pattern::EXTENSION;
 use crate::call_logs::mapping::rule::{Condition, Meaning, Origin, Rule};
 use crate::call_logs::reading::tolerated_count;
+use crate::ordering::CompactMap;
 
 /// The numbers in a block for direct inward dialling differ only in this many last digits.
 const BLOCK_DIGITS: usize = 3;
@@ -58,7 +59,7 @@ fn block(number: &str) -> &str {
 /// Measures how widely `numbers` are spread. A single number counts 1, and a full block just under
 /// [`CLEAR_RATIO`]. Each of the `others` that lies in a block divides it. Extensions do not count.
 pub(super) fn spread(numbers: &[&str], others: &[&str]) -> f64 {
-    let mut blocks: BTreeMap<&str, (f64, f64)> = BTreeMap::new();
+    let mut blocks: CompactMap<&str, (f64, f64)> = CompactMap::new();
     for number in numbers.iter().filter(|number| !number.is_empty() && !is_extension_number(number))
     {
         blocks.entry(block(number)).or_insert((0.0, 1.0)).0 += 1.0;

@@ -5,6 +5,7 @@ use crate::call_logs::input::dates::{self, ParsedDate, Timestamp};
 use crate::call_logs::input::rows::{LineStart, Row, RowReader, Splitter};
 use crate::call_logs::input::values::{self, DirectionWord};
 use crate::call_logs::mapping::column::Column;
+use crate::ordering::StableSort as _;
 
 /// How many different values of each column are sampled.
 const SAMPLE_VALUES: usize = 24;
@@ -35,7 +36,7 @@ impl Sample {
             rows.push(row.to_vec());
         }
         let mut widths: Vec<_> = rows.iter().map(Vec::len).collect();
-        widths.sort_unstable();
+        widths.stable_sort();
         let usual_width = widths.get(widths.len().saturating_sub(1) / 2).copied().unwrap_or(0);
         for row in &mut rows {
             row.resize(row.len().max(width).max(usual_width), String::new());
@@ -100,7 +101,7 @@ impl Sample {
 
     pub(super) fn distinct_cells(&self, index: usize) -> Vec<&str> {
         let mut cells: Vec<_> = self.cells(index).collect();
-        cells.sort_unstable();
+        cells.stable_sort();
         cells.dedup();
         cells
     }

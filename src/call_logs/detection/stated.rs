@@ -1,6 +1,6 @@
 //! Proposes the rules for what rows state: those of the vendor, and those for plain words.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 use super::directions::{Rank, insert};
 use crate::call_logs::assembly::classify::{plain_status, status_by};
@@ -12,7 +12,7 @@ use crate::call_logs::input::values::{self, CallDirection, DirectionWord, OUTGOI
 use crate::call_logs::mapping::field::CallField;
 use crate::call_logs::mapping::rule::{Aspect, Condition, Meaning, Origin, Rule, Rules, Subject};
 use crate::call_logs::mapping::systems::{self, ASTERISK_MAPPING, EXTENSION_RULES};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 
 /// A rule lists no more words. The others have their usual meaning all the same.
 const MAX_LISTED_RESULTS: usize = 12;
@@ -89,7 +89,7 @@ pub(crate) enum Words {
 
 /// Adds rules for the known words in direction columns that have none yet.
 pub(crate) fn add_direction_words(table: &CdrTable, wanted: Words, rules: &mut Vec<Rule>) {
-    let mut words = BTreeMap::new();
+    let mut words = CompactMap::new();
     for leg in table.distinct_legs() {
         for label in table
             .texts
@@ -150,7 +150,7 @@ fn word_rules(subject: Subject, words: &[(&str, Meaning)], limit: usize) -> Vec<
 /// Adds rules that show how result words are read, and finds the columns that must not be empty.
 pub(crate) fn add_result_words(table: &mut CdrTable, rules: &mut Vec<Rule>) {
     let mut matcher = Matcher::new(rules, &table.texts);
-    let (mut words, mut naming_success) = (BTreeMap::new(), HashSet::new());
+    let (mut words, mut naming_success) = (CompactMap::new(), HashSet::new());
     for leg in table.distinct_legs() {
         for label in
             table.texts.labels(leg.labels).iter().filter(|label| label.subject == Subject::Result)

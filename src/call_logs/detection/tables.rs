@@ -1,8 +1,6 @@
 //! Finds the layout of each file of a log. Files with the same columns form one table, and are
 //! examined together.
 
-use std::collections::BTreeSet;
-
 use super::layout::{Detector, TableLayout};
 use super::{binding, guess};
 use crate::call_logs::assembly::table::TableFile;
@@ -13,7 +11,7 @@ use crate::call_logs::input::words::shorten;
 use crate::call_logs::mapping::field::CallField;
 use crate::call_logs::mapping::{Mapping, TableMapping};
 use crate::call_logs::{CallLog, CallLogError, ReadOptions};
-use crate::ordering::{CollectByInsertion as _, StableSort as _};
+use crate::ordering::{CompactSet, StableSort as _};
 
 /// Returns the layout of each of `files`, and notes in `log` what was assumed.
 pub(crate) fn find_layouts(
@@ -52,7 +50,7 @@ pub(crate) fn find_layouts(
         }
         layouts.push(layout);
     }
-    let indices: BTreeSet<_> = layouts.iter().map(|layout| layout.table).collect_by_insertion();
+    let indices: CompactSet<_> = layouts.iter().map(|layout| layout.table).collect();
     for index in indices {
         let given = &mapping.tables[if mapping.is_complete { index } else { 0 }];
         let mut times = StartTimes::default();

@@ -1,7 +1,5 @@
 //! Finds the devices that are trunks. A trunk gives the direction of all its calls at once.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::directions::{Rank, Routes, near_end};
 use super::own_numbers::{is_clearly_site, spread};
 use crate::call_logs::StringId;
@@ -11,7 +9,7 @@ use crate::call_logs::assembly::table::CdrTable;
 use crate::call_logs::input::{values, words};
 use crate::call_logs::mapping::rule::{Meaning, Origin, Rule, Subject};
 use crate::call_logs::reading::tolerated_count;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 
 /// Words by which a device's name says that it leads to the public network.
 const NETWORK_WORDS: &str = "pstn carrier provider itsp telco";
@@ -33,7 +31,7 @@ fn names_network(device: &str) -> bool {
 
 /// Adds rules for the devices whose name, or the context of whose calls, shows them to be trunks.
 pub(super) fn add_stated(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<Rule>) {
-    let mut balances: BTreeMap<StringId, i64> = BTreeMap::new();
+    let mut balances: CompactMap<StringId, i64> = CompactMap::new();
     for (rule, legs) in &routes.taken {
         let step = match (Rank::of(rule), near_end(rule.meaning)) {
             (Rank::CallerOutside | Rank::Explicit, Some(CALLEE)) => 1,
@@ -105,8 +103,8 @@ struct Usage {
 
 /// Returns rules for the devices of `legs` that seem to be trunks.
 pub(super) fn infer(table: &CdrTable, legs: &[&Leg]) -> Vec<Rule> {
-    let mut usages: BTreeMap<StringId, Usage> = BTreeMap::new();
-    let mut is_fax = BTreeMap::new();
+    let mut usages: CompactMap<StringId, Usage> = CompactMap::new();
+    let mut is_fax = CompactMap::new();
     for leg in legs {
         let devices = devices(table, leg);
         for end in [CALLER, CALLEE] {
@@ -182,7 +180,7 @@ impl Usage {
         }
     }
 
-    fn numbers(&self, side: usize) -> BTreeSet<StringId> {
-        self.pairs.iter().map(|pair| pair[side]).collect_by_insertion()
+    fn numbers(&self, side: usize) -> CompactSet<StringId> {
+        self.pairs.iter().map(|pair| pair[side]).collect()
     }
 }

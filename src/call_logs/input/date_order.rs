@@ -1,9 +1,8 @@
 //! Settles what the dates of a table leave open, from all of them together: the order of day, month
 //! and year, and the year itself if they have none.
 
-use std::collections::BTreeMap;
-
 use super::dates::{ParsedDate, parse_unambiguous, parse_year};
+use crate::ordering::CompactMap;
 use crate::units::{Date, Span};
 
 /// A year in which logs are likely to have been written. It stands in for the clock, so that a log
@@ -162,7 +161,7 @@ struct Years {
 impl Years {
     fn new(days: &[DayCount], order: DateOrder) -> Self {
         let rules = DateRules::in_order(order);
-        let (mut rows_by_year, mut invalid) = (BTreeMap::<i32, u32>::new(), 0);
+        let (mut rows_by_year, mut invalid) = (CompactMap::<i32, u32>::new(), 0);
         for (day, rows) in days {
             match day.resolve_by(rules) {
                 Some(_) => *rows_by_year.entry(day.year_by(rules)).or_default() += rows,

@@ -12,6 +12,7 @@ use serde_json::{Deserializer, Map, Value};
 
 use crate::call_logs::detection::columns::field_for_name;
 use crate::call_logs::mapping::field::CallField;
+use crate::ordering::StableSort as _;
 
 /// How deep within a response the array of calls is searched.
 const MAX_DEPTH: usize = 5;
@@ -147,7 +148,7 @@ fn calls_beside_query<'t>(
 fn keyed_calls<'t>(fields: &HashMap<String, &'t RawValue>) -> Option<Vec<&'t RawValue>> {
     let mut objects: Vec<_> =
         fields.values().copied().filter(|value| value.get().starts_with('{')).collect();
-    objects.sort_unstable_by_key(|object| object.get().as_ptr());
+    objects.stable_sort_by_key(|object| object.get().as_ptr());
     let is_most = |count: usize| count > 1 && count * 2 > fields.len();
     if !is_most(objects.len()) {
         return None;

@@ -2,6 +2,7 @@
 
 use crate::call_logs::input::values::{self, is_digits};
 use crate::call_logs::input::words;
+use crate::ordering::StableSort as _;
 
 /// Two phone numbers match if one ends with the other, provided that both have at least this many
 /// digits. Shorter numbers must match exactly.
@@ -70,7 +71,7 @@ impl Patterns {
 
     /// Returns patterns for exactly these `cells`. Consecutive phone numbers become ranges.
     pub(crate) fn of_values(comparison: Comparison, mut cells: Vec<&str>) -> Self {
-        cells.sort_unstable_by_key(|cell| (cell.len(), *cell));
+        cells.stable_sort_by_key(|cell| (cell.len(), *cell));
         cells.dedup();
         let mut patterns = Self::new(comparison);
         for run in cells.chunk_by(|a, b| comparison == Comparison::PhoneNumber && is_next(a, b)) {

@@ -2,7 +2,6 @@
 //! of the same scenario drives them, and checks that each process behaves like its simulated
 //! counterpart.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -22,7 +21,7 @@ use crate::ids::{JobId, ServerId};
 use crate::live::{
     self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
 };
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::record::revision::REVISION;
 use crate::report::headline::{format_thousands, pluralise};
 use crate::report::{format, invariants};
@@ -281,8 +280,8 @@ impl Live {
         let servers = (0..scenario.sites().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();
         let pairs = servers.flat_map(|server| jobs.iter().map(move |&job| (server, job)));
-        let stored_jobs: BTreeSet<_> =
-            pairs.filter(|&(server, job)| run.stores_any_of(server, job)).collect_by_insertion();
+        let stored_jobs: CompactSet<_> =
+            pairs.filter(|&(server, job)| run.stores_any_of(server, job)).collect();
         // As at the end of any run, faxes on servers that stay down are lost.
         run.settle_lost_jobs();
         drop(run);

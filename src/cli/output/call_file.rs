@@ -2,7 +2,6 @@
 //! memory use stays constant. Calls between servers are omitted, because a HylaFAX log lists only
 //! faxes sent and received.
 
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufWriter, Result, Write};
 use std::path::PathBuf;
@@ -11,6 +10,7 @@ use super::folder::StagedFolder;
 use crate::cli::exit::Failure;
 use crate::cli::runner::ErrorSlot;
 use crate::ids::ServerId;
+use crate::ordering::CompactMap;
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
@@ -35,7 +35,7 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
     is_continued: bool,
     is_shortened: bool,
     /// The communication ID of each call in which another fax follows, by server and line.
-    open_calls: BTreeMap<(ServerId, u32), u32>,
+    open_calls: CompactMap<(ServerId, u32), u32>,
 }
 
 impl<'r> CallLogWriter<'r, BufWriter<File>> {
@@ -67,7 +67,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             pages: 0,
             is_continued: false,
             is_shortened: false,
-            open_calls: BTreeMap::new(),
+            open_calls: CompactMap::new(),
         }
     }
 

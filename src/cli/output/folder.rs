@@ -14,6 +14,7 @@ use tempfile::TempDir;
 
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::{interrupts, runner};
+use crate::ordering::StableSort as _;
 use crate::report::origin::{self, Command, Origin};
 use crate::study_store::manifest::StudyManifest;
 use crate::user_files::staging::{self, TEMP_PREFIX};
@@ -225,6 +226,6 @@ fn file_names(folder: &Path) -> io::Result<Vec<String>> {
             names.push(name + slash);
         }
     }
-    names.sort_unstable();
+    names.stable_sort();
     Ok(names)
 }

@@ -1,14 +1,14 @@
 //! Prints notes and warnings about a scenario's values and image files to standard error.
 
-use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
+use crate::ordering::CompactSet;
 use crate::scenario::{self, Overrides, Scenario};
 
 /// The notes printed so far. A command may load one file many times, with different overrides.
-static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+static PRINTED: Mutex<CompactSet<String>> = Mutex::new(CompactSet::new());
 
 /// Prints the new notes and warnings about the values of `variations`.
 pub(in crate::cli) fn print(variations: &[&Scenario]) {

@@ -6,10 +6,8 @@
 //! after the other down to a minimal point. This is "dualize and advance" (Gunopulos et al. 2003,
 //! ACM Transactions on Database Systems 28, 140-174), with a bound on the cost.
 
-use std::collections::BTreeMap;
-
 use super::candidates::Point;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::sizing::TargetVerdict;
 
 /// The number of minimal points to find if there are costs: the cheapest and two runners-up.
@@ -36,7 +34,7 @@ pub(super) fn search<'f, E>(
     test: TestFn<'f, E>,
     cost: Option<CostFn<'f, E>>,
 ) -> Result<Frontier, E> {
-    let mut search = GridSearch { test, cost, tested: Vec::new(), costs: BTreeMap::new() };
+    let mut search = GridSearch { test, cost, tested: Vec::new(), costs: CompactMap::new() };
     let highest: Point = sizes.iter().map(|size| size - 1).collect();
     if search.verdict(&highest)? != TargetVerdict::Yes {
         return Ok(Frontier { sufficient: Vec::new(), undecided: Vec::new() });
@@ -82,7 +80,7 @@ struct GridSearch<'f, E> {
     test: TestFn<'f, E>,
     cost: Option<CostFn<'f, E>>,
     tested: Vec<(Point, TargetVerdict)>,
-    costs: BTreeMap<Point, f64>,
+    costs: CompactMap<Point, f64>,
 }
 
 impl<E> GridSearch<'_, E> {

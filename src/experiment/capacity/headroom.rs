@@ -1,14 +1,13 @@
 //! Estimates the headroom: how far the fax volume, page count and call duration can grow before a
 //! target is missed, or how far they must shrink before all targets are met.
 
-use std::collections::BTreeMap;
-
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{effort, guided_search};
 use crate::engine::Distribution;
 use crate::experiment::cases::has_rate;
 use crate::experiment::evaluation::{Judge, RunLimit};
 use crate::experiment::sizing::Search;
+use crate::ordering::CompactMap;
 use crate::record::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
@@ -59,7 +58,7 @@ pub(super) fn find_headroom<E>(
             // The last factor is 1, which is already known to meet the targets.
             search.record(factors.len() - 1, TargetVerdict::Yes);
         }
-        let mut trials = BTreeMap::new();
+        let mut trials = CompactMap::new();
         let search = guided_search::run(&search, start, &mut |index, pass, _| {
             let scale = |scenario: &mut Scenario| scale_input(input, factors[index], scenario);
             let new_trial = || Trial::for_cases(situation, case..case + 1, judge, &scale);

@@ -4,7 +4,7 @@
 //! Runs are cached, and the next request for the same site reuses them. Scenarios describe the same
 //! site if they differ only in capacity. A curve shows a target's metric as a function of capacity.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::sync::Arc;
 
@@ -15,6 +15,7 @@ use super::trial::Situation;
 use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::evaluation::Extent;
+use crate::ordering::CompactMap;
 use crate::record::capacity::CapacityPlan;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
@@ -37,7 +38,7 @@ pub(crate) struct RunCache {
     /// The criteria for which the runs were measured. They define the meaning and order of each
     /// run's values.
     criteria: Criteria,
-    runs: BTreeMap<RunKey, RunObservation>,
+    runs: CompactMap<RunKey, RunObservation>,
 }
 
 impl RunCache {
@@ -95,7 +96,7 @@ impl IncrementalPlanner {
         cache: Option<RunCache>,
     ) -> Self {
         let criteria = request.situations[0].criteria.clone();
-        let cache = cache.unwrap_or(RunCache { criteria, runs: BTreeMap::new() });
+        let cache = cache.unwrap_or(RunCache { criteria, runs: CompactMap::new() });
         let request =
             CapacityRequest { wants_curves: false, wants_headroom: false, prices: None, ..request };
         Self {

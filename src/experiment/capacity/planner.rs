@@ -3,7 +3,6 @@
 //! capacity.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
 
 use super::guided_search::{self, Pass};
 use super::headroom::find_headroom;
@@ -15,6 +14,7 @@ use super::{contention, effort, remedy};
 use crate::experiment::cases::CaseRules;
 use crate::experiment::formula;
 use crate::experiment::sizing::Search;
+use crate::ordering::CompactMap;
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind,
     SituationResult,
@@ -39,7 +39,7 @@ pub(super) struct Planner<'q, 'r, E> {
     /// The number of lines or channels in the scenario.
     pub(super) current_capacity: u32,
     /// Keyed by situation index and capacity.
-    trials: BTreeMap<(usize, u32), Trial<'q>>,
+    trials: CompactMap<(usize, u32), Trial<'q>>,
     /// The capacity that the baseline requires, and its relation to the load, once they are known.
     baseline: Option<(u32, Option<Staffing>)>,
     /// The largest capacity that a situation has been found to require.
@@ -56,7 +56,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         Self {
             request,
             current_capacity: request.current_capacity(),
-            trials: BTreeMap::new(),
+            trials: CompactMap::new(),
             baseline: None,
             needed_so_far,
             source,

@@ -13,12 +13,11 @@ mod requirements;
 mod situations;
 pub(crate) mod times;
 
-use std::collections::BTreeSet;
-
 pub(crate) use self::error::CaseError;
 pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::Requirements;
 use super::criteria::Period;
+use crate::ordering::CompactSet;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{
@@ -123,7 +122,7 @@ pub(crate) fn split_identical(
     if targets.iter().any(|target| target.measure.split('.').any(is_name)) {
         return [cases, Vec::new()];
     }
-    let mut known = BTreeSet::new();
+    let mut known = CompactSet::new();
     let is_new = |case: &Case| known.insert(graph.describe_failure(case.failed_parts(), scenario));
     <[_; 2]>::from(cases.into_iter().partition(is_new))
 }

@@ -4,7 +4,6 @@
 //! share their runs.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -16,6 +15,7 @@ use super::splicing::Replication;
 use crate::experiment::Source;
 use crate::experiment::cases::{CaseError, CaseRules, Outage, times};
 use crate::experiment::criteria::{Criteria, Targets};
+use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
@@ -109,7 +109,7 @@ struct CaseList<'a> {
     scenario: &'a Scenario,
     outages: &'a [Window],
     cases: Vec<Case>,
-    indices: BTreeMap<(usize, Vec<String>), usize>,
+    indices: CompactMap<(usize, Vec<String>), usize>,
 }
 
 impl CaseList<'_> {
@@ -174,7 +174,7 @@ impl<'a> FailoverDesign<'a> {
         let run = baselines[0].scenario.measured_window();
         let outages: Vec<_> = outages.iter().filter_map(|it| it.intersection(run)).collect();
         let mut list =
-            CaseList { scenario, outages: &outages, cases: Vec::new(), indices: BTreeMap::new() };
+            CaseList { scenario, outages: &outages, cases: Vec::new(), indices: CompactMap::new() };
         let mut policies = Vec::new();
         for (policy, LoadedScenario { scenario, .. }) in policy_options.iter().zip(&baselines) {
             let mut case = |names: &[String]| list.cases_of([&common, policy], names);

@@ -1,7 +1,6 @@
 //! Lists the failures to try, with one representative for each set of identical ones.
 
-use std::collections::BTreeMap;
-
+use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
 use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
 
@@ -98,7 +97,7 @@ pub(super) fn merge_identical(
     scenarios: &[LoadedScenario],
 ) -> Vec<Failure> {
     let graphs: Vec<_> = scenarios.iter().map(|it| (NetworkGraph::new(it), &it.scenario)).collect();
-    let (mut distinct, mut indices) = (Vec::<Failure>::new(), BTreeMap::new());
+    let (mut distinct, mut indices) = (Vec::<Failure>::new(), CompactMap::new());
     for failure in failures {
         let describe = |(graph, scenario): &(NetworkGraph, &Scenario)| {
             graph.describe_failure(&failure.parts, scenario)

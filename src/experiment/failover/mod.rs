@@ -17,7 +17,6 @@ pub(crate) mod proposal;
 mod remedies;
 mod splicing;
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use self::design::{Cases, PolicyCases, RemedyCases};
@@ -25,7 +24,7 @@ pub(crate) use self::design::{FailoverDesign, FailoverRequest};
 pub(crate) use self::measurement::RunValues;
 use super::cases::CaseRules;
 use super::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
@@ -108,7 +107,7 @@ struct Analysis<'a, 's, E> {
     replications: u32,
     source: FailoverRuns<'s, E>,
     /// The number of runs of each case so far.
-    run_counts: BTreeMap<usize, u32>,
+    run_counts: CompactMap<usize, u32>,
     limit: RunLimit,
 }
 
@@ -120,13 +119,13 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     ) -> Self {
         let limit = RunLimit::new(chosen, &design.baseline(), design.rules);
         let replications = chosen.unwrap_or(DEFAULT_REPLICATIONS);
-        Self { design, replications, source, run_counts: BTreeMap::new(), limit }
+        Self { design, replications, source, run_counts: CompactMap::new(), limit }
     }
 
     /// Executes all replications of `cases`, which may have duplicates.
     fn execute_cases(&mut self, purpose: &str, cases: &[usize]) -> Result<(), E> {
         let mut cases = cases.to_vec();
-        cases.sort_unstable();
+        cases.stable_sort();
         cases.dedup();
         let of_replication = |number| cases.iter().map(move |&case| (case, number));
         self.execute(purpose, &(1..=self.replications).flat_map(of_replication).collect::<Vec<_>>())

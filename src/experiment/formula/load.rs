@@ -1,9 +1,8 @@
 //! Divides the calls among groups of lines, and finds each group's load in its heaviest hour.
 
-use std::collections::BTreeMap;
-
 use super::target::LineGroup;
 use crate::experiment::capacity::resource::SizedResource;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::window::Window;
 use crate::scenario::traffic_load::busy_hour::step_times;
 use crate::scenario::traffic_load::call_times::CallSource;
@@ -135,7 +134,7 @@ impl BusyHourLoad {
         let mut active_labels = active_servers(scenario).map(|server| labels[server]);
         let first_label = active_labels.next();
         self.is_one_pool = active_labels.all(|label| Some(label) == first_label);
-        let mut groups = BTreeMap::<usize, (LineGroup, Vec<_>)>::new();
+        let mut groups = CompactMap::<usize, (LineGroup, Vec<_>)>::new();
         for stream in streams {
             groups.entry(labels[stream.servers[0]]).or_default().1.push(stream);
         }
@@ -239,7 +238,7 @@ fn call_streams<'s>(
 ) -> Option<Vec<CallStream<'s>>> {
     let mut streams = Vec::new();
     for source in sources {
-        let mut shares = BTreeMap::<_, f64>::new();
+        let mut shares = CompactMap::<_, f64>::new();
         for client in &source.clients {
             let terminal = &scenario.terminals[client.index()];
             let routes = match (source.direction, splitter(scenario, client.index())) {
@@ -256,7 +255,7 @@ fn call_streams<'s>(
                 _ => vec![(active_servers(scenario).collect(), 1.0)],
             };
             for (mut servers, share) in routes {
-                servers.sort_unstable();
+                servers.stable_sort();
                 *shares.entry(servers).or_default() += share / source.clients.len() as f64;
             }
         }

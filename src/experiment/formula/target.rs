@@ -1,7 +1,6 @@
 //! The number of lines that Erlang's formulas require for a target: B for blocking, C for delays.
 
-use std::collections::BTreeMap;
-
+use crate::ordering::CompactMap;
 use crate::record::metrics;
 use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::erlang;
@@ -13,7 +12,7 @@ const MAX_LINES: u32 = 100_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct LineGroup {
     /// The erlangs of fax calls, by the number of channels that each call takes.
-    pub(super) erlangs: BTreeMap<u32, f64>,
+    pub(super) erlangs: CompactMap<u32, f64>,
     /// The erlangs of other calls, which take one channel each and do not vary between days.
     pub(super) voice: f64,
     /// The number of the group's servers that are being sized. Each of them gets the same line
@@ -163,7 +162,7 @@ mod tests {
     }
 
     fn group(erlangs: f64, servers: u32) -> LineGroup {
-        LineGroup { erlangs: [(1, erlangs)].into(), servers, ..LineGroup::default() }
+        LineGroup { erlangs: [(1, erlangs)].into_iter().collect(), servers, ..LineGroup::default() }
     }
 
     /// With one erlang offered, a single line blocks exactly half of the calls.

@@ -5,9 +5,10 @@
 //! by Gauss-Seidel iteration. Either way only the likeliest states are visited, as in the state
 //! enumeration of Billinton and Allan, Reliability Evaluation of Engineering Systems (1992).
 
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BinaryHeap;
 use std::ops::Range;
 
+use crate::ordering::CompactMap;
 use crate::record::year::Obstacle;
 use crate::scenario::{FaultSchedule, Part, Scenario};
 use crate::simulation::ServiceModel;
@@ -191,7 +192,7 @@ impl FaultChain {
     /// repair waits, and a first guess otherwise.
     fn likeliest_states(&self) -> Vec<(FaultState, f64)> {
         let limit = MAX_STATES.min(MAX_TRANSITIONS / self.processes.len()).max(1);
-        let mut visited = BTreeMap::new();
+        let mut visited = CompactMap::new();
         // Positive floating-point numbers are ordered like their bits.
         let mut frontier = BinaryHeap::from([(1.0_f64.to_bits(), FaultState::default())]);
         while visited.len() < limit

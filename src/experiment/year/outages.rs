@@ -6,11 +6,10 @@
 //! guess of its harm. Each outage carries the weight that undoes both biases, so a poor guess widens
 //! the interval but does not shift the estimate.
 
-use std::collections::BTreeMap;
-
 use super::chain::{FaultChain, FaultState};
 use super::downtime::served;
 use crate::engine::{RandomStream, choose_weighted};
+use crate::ordering::CompactMap;
 use crate::record::year::YEAR;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
@@ -75,7 +74,7 @@ pub(super) struct OutageSampler<'a> {
     arrivals: Vec<f64>,
     /// The longest delay of a standby or health check, in seconds.
     longest_delay: f64,
-    harms: BTreeMap<FaultState, StateHarm>,
+    harms: CompactMap<FaultState, StateHarm>,
 }
 
 impl<'a> OutageSampler<'a> {
@@ -97,7 +96,7 @@ impl<'a> OutageSampler<'a> {
             all_up,
             arrivals: (0..=WEEK.as_nanos() / STEP.as_nanos()).map(arrivals_until).collect(),
             longest_delay: model.delays().last().map_or(0.0, |delay| delay.as_secs_f64()),
-            harms: BTreeMap::new(),
+            harms: CompactMap::new(),
         }
     }
 

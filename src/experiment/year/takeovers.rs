@@ -6,13 +6,11 @@
 //! checks. Only the difference from the computed downtime is estimated (a control variate), so the
 //! result stays exact if history plays no part.
 
-use std::collections::BTreeMap;
-
 use super::chain::FaultChain;
 use super::downtime::{self, AgeClasses, AgedFault};
 use super::outages::{Outage, OutageSampler};
 use crate::engine::RandomStreams;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::year::{Obstacle, PartShare, YearlyDowntime};
 use crate::scenario::Scenario;
 use crate::simulation::{ReactionReplay, Reactions, Served, ServiceModel, is_service_down};
@@ -44,7 +42,7 @@ pub(super) fn correct<'a>(
         chain,
         model,
         classes: AgeClasses::new(chain, model),
-        indices: BTreeMap::new(),
+        indices: CompactMap::new(),
         phases: Vec::new(),
     };
     let (mut estimates, mut failures) = (Vec::new(), 0);
@@ -107,7 +105,7 @@ struct Replayer<'a> {
     model: &'a ServiceModel<'a>,
     classes: AgeClasses,
     /// The index of each distinct phase in `phases`.
-    indices: BTreeMap<PhaseKey, usize>,
+    indices: CompactMap<PhaseKey, usize>,
     phases: Vec<Phase>,
 }
 
@@ -121,7 +119,7 @@ impl Replayer<'_> {
         changes.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
         let mut replay = ReactionReplay::new(self.model);
         // The clock stands still while nothing is pending, so that long repairs cannot overflow it.
-        let (mut now, mut down, mut error) = (Time::ZERO, BTreeMap::new(), 0.0);
+        let (mut now, mut down, mut error) = (Time::ZERO, CompactMap::new(), 0.0);
         for (index, &(at, process, is_failure)) in changes.iter().enumerate() {
             if is_failure {
                 down.insert(process, now);

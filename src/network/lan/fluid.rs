@@ -653,6 +653,7 @@ fn is_up(path: &LanPath, resources: &[SharedResource]) -> bool {
 }
 
 /// Adds `count` transfers to each hop of `path`, unless the path is down.
+#[inline(always)]
 fn acquire_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
     if is_up(path, resources) {
         path.hops.iter().for_each(|&hop| resources[hop as usize].add_transfers(count));
@@ -660,6 +661,7 @@ fn acquire_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) 
 }
 
 /// Removes `count` transfers from each hop of `path`, unless the path is down.
+#[inline(always)]
 fn release_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
     if is_up(path, resources) {
         path.hops.iter().for_each(|&hop| resources[hop as usize].remove_transfers(count));

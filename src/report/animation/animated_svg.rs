@@ -4,7 +4,6 @@
 //! Times are in milliseconds. The short CSS classes are defined in `chart/svg.css`: `b` is bold
 //! text, `s` is small text, and `f` fills a shape with a named colour such as `work`.
 
-use std::collections::BTreeSet;
 use std::fmt::{Display, Write as _};
 
 use maud::{PreEscaped, html};
@@ -13,7 +12,7 @@ use super::map::{MapLayout, Point};
 use super::pacing::Pacing;
 use super::render::{MapOverlay, map_legend, render_map};
 use super::{CaptionKind, Recording};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::report::chart::svg::standalone_svg;
 use crate::report::format::{escape_xml, span};
 
@@ -72,7 +71,7 @@ impl Animator<'_> {
         states: &[(u64, &str)],
         render: impl Fn(String, String) -> String,
     ) -> String {
-        let labels: BTreeSet<_> = states.iter().map(|(_, label)| *label).collect_by_insertion();
+        let labels: CompactSet<_> = states.iter().map(|(_, label)| *label).collect();
         let labels = labels.into_iter().filter(|label| !label.is_empty());
         let visibility = |label: &str| {
             let visibility_changes = states

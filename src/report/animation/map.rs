@@ -7,6 +7,7 @@
 //! from its edge of the map.
 
 use super::Topology;
+use crate::ordering::StableSort as _;
 
 /// A position or size as `[x, y]`, with y pointing down.
 pub(super) type Point = [i32; 2];
@@ -232,7 +233,7 @@ impl MapLayout {
         // Each LAN segment as `(y, left x, right x)`.
         let mut segments: Vec<_> =
             self.lan_segments.iter().map(|(_, from, to)| (from[1], from[0], to[0])).collect();
-        segments.sort_unstable();
+        segments.stable_sort();
         for row in segments.chunk_by(|a, b| a.0 == b.0) {
             let (y, left, mut right_x) = (row[0].0, row[0].1, row[row.len() - 1].2);
             if top_lan_y != bottom_lan_y {

@@ -1,9 +1,8 @@
 //! Maps simulated time to playback time, so that events milliseconds apart are slow enough to
 //! follow and idle hours pass in seconds.
 
-use std::collections::BTreeMap;
-
 use super::{CaptionKind, Recording};
+use crate::ordering::CompactMap;
 
 /// The minimum playback time after a major event: the start of a transfer, or a caption other than
 /// a `Detail`.
@@ -25,7 +24,7 @@ impl Pacing {
     pub(super) fn new(recording: &Recording<'_>) -> Self {
         // Maps the time of each event to whether the event is major: a transfer, or a caption other
         // than a `Detail`.
-        let mut events: BTreeMap<u64, bool> = BTreeMap::new();
+        let mut events: CompactMap<u64, bool> = CompactMap::new();
         for caption in &recording.captions {
             *events.entry(caption.at).or_default() |= caption.kind != CaptionKind::Detail;
         }

@@ -3,14 +3,13 @@
 //! To keep the page small, each table is a flat list of integers with its rows one after another,
 //! and strings are interned. A row's time is given as the milliseconds since the previous row.
 
-use std::collections::BTreeMap;
-
 use serde::Serialize;
 
 use super::map::{MapLayout, Point};
 use super::pacing::Pacing;
 use super::render::render_for_script;
 use super::{CaptionKind, Recording};
+use crate::ordering::CompactMap;
 
 /// The widths for which a map is laid out: phone, tablet and desktop.
 const MAP_WIDTHS: [i32; 3] = [340, 640, 950];
@@ -60,7 +59,7 @@ struct ScriptData<'a> {
 #[derive(Default)]
 struct StringTable {
     strings: Vec<String>,
-    indices: BTreeMap<String, u64>,
+    indices: CompactMap<String, u64>,
 }
 
 impl StringTable {

@@ -2,6 +2,7 @@
 
 use super::groups::{Groups, split_number};
 use super::wiring::{Kind, Relation};
+use crate::ordering::StableSort as _;
 use crate::report::headline::pluralise;
 
 /// Longer lists of names end in "and N more".
@@ -102,7 +103,7 @@ fn describe(groups: &Groups<'_>, group: usize) -> String {
 /// Joins `names`, with consecutive numbers as ranges: "fax1–3, fax5".
 pub(super) fn list_names(names: &[&str]) -> String {
     let mut sorted: Vec<_> = names.iter().map(|name| split_number(name)).collect();
-    sorted.sort_unstable();
+    sorted.stable_sort();
     let is_next = |a: &(&str, Option<u64>), b: &(&str, Option<u64>)| {
         a.0 == b.0 && a.1.is_some() && a.1.and_then(|it| it.checked_add(1)) == b.1
     };

@@ -1,9 +1,10 @@
 //! Collapses elements that are wired alike. An element that is wired differently from the rest of
 //! its group, perhaps by mistake, gets a box of its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::wiring::{Element, Kind, Relation, Wiring};
+use crate::ordering::{CompactMap, CompactSet};
 
 /// With more boxes of one kind, the next coarser [`Detail`] is used.
 pub(super) const MAX_BOXES: usize = 12;
@@ -27,7 +28,7 @@ pub(super) struct Group<'w> {
     pub(super) kind: Kind,
     pub(super) members: Vec<&'w Element>,
     /// The names of the elements to which any member has each relation.
-    pub(super) related: BTreeMap<Relation, BTreeSet<&'w str>>,
+    pub(super) related: CompactMap<Relation, CompactSet<&'w str>>,
 }
 
 /// The groups of a site, and their links as `(from, relation, to)`.
@@ -49,7 +50,7 @@ impl<'w> Groups<'w> {
                 None => all.push(Group {
                     kind: element.kind,
                     members: vec![element],
-                    related: BTreeMap::new(),
+                    related: CompactMap::new(),
                 }),
             }
         }
@@ -99,7 +100,7 @@ pub(super) fn split_number(name: &str) -> (&str, Option<u64>) {
 /// Returns the group of each element, or `None` if `detail` gives too many boxes. Groups are split
 /// until all their members have the same relations to the same groups (colour refinement).
 fn partition(wiring: &Wiring, detail: Detail) -> Option<Vec<usize>> {
-    let mut series = BTreeSet::new();
+    let mut series = CompactSet::new();
     for element in &wiring.elements {
         if let (stem, Some(1)) = split_number(&element.name) {
             series.insert((element.kind, stem));
@@ -144,7 +145,7 @@ fn partition(wiring: &Wiring, detail: Detail) -> Option<Vec<usize>> {
 
 /// Numbers distinct `keys` from 0, in the order of their first occurrence.
 fn number_distinct<K: Ord>(keys: impl Iterator<Item = K>) -> Vec<usize> {
-    let (mut known, mut numbers) = (BTreeMap::new(), Vec::new());
+    let (mut known, mut numbers) = (CompactMap::new(), Vec::new());
     for key in keys {
         let next = known.len();
         numbers.push(*known.entry(key).or_insert(next));
@@ -153,7 +154,7 @@ fn number_distinct<K: Ord>(keys: impl Iterator<Item = K>) -> Vec<usize> {
 }
 
 fn exceeds_limit(wiring: &Wiring, group_of: &[usize]) -> bool {
-    let mut by_kind = BTreeMap::<Kind, BTreeSet<usize>>::new();
+    let mut by_kind = CompactMap::<Kind, CompactSet<usize>>::new();
     for (element, &group) in wiring.elements.iter().zip(group_of) {
         by_kind.entry(element.kind).or_default().insert(group);
     }

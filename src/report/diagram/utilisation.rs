@@ -1,6 +1,7 @@
 //! Adds the mean utilisation of a run to the diagram.
 
 use super::{Diagram, Kind, Mark, Wiring};
+use crate::ordering::StableSort as _;
 use crate::record::Record;
 use crate::report::chart::svg::LegendEntry;
 use crate::report::format::short_percentage;
@@ -12,7 +13,7 @@ pub(in crate::report) fn draw(wiring: &Wiring, title: &str, record: &Record) -> 
 
 fn marks(record: &Record, kind: Kind, names: &[&str]) -> Vec<Mark> {
     let mut sorted = names.to_vec();
-    sorted.sort_unstable();
+    sorted.stable_sort();
     let is_member = |name: &String| sorted.binary_search(&name.as_str()).is_ok();
     let servers = || record.servers.iter().filter(|it| is_member(&it.name));
     let lines = servers().map(|it| it.lines_busy_mean / f64::from(it.lines.max(1)));

@@ -1,10 +1,9 @@
 //! Words the failures of one file against those of another.
 
-use std::collections::BTreeSet;
-
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
 use super::{MAX_LISTED, list};
+use crate::ordering::CompactSet;
 use crate::record::failover::Impact;
 use crate::record::failure_changes::{FailureChange, FileComparison, Respect, Trend};
 use crate::record::file_changes::Condition;
@@ -53,7 +52,7 @@ impl FileComparison<'_> {
 
     /// Returns the failures that have one of these `trends` at any time.
     fn names_with(&self, trends: &[Trend]) -> Vec<String> {
-        let mut seen = BTreeSet::new();
+        let mut seen = CompactSet::new();
         let changes = self.failures.iter().filter(|change| trends.contains(&change.trend()));
         changes
             .flat_map(|change| &change.names)

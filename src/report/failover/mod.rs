@@ -45,7 +45,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
             policy.single_points().flat_map(FailureFinding::all_names).collect();
         if findings.policies.len() > 1 {
             // The ranking differs between policies.
-            names.sort_unstable();
+            names.stable_sort();
         }
         names
     };

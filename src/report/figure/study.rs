@@ -76,7 +76,7 @@ pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<A
         members.drain(MAX_SHOWN / 2..members.len() + 1 - MAX_SHOWN / 2);
         members.push(ranking.group.baseline);
     }
-    members.sort_unstable();
+    members.stable_sort();
     members
 }
 
@@ -361,7 +361,7 @@ impl StudyCharts<'_> {
             .into_iter()
             .flatten()
             .collect();
-        metrics.sort_unstable();
+        metrics.stable_sort();
         metrics.dedup();
         self.load_balance()
             .into_iter()

@@ -1,7 +1,6 @@
 //! The report of a single run: its results, charts over time, takeovers (faxes that a server
 //! handled for a peer), and notable jobs (faxes that were slow or not delivered).
 
-use std::collections::BTreeMap;
 use std::io::Write;
 
 use maud::{Markup, html};
@@ -12,7 +11,7 @@ use super::{
     page_header, prose, provenance, render_figure, render_page, render_warning, status_icon,
     timeline, what_if_link,
 };
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::findings::{FaxCounts, PartState, RunFindings};
 use crate::record::load_balance::ServerLoad;
 use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
@@ -126,7 +125,7 @@ fn top_servers_by(run: RunData<'_>, score: impl Fn(usize) -> f64) -> Vec<usize> 
     let mut servers: Vec<_> = (0..run.course.servers.len()).collect();
     servers.stable_sort_by(|&a, &b| score(b).total_cmp(&score(a)).then(a.cmp(&b)));
     servers.truncate(MAX_PANELS);
-    servers.sort_unstable();
+    servers.stable_sort();
     servers
 }
 
@@ -471,14 +470,14 @@ const MAX_LIST_ROWS: usize = 40;
 /// of the matrix are the requesters, which handed faxes over. Its columns are the helpers, which
 /// took them over.
 fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
-    let mut by_requester_and_helper: BTreeMap<(&str, &str), u64> = BTreeMap::new();
-    let mut by_cause_and_medium: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    let mut by_requester_and_helper: CompactMap<(&str, &str), u64> = CompactMap::new();
+    let mut by_cause_and_medium: CompactMap<(&str, &str), u64> = CompactMap::new();
     for entry in takeovers {
         *by_requester_and_helper.entry((&entry.asker, &entry.helper)).or_default() += entry.count;
         *by_cause_and_medium.entry((entry.cause, entry.way)).or_default() += entry.count;
     }
     let mut helpers: Vec<_> = by_requester_and_helper.keys().map(|(_, helper)| *helper).collect();
-    helpers.sort_unstable();
+    helpers.stable_sort();
     helpers.dedup();
     let mut requesters: Vec<_> =
         by_requester_and_helper.keys().map(|(requester, _)| *requester).collect();
@@ -519,7 +518,7 @@ const MAX_HELPER_COLUMNS: usize = 12;
 /// Returns a row `[reason, LAN count, PSTN count]` for each cause of takeovers. A cause is the
 /// resource that the requester lacked, and the reason is its display name. `counts` is keyed by
 /// cause and medium.
-fn rows_by_cause(counts: &BTreeMap<(&str, &str), u64>) -> Vec<Vec<String>> {
+fn rows_by_cause(counts: &CompactMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     let mut causes: Vec<_> = counts.keys().map(|(cause, _)| *cause).collect();
     causes.dedup();
     let count = |cause, medium| counts.get(&(cause, medium)).copied().unwrap_or(0).to_string();

@@ -132,7 +132,7 @@ fn select_servers(
         };
         servers.stable_sort_by_key(|&server| std::cmp::Reverse(severity(server)));
         servers.truncate(MAX_ROWS - 1);
-        servers.sort_unstable();
+        servers.stable_sort();
     }
     servers
 }

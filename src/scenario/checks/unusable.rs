@@ -4,9 +4,8 @@
 //! faults, because `faxsim failover` and `faxsim plan` add their own: a trunk or standby that is
 //! needed only after some failure counts as usable.
 
-use std::collections::BTreeSet;
-
 use crate::ids::{ServerId, TerminalId};
+use crate::ordering::CompactSet;
 use crate::scenario::sections::extensions::named_tables;
 use crate::scenario::sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
 use crate::scenario::sections::root::Scenario;
@@ -103,9 +102,9 @@ struct Usage<'s> {
     /// Indexed by server.
     servers: Vec<Work>,
     /// The values of all `number` and `other-numbers` keys.
-    listed_numbers: BTreeSet<&'s str>,
+    listed_numbers: CompactSet<&'s str>,
     /// Those of them that a caller may dial.
-    dialled_numbers: BTreeSet<&'s str>,
+    dialled_numbers: CompactSet<&'s str>,
 }
 
 impl<'s> Usage<'s> {
@@ -114,8 +113,8 @@ impl<'s> Usage<'s> {
             scenario,
             clients: vec![Work::default(); scenario.terminals.len()],
             servers: vec![Work::default(); scenario.servers.len()],
-            listed_numbers: BTreeSet::new(),
-            dialled_numbers: BTreeSet::new(),
+            listed_numbers: CompactSet::new(),
+            dialled_numbers: CompactSet::new(),
         };
         for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
         {
@@ -213,7 +212,7 @@ impl<'s> Usage<'s> {
         let reaches_peers = assumptions.is_some_and(|it| it.knows_peers);
         let standbys_have_peers = assumptions.is_some_and(|it| it.standbys_have_peers());
         let mut all_work = Work::default();
-        let mut listed_peers = BTreeSet::new();
+        let mut listed_peers = CompactSet::new();
         for (server, &work) in scenario.servers.iter().zip(&self.servers) {
             all_work.add(work);
             listed_peers.extend(server.peers.iter().flatten().map(|peer| peer.id().index()));

@@ -4,7 +4,6 @@
 //! (remote fax machines).
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -12,6 +11,7 @@ use serde_json::{Value as Json, json};
 
 use super::fax_table::FaxTable;
 use crate::call_logs::{CallLog, CallLogError, LogText, Mapping, ReadOptions};
+use crate::ordering::CompactMap;
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::sections::defaults;
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
@@ -26,7 +26,7 @@ const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
 
 /// The result of loading each log, keyed by its file paths and the `Debug` text of its parsing
 /// options. An inline log uses its own text in place of a path.
-type LoadResults = BTreeMap<(Vec<PathBuf>, String), Result<TrafficLog, ScenarioError>>;
+type LoadResults = CompactMap<(Vec<PathBuf>, String), Result<TrafficLog, ScenarioError>>;
 
 /// Caches logs, so that each is read only once.
 #[derive(Default)]

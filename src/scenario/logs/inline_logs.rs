@@ -84,7 +84,7 @@ mod tests {
                 let scenario = loaded.scenario;
                 let Arrivals::Log(replay) = &scenario.traffic[0].arrivals else { panic!("a log") };
                 let mut calls = (*scenario.logged_calls(&scenario.traffic[0])).clone();
-                for (row, calls) in &mut calls {
+                for (row, calls) in calls.iter_mut() {
                     calls.call_time = calls.call_time.or(replay.rows[*row].call_time);
                 }
                 (calls, scenario.caveats())

@@ -1,11 +1,11 @@
 //! The calls of replayed faxes, as far as a [`LogRow`](crate::scenario::LogRow) does not describe them:
 //! failed attempts, and calls that several faxes shared.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
+use crate::ordering::CompactMap;
 use crate::protocol::CallResult;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::traffic::Traffic;
@@ -19,7 +19,7 @@ const FAILURES: [(CallResult, &str); 3] = [
 ];
 
 /// The calls of those rows of a replay that have anything to add, by the index of the row.
-pub(crate) type CallsByRow = BTreeMap<usize, LoggedCalls>;
+pub(crate) type CallsByRow = CompactMap<usize, LoggedCalls>;
 
 /// The knowledge about a replayed log that its [`Replay`](crate::scenario::Replay) has no field for.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -8,11 +8,9 @@
 //! An entity is a named item such as a server or a LAN. A group is a table with a `count` key; it
 //! stands for that many numbered entities, its members.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::redundancy::ASSUME_REDUNDANT_KEY;
 use super::standby::is_standby_table;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::kind::EntityKind;
@@ -195,15 +193,15 @@ pub(in crate::scenario) fn infer_keys(root: &mut Table) {
 fn infer_terminal_keys(root: &mut Table) {
     let value_of = |table: &Table, key: &str| table.get(key).map(|node| node.value.clone());
     let only_server = sole_name(root, EntityKind::Server);
-    let lan_groups: BTreeSet<_> = entities(root, EntityKind::Lan)
+    let lan_groups: CompactSet<_> = entities(root, EntityKind::Lan)
         .filter(|(_, lan)| lan.get(COUNT_KEY).is_some())
         .map(|(name, _)| name.to_owned())
-        .collect_by_insertion();
-    let lan_and_count_by_server: BTreeMap<_, _> = entities(root, EntityKind::Server)
+        .collect();
+    let lan_and_count_by_server: CompactMap<_, _> = entities(root, EntityKind::Server)
         .map(|(name, server)| {
             (name.to_owned(), (value_of(server, "lan"), value_of(server, COUNT_KEY)))
         })
-        .collect_by_insertion();
+        .collect();
     let server_entries =
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     for terminal in entities_mut(root, EntityKind::Terminal) {

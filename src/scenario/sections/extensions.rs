@@ -4,7 +4,6 @@
 //! first. Users see one table. The parsed extensions are stored in a private field of the
 //! scenario's [`Settings`](crate::scenario::Settings), by the name of their entity.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -20,6 +19,7 @@ use super::targets::TargetKeys;
 use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use crate::ids::Part;
+use crate::ordering::CompactMap;
 use crate::record::window::Window;
 use crate::scenario::checks::caveats::FitWarnings;
 use crate::scenario::checks::notes::Notes;
@@ -66,19 +66,19 @@ impl<S: Extensible, E: Extensible> Extensible for Extended<S, E> {
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Extensions {
     pub(in crate::scenario) fit_warnings: Vec<String>,
-    pub(in crate::scenario) replays: BTreeMap<String, ReplayDetails>,
-    pub(in crate::scenario) server_behaviour: BTreeMap<String, ServerBehaviour>,
-    pub(super) server_v34: BTreeMap<String, ServerV34>,
-    pub(super) facsimile_v34: BTreeMap<String, FacsimileV34>,
-    pub(super) remote_behaviour: BTreeMap<String, RemoteBehaviour>,
-    pub(super) trunk_v34: BTreeMap<String, TrunkV34>,
-    pub(in crate::scenario) trunk_quality: BTreeMap<String, TrunkQuality>,
-    pub(super) call_limits: BTreeMap<String, CallLimits>,
-    pub(in crate::scenario) day_variation: BTreeMap<String, DayVariation>,
-    pub(in crate::scenario) batch_spacing: BTreeMap<String, BatchSpacing>,
+    pub(in crate::scenario) replays: CompactMap<String, ReplayDetails>,
+    pub(in crate::scenario) server_behaviour: CompactMap<String, ServerBehaviour>,
+    pub(super) server_v34: CompactMap<String, ServerV34>,
+    pub(super) facsimile_v34: CompactMap<String, FacsimileV34>,
+    pub(super) remote_behaviour: CompactMap<String, RemoteBehaviour>,
+    pub(super) trunk_v34: CompactMap<String, TrunkV34>,
+    pub(in crate::scenario) trunk_quality: CompactMap<String, TrunkQuality>,
+    pub(super) call_limits: CompactMap<String, CallLimits>,
+    pub(in crate::scenario) day_variation: CompactMap<String, DayVariation>,
+    pub(in crate::scenario) batch_spacing: CompactMap<String, BatchSpacing>,
     pub(in crate::scenario) load_balancers: LoadBalancers,
     /// Has entries only for the servers that are standbys.
-    pub(super) standbys: BTreeMap<String, Standby>,
+    pub(super) standbys: CompactMap<String, Standby>,
     pub(in crate::scenario) failure_domains: Vec<Named<FailureDomain>>,
     /// Not a key: the windows with traffic, if capacity planning has made this an excerpt.
     pub(in crate::scenario) excerpt: Vec<Window>,
@@ -156,14 +156,14 @@ impl Extensions {
         let traffic_names = scenario.traffic.iter().map(|traffic| traffic.name.as_str());
         let traffic_tables = traffic_names.zip(root.tables(EntityKind::Traffic.key()));
         let traffic_tables = traffic_tables.collect::<Vec<_>>().into_iter();
-        let (mut replays, mut log_warnings) = (BTreeMap::new(), Vec::new());
+        let (mut replays, mut log_warnings) = (CompactMap::new(), Vec::new());
         for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
         {
             log_warnings.extend(replay::read_warning(table, reader)?.filter(|_| traffic.active));
             replays
                 .extend(replay::read_details(table, reader)?.map(|it| (traffic.name.clone(), it)));
         }
-        let mut standbys = BTreeMap::new();
+        let mut standbys = CompactMap::new();
         for (name, table) in named_tables(root, EntityKind::Server) {
             standbys
                 .extend(StandbyKeys::read_fields(table, reader)?.map(|it| (name.to_owned(), it)));
@@ -209,8 +209,8 @@ pub(in crate::scenario) fn named_tables(
 fn read_each<'t, E: Extensible<Output = E>>(
     tables: impl Iterator<Item = (&'t str, &'t Table)>,
     reader: &ScenarioReader,
-) -> Result<BTreeMap<String, E>, ScenarioError> {
-    let mut extensions = BTreeMap::new();
+) -> Result<CompactMap<String, E>, ScenarioError> {
+    let mut extensions = CompactMap::new();
     for (name, table) in tables {
         extensions.insert(name.to_owned(), E::read_fields(table, reader)?);
     }

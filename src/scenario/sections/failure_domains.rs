@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use super::faults::{ComponentParser, Fault, Part};
 use super::root::Scenario;
+use crate::ordering::StableSort as _;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::Named;
@@ -46,7 +47,7 @@ impl Scenario {
             let disks =
                 domain.parts.iter().filter(|it| matches!(it, Part::Server(_) | Part::Storage(_)));
             let mut servers: Vec<_> = disks.filter_map(|it| it.server()).collect();
-            servers.sort_unstable();
+            servers.stable_sort();
             servers.dedup();
             domains.push(servers);
         }

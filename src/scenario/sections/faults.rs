@@ -1,13 +1,11 @@
 //! The `[[faults]]` section: which component fails, when, and for how long.
 
-use std::collections::BTreeSet;
-
 use serde_json::{Value as Json, json};
 
 use super::failure_domains;
 pub use crate::ids::Part;
 use crate::ids::ServerId;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::record::findings::Component;
 use crate::record::synonyms::WordKind;
 use crate::scenario::Scenario;
@@ -359,7 +357,7 @@ fn resolve_schedule(
             return error_at(&["before-output"], message);
         }
         // Sort the numbers and remove duplicates.
-        let numbers: BTreeSet<_> = numbers.iter().copied().collect_by_insertion();
+        let numbers: CompactSet<_> = numbers.iter().copied().collect();
         return Ok(FaultSchedule::Outputs { numbers: numbers.into_iter().collect(), repair_after });
     }
     let has_failure_time = keys.at.is_some() || keys.between.is_some();

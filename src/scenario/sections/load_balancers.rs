@@ -1,12 +1,11 @@
 //! The keys that turn a hunt group into a load balancer for incoming calls. They follow the
 //! dispatcher module of the SIP proxy Kamailio 5.6, whose algorithm numbers are given below.
 
-use std::collections::BTreeMap;
-
 use super::extensions::named_tables;
 use super::redundancy::CheckDepth;
 use super::root::Scenario;
 use crate::ids::{ServerId, TerminalId};
+use crate::ordering::CompactMap;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice, integer, list, quantity};
@@ -92,7 +91,7 @@ pub(in crate::scenario) struct LoadBalancers {
     pub(super) all: Vec<(String, LoadBalancer)>,
     /// The index in `all` for a client's name and 0, or for a traffic source's name and the
     /// one-based position in its `other-numbers`.
-    by_number: BTreeMap<(String, usize), usize>,
+    by_number: CompactMap<(String, usize), usize>,
 }
 
 impl LoadBalancers {
@@ -111,7 +110,7 @@ impl LoadBalancers {
                 all.push((group.name.clone(), balancer));
             }
         }
-        let mut by_number = BTreeMap::new();
+        let mut by_number = CompactMap::new();
         let mut add = |name: &str, position: usize, node: &Node| {
             let Value::Text(group) = &node.value else { return };
             if let Some(index) = all.iter().position(|(name, _)| name == group) {

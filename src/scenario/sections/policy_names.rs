@@ -6,13 +6,13 @@
 //! random seed.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
 use super::strategy_names::STRATEGIES;
+use crate::ordering::CompactSet;
 use crate::protocol::{self, SelectionStrategy};
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource};
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -124,7 +124,7 @@ fn policy_names_with<'p>(
     custom_strategies: impl IntoIterator<Item = &'p str>,
 ) -> Vec<&'static str> {
     // Policy names are `&'static str`, so the names built at run time are interned.
-    static INTERNED: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    static INTERNED: Mutex<CompactSet<&str>> = Mutex::new(CompactSet::new());
     let full_names =
         |strategy| ["seed", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
     let custom = custom_strategies.into_iter().flat_map(full_names);

@@ -1,13 +1,11 @@
 //! The `[trunks]` section: PSTN channels that several servers share.
 
-use std::collections::BTreeSet;
-
 use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
 use super::traffic::RateStage;
 use crate::ids::{Part, ServerId, TrunkId};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactSet, StableSort as _};
 use crate::protocol::CallEnd;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::syntax::error::ScenarioError;
@@ -95,7 +93,7 @@ impl crate::scenario::Scenario {
         &self,
         failures: impl IntoIterator<Item = &'p [Part]>,
     ) -> Option<String> {
-        let (mut names, mut keys) = (BTreeSet::new(), BTreeSet::new());
+        let (mut names, mut keys) = (CompactSet::new(), CompactSet::new());
         for failed in failures {
             for server in (0..self.servers.len()).map(ServerId::from) {
                 let needed = [Part::Server(server), Part::Unit(server), Part::Storage(server)];

@@ -5,12 +5,10 @@
 //! references to its members. Later stages of parsing see only the members; the groups are kept
 //! just to validate their names and for error messages.
 
-use std::collections::BTreeMap;
-
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::kind::EntityKind;
 use super::tree::{Entry, Node, Table, Value};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactMap;
 use crate::scenario::sections::redundancy::ASSUME_REDUNDANT_KEY;
 
 /// The key that holds the number of members of a group.
@@ -49,7 +47,7 @@ pub(in crate::scenario) struct Group {
 }
 
 /// All groups by their names.
-pub(in crate::scenario) type Groups = BTreeMap<String, Group>;
+pub(in crate::scenario) type Groups = CompactMap<String, Group>;
 
 /// Returns the name of the member with the one-based `number`.
 pub(in crate::scenario) fn member_name(group: &str, number: usize) -> String {
@@ -188,10 +186,8 @@ fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
         .into_iter()
         .zip(is_member_table)
         .partition(|(_, is_member_table)| *is_member_table);
-    let mut member_tables: BTreeMap<_, _> = member_tables
-        .into_iter()
-        .map(|(entity, _)| (entity.key.clone(), entity))
-        .collect_by_insertion();
+    let mut member_tables: CompactMap<_, _> =
+        member_tables.into_iter().map(|(entity, _)| (entity.key.clone(), entity)).collect();
     let mut expanded = Vec::new();
     for (entity, _) in entities {
         let Some(count) = group_size(&entity.node) else {

@@ -1,7 +1,6 @@
 //! The symbol table of a scenario. Collects and validates the names of its entities (servers, LANs,
 //! traffic sources and so on), and resolves references to them.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
 
@@ -12,6 +11,7 @@ use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::page::charts;
+use crate::ordering::CompactMap;
 use crate::record::metrics;
 use crate::record::synonyms::WordKind;
 use crate::scenario::sections::strategy_names::is_builtin_strategy;
@@ -83,7 +83,7 @@ impl_entity_id!(
 pub(in crate::scenario) struct NameTable {
     /// Maps each name to the entity's kind, its index within that kind, and the location of its
     /// declaration.
-    entities: BTreeMap<String, (EntityKind, usize, SourceLocation)>,
+    entities: CompactMap<String, (EntityKind, usize, SourceLocation)>,
     /// Groups by name. A group is a table with a `count`, which defines that many numbered entities
     /// but is not itself one.
     groups: Groups,
@@ -99,7 +99,7 @@ impl NameTable {
         reserved: &[String],
         source: &ScenarioSource,
     ) -> Result<Self, ScenarioError> {
-        let mut names = Self { entities: BTreeMap::new(), groups: BTreeMap::new() };
+        let mut names = Self { entities: CompactMap::new(), groups: CompactMap::new() };
         for kind in EntityKind::ALL {
             for (index, (name, location)) in declared_names(root, kind).into_iter().enumerate() {
                 names

@@ -4,6 +4,7 @@
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::section::{KeyContent, SectionDescription};
 use super::tree::{Entry, Node, Table, Value};
+use crate::ordering::StableSort as _;
 use crate::record::metrics;
 use crate::record::synonyms::{self, WordKind};
 
@@ -59,7 +60,7 @@ fn merge(earlier: &mut Entry, later: Entry, source: &ScenarioSource) -> Result<(
         return Err(source.error_at(&later.location, message));
     };
     parts.entries.extend(more.entries);
-    parts.entries.sort_by_key(|part| source.line(&part.location));
+    parts.entries.stable_sort_by_key(|part| source.line(&part.location));
     Ok(())
 }
 

@@ -1,12 +1,11 @@
 //! The calls of each traffic source, timed by `holding-time`, by a log, or else by T.30.
 
-use std::collections::BTreeMap;
-
 use super::profile::Load;
 use crate::engine::Distribution;
 use crate::ids::{FacsimileId, TerminalId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, negotiate};
+use crate::ordering::CompactMap;
 use crate::record::window::Window;
 use crate::scenario::{
     Arrivals, Direction, DocumentSpec, Endpoint, LogRow, Route, Scenario, Traffic,
@@ -44,7 +43,7 @@ impl<'s> CallSource<'s> {
     }
 
     fn logged(scenario: &Scenario, traffic: &'s Traffic, rows: &[LogRow]) -> Vec<Self> {
-        let mut by_client = BTreeMap::<_, Vec<_>>::new();
+        let mut by_client = CompactMap::<_, Vec<_>>::new();
         for row in rows {
             let document = &scenario.documents[row.document];
             let seconds = row.call_time.map_or_else(

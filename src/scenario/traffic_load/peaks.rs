@@ -4,12 +4,10 @@
 //! faxes, or those of different servers, may peak at different times and depend on different parts.
 //! Deferred faxes are sent long after they arrive, and a batch meets a short outage all at once.
 
-use std::collections::BTreeMap;
-
 use super::busy_hour::step_times;
 use super::profile::{Load, LoadProfile};
 use crate::ids::{ServerId, TerminalId};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
@@ -164,7 +162,7 @@ impl Scenario {
             let client = &self.terminals[client.index()];
             if direction == Direction::Incoming { &client.number.servers } else { &client.servers }
         };
-        let mut streams = BTreeMap::<_, Stream>::new();
+        let mut streams = CompactMap::<_, Stream>::new();
         for &source in sources {
             let (traffic, is_incoming) = (&self.traffic[source], direction == Direction::Incoming);
             for &client in clients(traffic) {

@@ -90,6 +90,7 @@ impl JobRefCounts {
 
     /// Returns the next job whose last reference was dropped. The job may have gained new
     /// references since.
+    #[inline(always)]
     pub(crate) fn pop_unreferenced(&self) -> Option<JobId> {
         let UnreferencedJobs { has_jobs, jobs } = &*self.unreferenced;
         if !has_jobs.load(Relaxed) {

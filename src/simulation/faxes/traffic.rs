@@ -169,7 +169,9 @@ impl Core<'_, '_> {
         let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
         self.check_room_for_documents(spec, batch_size);
-        let (spacing, mut at) = (self.context.scenario.batch_spacing(spec), self.context.now);
+        // The lookup is by name, so it is left out for single faxes.
+        let spacing = if batch_size > 1 { self.context.scenario.batch_spacing(spec) } else { None };
+        let mut at = self.context.now;
         for index in 0..batch_size {
             if self.limits.is_exceeded() {
                 return;

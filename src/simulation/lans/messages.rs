@@ -221,6 +221,7 @@ impl Core<'_, '_> {
     }
 
     /// Starts the next transfer in a session, unless one is already in transit.
+    #[inline(always)]
     fn send_next_transfer(&mut self, session_id: Direction) {
         if let Some(token) = self.lans.sessions.send_next(session_id) {
             self.transmit(token);

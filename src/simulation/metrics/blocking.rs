@@ -5,7 +5,6 @@
 //! incoming call or the calling server of an outgoing one. The totals for servers and trunks are
 //! summed from their endpoints at the end of the run.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use smallvec::SmallVec;
@@ -13,6 +12,7 @@ use smallvec::SmallVec;
 use super::busy_hours::{ALL_TIME, BusyHourCache, BusyHourFinder, BusyHoursId, BusyIntervals};
 use super::endpoints::EndpointIndex;
 use crate::ids::ServerId;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::record::events::UnansweredCall;
 use crate::record::{CallCounts, CallStats, ExtendedMetrics};
 use crate::scenario::{PhoneNumber, Scenario};
@@ -61,7 +61,7 @@ impl CallGrouping {
         let other_numbers = scenario.traffic.iter().map(|traffic| &traffic.other_numbers);
         let terminal_numbers = scenario.terminals.iter().map(|terminal| &terminal.number);
         // A number is identified by the servers that answer it.
-        let mut endpoint_by_number: BTreeMap<&[ServerId], usize> = BTreeMap::new();
+        let mut endpoint_by_number: CompactMap<&[ServerId], usize> = CompactMap::new();
         for number in terminal_numbers.clone().chain(other_numbers.clone().flatten()) {
             let next_endpoint = endpoint_by_number.len();
             endpoint_by_number.entry(&number.servers).or_insert(next_endpoint);
@@ -80,10 +80,10 @@ impl CallGrouping {
         for (servers, endpoint) in &endpoint_by_number {
             servers.iter().for_each(|server| server_endpoints[server.index()].push(*endpoint));
         }
-        let mut trunk_endpoints = vec![BTreeSet::new(); scenario.trunks.len()];
+        let mut trunk_endpoints = vec![CompactSet::new(); scenario.trunks.len()];
         for (server, endpoints) in server_endpoints.iter().enumerate() {
             for trunk in scenario.trunks_of(server.into()) {
-                trunk_endpoints[trunk.index()].extend(endpoints);
+                trunk_endpoints[trunk.index()].extend(endpoints.iter().copied());
             }
         }
         let mut make_group = |endpoints: Vec<usize>| CallGroup {

@@ -1,11 +1,9 @@
 //! Determines the busy hours (the hours of peak traffic) of each group of calls, from the traffic
 //! that the scenario is expected to offer. Does not depend on the outcome of any call.
 
-use std::collections::BTreeMap;
-
 use super::endpoints::EndpointIndex;
 use crate::ids::TerminalId;
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactMap;
 use crate::scenario::traffic_load::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
 use crate::units::Time;
@@ -73,12 +71,12 @@ pub(crate) struct BusyHourFinder {
     profiles: Vec<Vec<f64>>,
     /// The profiles that contribute to each endpoint, which is a called fax number or a calling
     /// server (see [`EndpointIndex`]).
-    by_endpoint: BTreeMap<usize, Vec<WeightedProfile>>,
+    by_endpoint: CompactMap<usize, Vec<WeightedProfile>>,
     /// The profiles that contribute to each traffic source.
     by_traffic: Vec<Vec<WeightedProfile>>,
     /// The ID already assigned to each combination of profiles. A key is a list of `(profile index,
     /// bits of the f64 weight)`.
-    ids: BTreeMap<Vec<(usize, u64)>, BusyHoursId>,
+    ids: CompactMap<Vec<(usize, u64)>, BusyHoursId>,
     /// The sets of busy hours found so far, indexed by [`BusyHoursId`].
     intervals: Vec<BusyIntervals>,
 }
@@ -89,9 +87,9 @@ impl BusyHourFinder {
         let mut finder = Self {
             sample_times: if is_time_varying { step_times(scenario) } else { Vec::new() },
             profiles: Vec::new(),
-            by_endpoint: BTreeMap::new(),
+            by_endpoint: CompactMap::new(),
             by_traffic: vec![Vec::new(); scenario.traffic.len()],
-            ids: std::iter::once((Vec::new(), ALL_TIME)).collect_by_insertion(),
+            ids: std::iter::once((Vec::new(), ALL_TIME)).collect(),
             intervals: vec![BusyIntervals::default()],
         };
         for (index, traffic) in scenario.traffic.iter().enumerate() {
@@ -147,7 +145,7 @@ impl BusyHourFinder {
         scenario: &Scenario,
         endpoints: &EndpointIndex,
     ) {
-        let mut call_times_by_endpoint: BTreeMap<usize, Vec<Time>> = BTreeMap::new();
+        let mut call_times_by_endpoint: CompactMap<usize, Vec<Time>> = CompactMap::new();
         for row in &replay.rows {
             let endpoint = match row.direction {
                 Direction::Outgoing => {
@@ -188,7 +186,7 @@ impl BusyHourFinder {
     /// Returns the ID of the busy hours of the weighted sum of profiles, and computes those hours
     /// if the combination is new.
     fn find_or_insert(&mut self, weighted_profiles: Vec<WeightedProfile>) -> BusyHoursId {
-        let mut weight_by_profile: BTreeMap<usize, f64> = BTreeMap::new();
+        let mut weight_by_profile: CompactMap<usize, f64> = CompactMap::new();
         for (profile, weight) in weighted_profiles {
             *weight_by_profile.entry(profile).or_default() += weight;
         }

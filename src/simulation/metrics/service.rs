@@ -157,6 +157,7 @@ impl ServiceTracker<'_> {
     }
 
     /// Accounts for the backlog up to `now`.
+    #[inline(always)]
     fn advance(&mut self, now: Time) {
         let (level, since) = (self.backlog, self.backlog_since);
         if now == since {

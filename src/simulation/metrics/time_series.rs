@@ -4,9 +4,8 @@
 //! event handling is unaffected. An observer records the other data, such as outages and takeovers.
 //! In a takeover, a fax moves from a server that needs help to a peer, its helper.
 
-use std::collections::BTreeMap;
-
 use crate::ids::ServerId;
+use crate::ordering::CompactMap;
 use crate::record::time_series::{
     LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
@@ -40,12 +39,12 @@ struct TimeSeriesRecorder<'s> {
     /// The ongoing outages, oldest first, as indices into `outages`, or `None` for an omitted
     /// outage. The key is `(device, kind)`: the name of the server or other device, and the kind of
     /// part that failed or "slow imaging".
-    ongoing: BTreeMap<(String, &'static str), Vec<Option<usize>>>,
+    ongoing: CompactMap<(String, &'static str), Vec<Option<usize>>>,
     /// The delivered jobs that took longest, slowest first.
     slowest: Vec<NotableJob>,
     /// For each outcome other than delivery, the first few jobs with that outcome. Jobs still in
     /// flight count as one such outcome.
-    undelivered: BTreeMap<&'static str, Vec<NotableJob>>,
+    undelivered: CompactMap<&'static str, Vec<NotableJob>>,
 }
 
 impl<'s> TimeSeriesRecorder<'s> {
@@ -58,9 +57,9 @@ impl<'s> TimeSeriesRecorder<'s> {
             rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
             outages: Vec::new(),
             omitted_outages: 0,
-            ongoing: BTreeMap::new(),
+            ongoing: CompactMap::new(),
             slowest: Vec::new(),
-            undelivered: BTreeMap::new(),
+            undelivered: CompactMap::new(),
         }
     }
 

@@ -74,6 +74,7 @@ impl Core<'_, '_> {
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
     /// phone book or an earlier call. Otherwise returns MH (Modified Huffman), which every fax
     /// machine supports.
+    #[inline(always)]
     fn recipient_encoding(&self, server: ServerId, job: JobId) -> Coding {
         let facsimile = self.faxes.get(job).facsimile;
         let spec = &self.context.scenario.facsimiles[facsimile.index()];

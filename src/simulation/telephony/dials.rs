@@ -22,6 +22,7 @@ impl RemoteEnd {
 
 impl Core<'_, '_> {
     /// Reports a dial for job `id`, from or to `server`.
+    #[inline(always)]
     pub(crate) fn emit_dial(&mut self, id: JobId, server: ServerId, outcome: DialOutcome) {
         self.emit_for_job(id, TraceEvent::Dialled(self.faxes.latest_dial(id, server, outcome)));
     }

@@ -5,9 +5,8 @@
 //! The model may change the round (handover number) in a message while it is in transit. So
 //! messages are matched by sender, receiver, one-letter code and job, not by their full contents.
 
-use std::collections::BTreeMap;
-
 use crate::ids::JobId;
+use crate::ordering::CompactMap;
 use crate::protocol::Node;
 use crate::simulation::Departure;
 use crate::trace::rows::MessageFate;
@@ -36,7 +35,7 @@ pub(super) struct FateTracker {
     step: u32,
     /// For each key, the number of messages in the world's queue of messages in flight before the
     /// current action.
-    counts_before: BTreeMap<MessageKey, usize>,
+    counts_before: CompactMap<MessageKey, usize>,
     /// The message that the current action delivers or loses.
     consumed: Option<MessageKey>,
 }
@@ -169,8 +168,8 @@ fn envelope_key(envelope: &Envelope) -> Option<MessageKey> {
     }
 }
 
-fn count_queued_messages(world: &World) -> BTreeMap<MessageKey, usize> {
-    let mut counts = BTreeMap::new();
+fn count_queued_messages(world: &World) -> CompactMap<MessageKey, usize> {
+    let mut counts = CompactMap::new();
     for key in world.in_flight().iter().filter_map(envelope_key) {
         *counts.entry(key).or_default() += 1;
     }

@@ -3,12 +3,10 @@
 //! model's state, a [`World`]. This module translates those actions and their effects to trace
 //! events.
 
-use std::collections::BTreeSet;
-
 use super::fates::FateTracker;
 use super::source::{EntryKind, ReplayEntry};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
     Timer,
@@ -53,7 +51,7 @@ struct WorldSnapshot {
     jobs: Vec<JobCounts>,
     /// For each reservation of disk space or lines: the server that made it, the peer that
     /// requested it, and the job.
-    reservations: BTreeSet<(ServerId, ServerId, JobId)>,
+    reservations: CompactSet<(ServerId, ServerId, JobId)>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -81,7 +79,7 @@ impl WorldSnapshot {
             let held = site.station.volatile.promises.all();
             held.map(move |(requester, job, _)| (ServerId::from(id), requester, job))
         });
-        Self { jobs: jobs.collect(), reservations: reservations.collect_by_insertion() }
+        Self { jobs: jobs.collect(), reservations: reservations.collect() }
     }
 }
 

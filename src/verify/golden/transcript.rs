@@ -1,12 +1,11 @@
 //! The transcript of a run: its externally observable behaviour. It has one line per message and
 //! per outcome, plus the run's metrics, and nothing that depends on engine internals.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use super::{Checkpoints, Divergence, GoldenRecord};
 use crate::engine::{Digest, DigestLevel};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
 use crate::record::revision::REVISION;
@@ -90,7 +89,7 @@ impl Transcript {
         &'a self,
         other: &'a Self,
     ) -> Vec<(&'a str, &'a str, &'a str)> {
-        let other_values: BTreeMap<&str, &str> = str_pairs(&other.metrics).collect_by_insertion();
+        let other_values: CompactMap<&str, &str> = str_pairs(&other.metrics).collect();
         let in_both = str_pairs(&self.metrics)
             .filter_map(|(name, value)| other_values.get(name).map(|&other| (name, value, other)));
         // The `spent` metrics are not comparable across `ROOT_CAUSE_REVISION`.

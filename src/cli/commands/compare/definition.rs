@@ -1,6 +1,5 @@
 //! Turns the options of `faxsim compare` into the alternatives, metrics and stopping rule of a study.
 
-use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 
 use super::{Compare, MSER_5};
@@ -12,6 +11,7 @@ use crate::cli::output::scenario_notes;
 use crate::cli::study::to_failure;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
+use crate::ordering::CompactSet;
 use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
 use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
@@ -304,7 +304,7 @@ fn for_each_server(metrics: &[String], scenario: &Scenario) -> Vec<String> {
 /// an override once suffices, because an invalid value is invalid in every variation.
 fn validation_sample(variations: &[Variation]) -> Vec<Variation> {
     const MAX_VARIATIONS: usize = 200;
-    let mut seen_overrides = BTreeSet::new();
+    let mut seen_overrides = CompactSet::new();
     // Uses `count` rather than `any`, so that all overrides of a variation are marked as seen.
     let sample = variations.iter().filter(|variation| {
         variation.set.iter().filter(|setting| seen_overrides.insert(*setting)).count() > 0

@@ -13,6 +13,7 @@ use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, plan_capacity, plan_capacity_reporting};
 use crate::experiment::cases::{CaseRules, Requirements};
 use crate::experiment::evaluation::RunLimit;
+use crate::ordering::StableSort as _;
 use crate::record::capacity::{CapacityPlan, Remedy, SituationKind};
 use crate::report::origin::Command;
 use crate::report::page::capacity::ScenarioSource;
@@ -151,7 +152,7 @@ fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, Failure> {
         unquote(value).parse::<u32>().map_err(|_| invalid())
     };
     let mut numbers = axis.values.iter().map(number).collect::<Result<Vec<_>, _>>()?;
-    numbers.sort_unstable();
+    numbers.stable_sort();
     numbers.dedup();
     Ok(numbers)
 }

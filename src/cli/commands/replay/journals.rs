@@ -1,7 +1,6 @@
 //! Replays the journals of `faxsim live`, comparing them step by step with the simulated servers. A
 //! journal lists the inputs that one live server handled, with their times and random draws.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -15,6 +14,7 @@ use crate::cli::output::screen;
 use crate::cli::runner::{self, ConsoleDriver};
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::{Input, Message, Node};
 use crate::record::revision::REVISION;
 use crate::report::format;
@@ -141,7 +141,7 @@ fn list_entries(scenario: &Scenario, folder: &Path) -> Result<String, Failure> {
     for server in (0..scenario.sites().len()).map(ServerId::from) {
         entries.extend(read_entries(scenario, folder, server)?.into_iter().map(|it| (server, it)));
     }
-    entries.sort_by_key(|(_, entry)| entry.at);
+    entries.stable_sort_by_key(|(_, entry)| entry.at);
     let mut text =
         format!("The journals have {}:\n", pluralise(entries.len() as u64, "step", "steps"));
     for (server, entry) in entries {
@@ -156,7 +156,7 @@ fn list_entries(scenario: &Scenario, folder: &Path) -> Result<String, Failure> {
 /// An observer that compares each simulated step with the next entry in that server's journal.
 struct JournalChecker {
     /// The entries of each server that have not been compared yet.
-    remaining: BTreeMap<ServerId, std::vec::IntoIter<JournalEntry>>,
+    remaining: CompactMap<ServerId, std::vec::IntoIter<JournalEntry>>,
     steps_compared: usize,
     /// An earlier model revision wrote the journals.
     is_older: bool,
@@ -167,7 +167,7 @@ struct JournalChecker {
 
 impl JournalChecker {
     fn read(scenario: &Scenario, folder: &Path, revision: Option<u32>) -> Result<Self, Failure> {
-        let mut remaining = BTreeMap::new();
+        let mut remaining = CompactMap::new();
         for server in (0..scenario.sites().len()).map(ServerId::from) {
             remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }

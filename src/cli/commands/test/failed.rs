@@ -1,22 +1,21 @@
 //! Remembers which checks did not pass last time, for `--rerun-failed`. Their names are kept in a
 //! file in the current folder.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::cli::exit::{Exit, Failure};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::CompactSet;
 use crate::record::verdict::{CheckRecord, CheckVerdict, belongs_to_file};
 
 const FILE: &str = ".faxsim-failed";
 
 /// Reads the recorded names; a missing file has none.
-pub(super) fn read_names() -> Result<BTreeSet<String>, Failure> {
+pub(super) fn read_names() -> Result<CompactSet<String>, Failure> {
     match fs::read_to_string(FILE) {
-        Ok(text) => Ok(text.lines().map(str::to_owned).collect_by_insertion()),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(BTreeSet::new()),
+        Ok(text) => Ok(text.lines().map(str::to_owned).collect()),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(CompactSet::new()),
         Err(error) => Err(Failure::new(Exit::Usage, format_args!("{FILE} can't be read: {error}"))),
     }
 }
@@ -26,7 +25,7 @@ pub(super) fn read_names() -> Result<BTreeSet<String>, Failure> {
 /// including those that were filtered out.
 pub(super) fn update(
     checks: &[CheckRecord],
-    existing_names: &BTreeSet<String>,
+    existing_names: &CompactSet<String>,
 ) -> Result<(), Failure> {
     let old_names = read_names()?;
     let mut new_names = old_names.clone();

@@ -4,7 +4,6 @@ mod failed;
 mod github;
 mod host;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -21,6 +20,7 @@ use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args};
 use crate::external;
+use crate::ordering::CompactSet;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
@@ -149,7 +149,7 @@ impl Test {
 
     /// Returns a suite for each scenario, holding its selected checks. Also returns the names of
     /// all checks, selected or not.
-    fn select_suites(&self) -> Result<(Vec<TestSuite>, BTreeSet<String>), Failure> {
+    fn select_suites(&self) -> Result<(Vec<TestSuite>, CompactSet<String>), Failure> {
         let failed = if self.rerun_failed { Some(failed::read_names()?) } else { None };
         let discovered = test_runner::find_scenarios(&self.paths)?;
         let mut suites: Vec<_> = discovered

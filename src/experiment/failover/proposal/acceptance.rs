@@ -6,6 +6,7 @@
 use super::SearchError;
 use super::candidate::Candidate;
 use super::runs::Runs;
+use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::proposal::Miss;
 use crate::record::sizing::TargetVerdict;
@@ -116,7 +117,7 @@ impl Runs<'_, '_> {
         let own = self.screen(candidate, failure, None)?;
         let mut open: Vec<_> =
             own.results.into_iter().enumerate().filter(|(_, result)| !is_met(result)).collect();
-        open.sort_unstable_by_key(|(target, result)| (result.verdict.rank(), *target));
+        open.stable_sort_by_key(|(target, result)| (result.verdict.rank(), *target));
         for (target, result) in open {
             let best = self.screen(reference, failure, None)?.results.into_iter().nth(target);
             let Some(best) = best.filter(|best| !is_met(best) || result.slack >= best.slack / 2.0)

@@ -1,11 +1,11 @@
 //! A candidate design: the structure that some actions give the site, and its lines and channels.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::actions::{Action, Edit};
 use super::new_parts::server_without_trunk;
 use crate::experiment::failover::failures::{self, Failure};
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::proposal::{ChangeKind, Item, PriceList};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
@@ -43,7 +43,7 @@ pub(super) struct SizeGroup {
 impl Structure {
     /// Skips the actions that do not apply, are not permitted or give no valid scenario.
     pub(super) fn new(site: &Site, mut actions: Vec<Action>) -> Rc<Self> {
-        actions.sort_unstable();
+        actions.stable_sort();
         actions.dedup();
         let (mut loaded, mut edits) = (site.loaded.clone(), Vec::new());
         for action in &actions {
@@ -109,7 +109,7 @@ impl Structure {
             all = failures::of_every_part(scenario);
             all.retain(|failure| !failure.is_of_redundant_part(scenario));
         }
-        let mut indices = BTreeMap::new();
+        let mut indices = CompactMap::new();
         for failure in all.into_iter().filter(|failure| failure.applies_to(scenario)) {
             let description = (failure.kind, graph.describe_failure(&failure.parts, scenario));
             let index = *indices.entry(description).or_insert(self.failures.len());
@@ -121,9 +121,9 @@ impl Structure {
     }
 
     fn list_groups(&mut self, site: &Site, graph: &NetworkGraph) {
-        let (scenario, mut indices) = (&self.loaded.scenario, BTreeMap::new());
+        let (scenario, mut indices) = (&self.loaded.scenario, CompactMap::new());
         let original = &site.loaded.scenario;
-        let owned: BTreeMap<_, _> =
+        let owned: CompactMap<_, _> =
             sized_parts(original).map(|(part, _, size)| (part.owner(original), size)).collect();
         for (part, item, size) in sized_parts(scenario) {
             let name = part.owner(scenario);
@@ -184,13 +184,13 @@ fn size_path(item: Item, table: &str) -> String {
 pub(super) struct Candidate {
     pub(super) structure: Rc<Structure>,
     /// The lines or channels of each part that may change.
-    sizes: BTreeMap<String, u32>,
+    sizes: CompactMap<String, u32>,
 }
 
 impl Candidate {
     /// Gives all parts at least `size` lines or channels.
     pub(super) fn new(structure: &Rc<Structure>, size: u32) -> Self {
-        Self { structure: Rc::clone(structure), sizes: BTreeMap::new() }
+        Self { structure: Rc::clone(structure), sizes: CompactMap::new() }
             .resized(&structure.groups, size)
     }
 
@@ -208,7 +208,7 @@ impl Candidate {
     /// Returns another `structure` with the sizes of this candidate.
     pub(super) fn with_structure(&self, structure: &Rc<Structure>) -> Self {
         let mut other = Self::new(structure, 0);
-        for (part, size) in &mut other.sizes {
+        for (part, size) in other.sizes.iter_mut() {
             *size = self.sizes.get(part).copied().unwrap_or(*size);
         }
         other

@@ -18,8 +18,6 @@ mod runs;
 mod sizing;
 mod structure;
 
-use std::collections::BTreeMap;
-
 use self::acceptance::{Goal, Tolerance};
 use self::actions::Action;
 use self::candidate::{Candidate, Site, Structure};
@@ -28,7 +26,7 @@ use self::runs::{Runs, SearchRuns};
 use super::design::{self, FailoverDesign, FailoverRequest};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::TargetResult;
 use crate::record::failover::{Impact, PolicyFindings};
 use crate::record::proposal::{Item, Miss, PriceList, Proposal};
@@ -91,7 +89,7 @@ pub(crate) fn propose(
         erlang_size,
         runs: Runs::new(request, design, replications, source),
         rejections: Vec::new(),
-        incurable: BTreeMap::new(),
+        incurable: CompactMap::new(),
         has_sized: false,
     };
     match search.complete(&mut proposal) {
@@ -127,7 +125,7 @@ struct Search<'a, 's> {
     /// The goals in which confirmation has rejected a design.
     rejections: Vec<Goal>,
     /// For each part that is assumed redundant, what its failure misses despite all other changes.
-    incurable: BTreeMap<String, Miss>,
+    incurable: CompactMap<String, Miss>,
     best_so_far: Candidate,
     /// Whether the sizes of `best_so_far` come from runs.
     has_sized: bool,

@@ -1,7 +1,6 @@
 //! The runs of a search. Screening uses short runs with seeds of its own. Confirmation uses those that
 //! `faxsim failover` would make of the proposed file, and so gives that command's verdict.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::SearchError;
@@ -12,7 +11,7 @@ use crate::experiment::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSour
 use crate::experiment::excerpts::ExcerptPlan;
 use crate::experiment::failover::design::{self, FailoverDesign, FailoverRequest};
 use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::failover::PolicyFindings;
 use crate::record::window::Window;
@@ -82,7 +81,7 @@ pub(super) struct Runs<'a, 's> {
     pub(super) stage: &'static str,
     normal_cases: Vec<ScreeningCase>,
     outage_cases: Vec<ScreeningCase>,
-    screenings: BTreeMap<ScreeningKey, Screening>,
+    screenings: CompactMap<ScreeningKey, Screening>,
     /// The options and cases of the candidate that was confirmed last. They keep its baselines.
     confirmed: Option<(Vec<String>, Rc<FailoverDesign<'a>>)>,
     source: SearchRuns<'s>,
@@ -120,7 +119,7 @@ impl<'a, 's> Runs<'a, 's> {
             stage: "",
             normal_cases,
             outage_cases,
-            screenings: BTreeMap::new(),
+            screenings: CompactMap::new(),
             confirmed: None,
             source,
         }

@@ -1,8 +1,7 @@
 //! Colours the diagram of the site by the harm that the failure of each part does.
 
-use std::collections::BTreeMap;
-
 use super::anchor;
+use crate::ordering::CompactMap;
 use crate::record::failover::{FailureFinding, PolicyFindings, is_above_zero};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
@@ -13,7 +12,7 @@ const TITLE: &str = "Additional faxes undelivered / late if a part fails";
 
 /// The rank and finding of each part that was tried or has an identical one that was.
 struct HarmByPart<'a> {
-    findings: BTreeMap<String, (usize, &'a FailureFinding)>,
+    findings: CompactMap<String, (usize, &'a FailureFinding)>,
     most_harmed: f64,
     /// Whether the page has a chart for each failure.
     has_charts: bool,
@@ -31,7 +30,7 @@ pub(super) fn draw(
         .filter(|failure| !failure.is_pair());
     let most_harmed = earlier.map(|failure| failure.impact.harmed_faxes()).fold(1.0, f64::max);
     let mut harm =
-        HarmByPart { findings: BTreeMap::new(), most_harmed, has_charts: original.is_none() };
+        HarmByPart { findings: CompactMap::new(), most_harmed, has_charts: original.is_none() };
     let singles = findings.failures.iter().enumerate().filter(|(_, it)| !it.is_pair());
     for (rank, failure) in singles {
         harm.most_harmed = harm.most_harmed.max(failure.impact.harmed_faxes());

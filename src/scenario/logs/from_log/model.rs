@@ -2,7 +2,6 @@
 //! a commented file that the user can edit. In that scenario, one `facsimiles` entry stands for
 //! many remote fax machines, and one `terminals` entry for all client PCs of a server.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
 use toml::Value;
@@ -12,7 +11,7 @@ use super::sizes::{self, SizeClass};
 use super::variation::FittedDays;
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
 use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::scenario::calendar::Clock;
 use crate::scenario::sections::traffic::Direction;
 use crate::scenario::{DESCRIPTION, ScenarioWriter};
@@ -35,7 +34,7 @@ pub(super) const DIRECTIONS: [(Direction, &str); 2] =
     [(Direction::Outgoing, "sent"), (Direction::Incoming, "received")];
 
 /// Size classes, keyed by direction label and class index.
-pub(super) type SizeClasses = BTreeMap<(&'static str, usize), SizeClass>;
+pub(super) type SizeClasses = CompactMap<(&'static str, usize), SizeClass>;
 
 impl SiteLog {
     /// Returns the text of the fitted scenario. If `keep_names` is set, servers are named as in the
@@ -220,7 +219,7 @@ impl SiteLog {
         let cutoff = self.start + HOUR * self.hours.saturating_sub(3);
         // For each number of failures, how many faxes were then retried and how many abandoned.
         let (mut retried, mut abandoned) =
-            (BTreeMap::<usize, usize>::new(), BTreeMap::<usize, usize>::new());
+            (CompactMap::<usize, usize>::new(), CompactMap::<usize, usize>::new());
         for fax in self.faxes(Direction::Outgoing) {
             let calls = fax.calls().map(|call| &self.log.calls[call]);
             let failures = calls
@@ -267,9 +266,9 @@ impl SiteLog {
     }
 
     /// Returns the numbers that were called repeatedly and never answered.
-    pub(super) fn dead_numbers(&self) -> BTreeSet<StringId> {
+    pub(super) fn dead_numbers(&self) -> CompactSet<StringId> {
         // For each dialled number: how often it was called, and whether it ever answered.
-        let mut calls: BTreeMap<StringId, (usize, bool)> = BTreeMap::new();
+        let mut calls: CompactMap<StringId, (usize, bool)> = CompactMap::new();
         for call in self.outgoing_calls().filter(|it| !self.log.resolve(it.far.name).is_empty()) {
             let (count, has_answered) = calls.entry(call.far.name).or_default();
             *count += 1;
@@ -278,18 +277,18 @@ impl SiteLog {
         let number_if_dead = |(number, (count, has_answered)): (StringId, (usize, bool))| {
             (count >= DEAD_NUMBER_MIN_CALLS && !has_answered).then_some(number)
         };
-        let dead: BTreeSet<_> = calls.into_iter().filter_map(number_if_dead).collect_by_insertion();
+        let dead: CompactSet<_> = calls.into_iter().filter_map(number_if_dead).collect();
         // If every number looks dead, the fault is more likely at the site than at the remote ends,
         // so no number is reported as dead.
         if self.outgoing_calls().all(|it| dead.contains(&it.far.name)) {
-            BTreeSet::new()
+            CompactSet::new()
         } else {
             dead
         }
     }
 
     /// Writes the remote fax machines: recipients, callers and dead numbers.
-    fn write_facsimiles(&self, dead: &BTreeSet<StringId>, writer: &mut ScenarioWriter) {
+    fn write_facsimiles(&self, dead: &CompactSet<StringId>, writer: &mut ScenarioWriter) {
         // Round down, so that the probabilities sum to at most 1.
         let fraction =
             |count: usize, total: usize| (count as f64 / total.max(1) as f64 * 1e4).floor() / 1e4;

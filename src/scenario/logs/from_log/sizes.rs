@@ -1,8 +1,7 @@
 //! Models the joint distribution of page count and call duration. Faxes are grouped into classes by
 //! page count, and each class has its own distribution of call durations.
 
-use std::collections::BTreeMap;
-
+use crate::ordering::CompactMap;
 use crate::units::Span;
 
 /// The maximum page count of each class except the last, which is unbounded.
@@ -17,7 +16,7 @@ const SINGLE_CLASS_DURATION_BINS: usize = 40;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct SizeClass {
     /// The number of faxes with each page count.
-    pub(super) page_histogram: BTreeMap<u32, u32>,
+    pub(super) page_histogram: CompactMap<u32, u32>,
     /// Call durations, in seconds.
     durations: Vec<f64>,
 }

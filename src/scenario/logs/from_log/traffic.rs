@@ -1,8 +1,6 @@
 //! Fits the traffic sources of a model: for each server, the regular faxes in each direction, bulk
 //! mailings, and faxes to dead numbers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use toml::{Table, Value};
 
 use super::arrivals::Arrivals;
@@ -16,7 +14,7 @@ use super::rates::{FittedStage, fit_pooled_stages, fit_stages};
 use super::variation::{FittedDays, business_days_differ, fit_days};
 use super::{HOUR, HOURS_PER_DAY, SiteLog};
 use crate::call_logs::{LoggedFax, StringId};
-use crate::ordering::CollectByInsertion as _;
+use crate::ordering::{CompactMap, CompactSet};
 use crate::scenario::ScenarioWriter;
 use crate::scenario::sections::traffic::Direction;
 use crate::units::{Date, Span};
@@ -48,7 +46,7 @@ impl SiteLog {
     pub(super) fn write_traffic(
         &self,
         server_names: &[String],
-        dead: &BTreeSet<StringId>,
+        dead: &CompactSet<StringId>,
         classes: &SizeClasses,
         writer: &mut ScenarioWriter,
     ) {
@@ -85,7 +83,7 @@ impl SiteLog {
         &self,
         server: usize,
         (direction, label): (Direction, &'static str),
-        dead: &BTreeSet<StringId>,
+        dead: &CompactSet<StringId>,
     ) -> [Source<'_>; 3] {
         let is_outgoing = direction == Direction::Outgoing;
         let is_at_server = |it: &&LoggedFax| self.servers.index_of(self.first_call(it)) == server;
@@ -186,7 +184,7 @@ impl SiteLog {
         writer.array_table("traffic").key("name", format!("{}-{server}", source.kind));
         writer.key("from", from).key("to", to);
         // The number of faxes in each size class.
-        let mut weights: BTreeMap<usize, i64> = BTreeMap::new();
+        let mut weights: CompactMap<usize, i64> = CompactMap::new();
         for (pages, _) in source.faxes.iter().filter_map(|it| self.pages_and_duration(it)) {
             *weights.entry(self.class_index(pages)).or_default() += 1;
         }
@@ -199,7 +197,7 @@ impl SiteLog {
                 .map(|((_, class), it)| {
                     (*class, it.page_histogram.values().copied().map(i64::from).sum())
                 })
-                .collect_by_insertion();
+                .collect();
         }
         if !weights.is_empty() {
             let weights = weights
@@ -250,7 +248,7 @@ impl SiteLog {
     }
 
     fn write_logged_batches(&self, faxes: &[&LoggedFax], writer: &mut ScenarioWriter) {
-        let mut sizes: BTreeMap<i64, i64> = BTreeMap::new();
+        let mut sizes: CompactMap<i64, i64> = CompactMap::new();
         for batch in self.group_into_batches(faxes) {
             *sizes.entry(batch.len() as i64).or_default() += 1;
         }

@@ -5,11 +5,10 @@
 //! that were made back to back, however, only a narrow range of gaps puts every start into its
 //! logged minute.
 
-use std::collections::BTreeMap;
-
 use super::SiteLog;
 use crate::call_logs::Direction;
 use crate::ids::ServerId;
+use crate::ordering::CompactMap;
 use crate::scenario::sections::server_behaviour::ServerBehaviour;
 use crate::scenario::{Overrides, ScenarioWriter, parse};
 use crate::units::Span;
@@ -229,7 +228,7 @@ impl SiteLog {
         if !self.log.formats.iter().all(|format| format.starts_with("HylaFAX")) {
             return Vec::new();
         }
-        let mut servers = vec![(0, BTreeMap::<_, Vec<_>>::new()); self.servers.names.len()];
+        let mut servers = vec![(0, CompactMap::<_, Vec<_>>::new()); self.servers.names.len()];
         for call in &self.log.calls {
             let (count, modems) = &mut servers[self.servers.index_of(call)];
             *count += 1;

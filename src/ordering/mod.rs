@@ -1,16 +1,33 @@
-//! Ways to sort, and to collect into B-trees, that generate little machine code.
+//! Sorting and sorted collections that generate little machine code.
 //!
-//! The standard library instantiates its stable sort, about 8 KB of machine code, for every element
-//! type and comparison, and again for every `collect` into a `BTreeMap` or `BTreeSet`. The
-//! replacements in this module give the same results and shorten the build.
+//! The standard library instantiates each sort for every element type and comparison, and each
+//! B-tree for every type of key and value, at about 8 KB of machine code apiece. The replacements in
+//! this module give the same results and shorten the build.
+
+mod key_order;
+mod map;
+mod set;
+#[cfg(test)]
+mod tests;
 
 use std::cmp::Ordering;
 
 use smallvec::SmallVec;
 
+pub(crate) use self::map::CompactMap;
+pub(crate) use self::set::CompactSet;
+
 /// Stable sorting for slices. All element types share one instantiation of the standard sort, which
 /// sorts indices rather than elements.
 pub(crate) trait StableSort<T> {
+    /// Like [`slice::sort`].
+    fn stable_sort(&mut self)
+    where
+        T: Ord,
+    {
+        self.stable_sort_by(T::cmp);
+    }
+
     /// Like [`slice::sort_by`].
     fn stable_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
 
@@ -26,9 +43,13 @@ impl<T> StableSort<T> for [T] {
             return;
         }
         let swaps = sorting_swaps(self.len(), &mut |i, j| compare(&self[i], &self[j]));
-        for (index, &partner) in swaps.iter().enumerate() {
-            self.swap(index, partner);
-        }
+        apply_swaps(self, &swaps);
+    }
+}
+
+fn apply_swaps<T>(elements: &mut [T], swaps: &[usize]) {
+    for (index, &partner) in swaps.iter().enumerate() {
+        elements.swap(index, partner);
     }
 }
 
@@ -41,8 +62,12 @@ type Indices = SmallVec<[usize; 32]>;
 fn sorting_swaps(len: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Indices {
     let mut order: Indices = (0..len).collect();
     order.sort_by(|&a, &b| compare(a, b));
-    for index in 0..len {
-        // The loop turns `order` from a permutation into the list of swaps, in place.
+    into_swaps(order)
+}
+
+/// Turns a permutation into the swaps that apply it.
+fn into_swaps(mut order: Indices) -> Indices {
+    for index in 0..order.len() {
         // `order[index]` is the original position of the element that belongs at `index`. If that
         // position is before `index`, an earlier swap has moved the element, so follow the swaps to
         // find it.
@@ -66,22 +91,3 @@ pub(crate) trait CollectByInsertion: Iterator + Sized {
 }
 
 impl<I: Iterator> CollectByInsertion for I {}
-
-#[cfg(test)]
-mod tests {
-    use proptest::collection::vec;
-    use proptest::prelude::*;
-
-    use super::*;
-
-    proptest! {
-        #[test]
-        fn order_matches_the_standard_stable_sort(keys in vec(0..8_u8, 0..100)) {
-            let mut actual: Vec<_> = keys.into_iter().enumerate().collect();
-            let mut expected = actual.clone();
-            actual.stable_sort_by_key(|&(_, key)| key);
-            expected.sort_by_key(|&(_, key)| key);
-            prop_assert_eq!(actual, expected);
-        }
-    }
-}
