@@ -51,6 +51,7 @@ fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
     let random_batch = "at = '08:30'\nbatch = { geometric = 140 }";
     let early_rush =
         "stages = [{ at = '07:00', rate = '400 /h' }, { at = '08:00', rate = '0 /h' }]";
+    // Only many runs contain the rare large batch.
     for arrivals in first_if_quick(1, [early_rush, random_batch]) {
         let text = site(&format!("[[traffic]]\n{arrivals}\n{server}"));
         assert_agrees_with_full_runs(&text, INBOUND_TARGET);

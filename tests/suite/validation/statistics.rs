@@ -7,7 +7,7 @@ use faxsim::statistics::autocorrelation::SuccessiveDifferences;
 use faxsim::statistics::interval;
 use faxsim::statistics::moments::Moments;
 
-use crate::support::size::quick_or_full;
+use crate::support::size::first_if_quick;
 
 fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
     -mean * libm::log(stream.unit_open())
@@ -51,7 +51,7 @@ fn four_standard_errors(proportion: f64, trials: u32) -> f64 {
 
 #[test]
 fn interval_coverage_for_skewed_delay_matches_reference() {
-    let studies = quick_or_full(1_000, 4_000);
+    const STUDIES: u32 = 4_000;
     // Each row holds a confidence level, a number of replications and the reference coverage. Each
     // reference coverage was computed independently from 400,000 studies. The exact mean delay is
     // 2.12448934653.
@@ -65,13 +65,13 @@ fn interval_coverage_for_skewed_delay_matches_reference() {
         (0.90, 40, 0.8862),
         (0.95, 40, 0.9355),
     ];
-    for (level, replications, expected) in table {
+    for (level, replications, expected) in first_if_quick(4, table) {
         let mut stream =
             RandomStreams::new(1, replications).stream(&format!("coverage at {level}"));
         let count = replications as usize;
         let observed =
-            coverage(&mut stream, studies, count, level, 2.124_489_346_53, mean_delay_of_first_25);
-        let tolerance = four_standard_errors(expected, studies);
+            coverage(&mut stream, STUDIES, count, level, 2.124_489_346_53, mean_delay_of_first_25);
+        let tolerance = four_standard_errors(expected, STUDIES);
         assert!(
             (observed - expected).abs() < tolerance,
             "{replications} at {level}: {observed}, not {expected}"
@@ -111,7 +111,7 @@ fn simulate_mmck_queue(
 
 #[test]
 fn intervals_for_a_loss_system_have_nominal_coverage() {
-    let studies = quick_or_full(50, 200);
+    const STUDIES: u32 = 200;
     let window = [20.0, 1_020.0];
     let blocking = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).1;
     let busy_lines = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).0;
@@ -119,11 +119,11 @@ fn intervals_for_a_loss_system_have_nominal_coverage() {
     // independently computed studies.
     let mut stream = RandomStreams::new(2, 0).stream("blocked");
     // The true means follow from Erlang B for 3 erlangs offered to 5 lines.
-    let observed = coverage(&mut stream, studies, 20, 0.95, 0.110_054_347_826, blocking);
-    assert!((observed - 0.948).abs() < four_standard_errors(0.948, studies), "{observed}");
+    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, blocking);
+    assert!((observed - 0.948).abs() < four_standard_errors(0.948, STUDIES), "{observed}");
     let mut stream = RandomStreams::new(2, 0).stream("busy");
-    let observed = coverage(&mut stream, studies, 20, 0.95, 2.669_836_956_52, busy_lines);
-    assert!((observed - 0.955).abs() < four_standard_errors(0.955, studies), "{observed}");
+    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 2.669_836_956_52, busy_lines);
+    assert!((observed - 0.955).abs() < four_standard_errors(0.955, STUDIES), "{observed}");
 }
 
 #[test]

@@ -188,7 +188,7 @@ fn assert_relations_hold(first_seed: u64, scale: fn(usize) -> usize) {
 
 #[test]
 fn changes_that_cannot_matter_change_nothing() {
-    assert_relations_hold(0, |site_count| quick_or_full(site_count / 16, site_count));
+    assert_relations_hold(0, |site_count| quick_or_full(site_count.div_ceil(40), site_count));
 }
 
 #[test]

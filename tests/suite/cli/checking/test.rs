@@ -528,9 +528,9 @@ fn the_sample_workflows_work() {
         commands.extend(faxsim_lines.map(str::to_owned));
         assert_eq!(commands.len() - previous_count, command_count, "{commands:?}");
     }
-    // Each distinct command runs once.
-    commands.sort_unstable();
-    commands.dedup();
+    // A command of both workflows runs once.
+    let mut seen = std::collections::BTreeSet::new();
+    commands.retain(|command| seen.insert(command.clone()));
     for command in commands {
         // Run a cheaper version of the command.
         let command = command.replace("\"2 min\"", "1s").replace("check", "check --losses 0");

@@ -497,7 +497,7 @@ fn jobs_shards_and_resumption_do_not_change_the_results() {
 
 #[test]
 fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
-    let site = INBOUND.replace("90 /h", "20 /h");
+    let site = INBOUND.replace("90 /h", quick_or_full("20 /h", "90 /h"));
     let dir = TestDir::new(&format!("title = \"<b>A & B\"{site}"));
     let findings = failover(&dir, "--replications|2|--json|--report|page").json();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();

@@ -9,8 +9,8 @@ use faxsim::simulation::Direction;
 
 use super::{fault, pick, stream};
 
-/// The seeds of the quick test.
-pub(super) const QUICK_SEEDS: Range<u64> = 0..400;
+/// The seeds of the sites that must cover every key.
+pub(super) const FIRST_SEEDS: Range<u64> = 0..400;
 
 /// Longer than any run.
 const NEVER: &str = "'30 d'";

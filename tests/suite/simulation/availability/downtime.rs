@@ -8,7 +8,7 @@ use faxsim::scenario::{self, Part};
 use faxsim::simulation::{Direction, Observer, TraceEvent};
 use faxsim::units::Time;
 
-use super::broken_sites::{BrokenSite, QUICK_SEEDS};
+use super::broken_sites::{BrokenSite, FIRST_SEEDS};
 use super::{fault, observe, run, stream};
 use crate::support::size::quick_or_full;
 
@@ -104,14 +104,14 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
 
 #[test]
 fn availability_is_the_fraction_of_faxes_that_get_through() {
-    assert_availability_matches_deliveries(quick_or_full(0..100, QUICK_SEEDS));
+    assert_availability_matches_deliveries(quick_or_full(0..100, FIRST_SEEDS));
 }
 
 #[test]
 #[ignore = "needs tens of thousands of runs"]
 fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
     let sites = std::env::var("FAXSIM_CASES").map_or(10_000, |it| it.parse().expect("a number"));
-    assert_availability_matches_deliveries(QUICK_SEEDS.end..QUICK_SEEDS.end + sites);
+    assert_availability_matches_deliveries(FIRST_SEEDS.end..FIRST_SEEDS.end + sites);
 }
 
 #[test]

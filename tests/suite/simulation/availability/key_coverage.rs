@@ -7,14 +7,14 @@ use faxsim::scenario;
 use faxsim::simulation::Direction;
 use toml::{Table, Value};
 
-use super::broken_sites::{BrokenSite, QUICK_SEEDS};
+use super::broken_sites::{BrokenSite, FIRST_SEEDS};
 
 /// Keys that are not generated: the table, the key, and the reason.
 const EXEMPT: &[(&str, &str, &str)] =
     &[("[settings.hardened]", "mutant", "injects a bug, which no declaration describes")];
 
 fn generated_files() -> Vec<Table> {
-    let sites = QUICK_SEEDS.map(|seed| BrokenSite::generate(seed, Direction::Outgoing));
+    let sites = FIRST_SEEDS.map(|seed| BrokenSite::generate(seed, Direction::Outgoing));
     sites.map(|site| site.with_faxes(1).parse().expect("the site is TOML")).collect()
 }
 
