@@ -16,7 +16,24 @@ use crate::statistics::significance::PairedVerdict;
 /// recommended only if it is the sole alternative to the baseline.
 pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
-/// The metrics that count harm, from most to least severe. Each is matched against the part of a
+/// The metrics of a study that names none. Their positions are part of the charts' file names.
+pub(crate) const DEFAULT_METRICS: [&str; 10] = [
+    "refused",
+    "abandoned",
+    "lost",
+    "doubled",
+    "late",
+    "takeovers",
+    "delivery_time.p95",
+    "jain.carried",
+    "jain.line_utilisation",
+    "undelivered",
+];
+
+/// The harms that rank a study of the [`DEFAULT_METRICS`], from most to least severe.
+const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "doubled", "late"];
+
+/// The harms among named metrics, from most to least severe. Each is matched against the part of a
 /// metric's name after the last dot. `doubled` counts duplicates, and `given_up` counts faxes whose
 /// outcome is unknown.
 const HARM_METRICS: [&str; 7] =
@@ -114,29 +131,48 @@ impl<'a> FindingsTable<'a> {
         finding.mean.map(|mean| sign * mean.value)
     }
 
+    pub(crate) fn has_default_metrics(&self) -> bool {
+        self.plan.metrics.iter().map(|metric| &metric.name).eq(DEFAULT_METRICS)
+    }
+
+    /// Returns the severity rank of the harm that `metric` counts, where 0 is the most severe.
+    pub(crate) fn harm_rank(&self, metric: usize) -> Option<usize> {
+        let name = &self.plan.metrics[metric].name;
+        if !self.has_default_metrics() {
+            return named_harm_rank(name);
+        }
+        let own_rank = DEFAULT_HARMS.iter().position(|harm| harm == name);
+        own_rank.or(named_harm_rank(name).map(|rank| DEFAULT_HARMS.len() + rank))
+    }
+
+    /// Returns whether `metric` only says why faxes are undelivered, in a study that ranks by their sum.
+    pub(crate) fn is_breakdown(&self, metric: usize) -> bool {
+        self.has_default_metrics() && self.harm_rank(metric) >= Some(DEFAULT_HARMS.len())
+    }
+
     /// Returns a sort key for `metric` that puts harms first, by severity, then other metrics with
     /// a preferred direction, then the rest. The key's first element is the rank of the harm.
     fn severity_key(&self, metric: usize) -> (usize, bool, usize) {
         let study_metric = &self.plan.metrics[metric];
         (
-            harm_rank(&study_metric.name).unwrap_or(HARM_METRICS.len()),
+            self.harm_rank(metric).unwrap_or(usize::MAX),
             // Servers of different sizes are not meant to carry equal traffic.
             study_metric.better.is_none() || study_metric.name == "jain.carried",
             metric,
         )
     }
 
-    /// Returns the metrics that have a preferred direction, most severe first.
+    /// Returns the metrics that can make an alternative better, most severe first.
     pub(crate) fn directed_metrics(&self) -> Vec<usize> {
         let metrics = &self.plan.metrics;
         let mut indices: Vec<_> =
             (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect();
+        indices.retain(|&index| !self.is_breakdown(index));
         indices.stable_sort_by_key(|&index| {
             let (rank, is_minor, _) = self.severity_key(index);
-            (
-                harm_rank(&metrics[index].name.replace("undelivered", "refused")).unwrap_or(rank),
-                is_minor,
-            )
+            let as_rejected =
+                named_harm_rank(&metrics[index].name.replace("undelivered", "refused"));
+            (self.harm_rank(index).or(as_rejected).unwrap_or(rank), is_minor)
         });
         indices
     }
@@ -197,8 +233,8 @@ impl<'a> FindingsTable<'a> {
         let worst_by_metric =
             || metrics.iter().filter_map(|&metric| self.worst_finding(metric, &|_| true));
         let nonzero_findings = worst_by_metric().filter(|it| self.badness(it) > Some(0.0));
-        let worst_by_harm = nonzero_findings
-            .filter_map(|it| Some((harm_rank(&self.plan.metrics[it.at[2]].name)?, it.at)));
+        let worst_by_harm =
+            nonzero_findings.filter_map(|it| Some((self.harm_rank(it.at[2])?, it.at)));
         let mut worst_by_harm: Vec<_> = worst_by_harm.collect();
         worst_by_harm.dedup_by_key(|(kind, _)| *kind);
         if worst_by_harm.is_empty() {
@@ -224,7 +260,9 @@ impl<'a> FindingsTable<'a> {
 
     fn compare_policies(&self, worst_variation: usize) -> Comparison {
         let worse = || self.alternatives().filter(|it| self.is_better(it) == Some(false));
-        let better = self.alternatives().filter(|it| self.is_better(it) == Some(true));
+        let better = self.alternatives().filter(|finding| {
+            self.is_better(finding) == Some(true) && !self.is_breakdown(finding.at[2])
+        });
         let sort_key = |&Finding { at: [variation, policy, metric], .. }: &Finding| {
             // A gain does not make up for an increase in a more severe harm.
             let worsens_severer_harm = worse().any(|it| {
@@ -282,8 +320,7 @@ impl Conclusion {
     }
 }
 
-/// Returns the severity rank of the harm that `metric` counts, where 0 is the most severe.
-pub(crate) fn harm_rank(metric: &str) -> Option<usize> {
+fn named_harm_rank(metric: &str) -> Option<usize> {
     HARM_METRICS.iter().position(|harm| metric.rsplit('.').next() == Some(harm))
 }
 

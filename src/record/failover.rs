@@ -239,6 +239,15 @@ impl Impact {
         !self.stopped.is_empty()
     }
 
+    /// Returns the start of each interval of the `measured` window, in seconds, with its mean backlog.
+    pub(crate) fn backlog_over(&self, measured: Window) -> impl Iterator<Item = (f64, f64)> {
+        let step = measured.length().as_secs_f64() / self.backlog.len() as f64;
+        self.backlog
+            .iter()
+            .enumerate()
+            .map(move |(index, &mean)| (measured.from.as_secs_f64() + step * index as f64, mean))
+    }
+
     /// Returns the mean number of undelivered and late faxes.
     pub(crate) const fn harmed_faxes(&self) -> f64 {
         self.faxes.missed.value.max(0.0) + self.faxes.late.value.max(0.0)

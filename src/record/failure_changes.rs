@@ -9,7 +9,7 @@ use super::ranking::is_negligible;
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate, mean_from_moments};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
 
@@ -52,7 +52,8 @@ pub(crate) enum Respect {
 
 impl Respect {
     pub(crate) const UNDELIVERED: Self = Self::Count(0);
-    const LATE: Self = Self::Count(1);
+    pub(crate) const LATE: Self = Self::Count(1);
+    const UNFINISHED: Self = Self::Count(4);
 }
 
 #[derive(Clone, Debug)]
@@ -132,6 +133,37 @@ impl<'a> FailureChange<'a> {
             (_, true, true) => Trend::Unchanged,
         }
     }
+
+    /// Like [`Self::trend`], but the undelivered faxes decide a mixed change, unless the other design
+    /// alone meets the targets, or has fewer faxes whose outcome is still open.
+    pub(crate) fn balance(&self) -> Trend {
+        for (trend, own, opposite) in [
+            (Trend::Worse, &self.worse_in, &self.better_in),
+            (Trend::Better, &self.better_in, &self.worse_in),
+        ] {
+            let is_contested =
+                opposite.contains(&Respect::Targets) || opposite.contains(&Respect::UNFINISHED);
+            if own.contains(&Respect::UNDELIVERED) && !is_contested {
+                return trend;
+            }
+        }
+        self.trend()
+    }
+
+    /// Returns the number of faxes by which the counts clearly differ, with more weight on undelivered
+    /// ones. It only decides which failures are mentioned first.
+    pub(crate) fn size(&self) -> f64 {
+        const UNDELIVERED_WEIGHT: f64 = 10.0;
+        let mut faxes = 0.0;
+        for respect in self.worse_in.iter().chain(&self.better_in) {
+            if let Respect::Count(count) = *respect {
+                let weight =
+                    if *respect == Respect::UNDELIVERED { UNDELIVERED_WEIGHT } else { 1.0 };
+                faxes += weight * self.differences[count].value.abs();
+            }
+        }
+        faxes
+    }
 }
 
 /// Returns the respects other than counts in which `to` is clearly worse than `from`.
@@ -172,57 +204,106 @@ impl Impact {
     pub(crate) fn total(&self, count: usize) -> f64 {
         self.totals.iter().map(|run| f64::from(run[count])).sum::<f64>() / self.totals.len() as f64
     }
+
+    /// Returns the [`Self::total_estimate`] as `[mean, low, high]`.
+    pub(crate) fn total_with_bounds(&self, count: usize) -> [f64; 3] {
+        let MeanEstimate { value, interval, .. } = self.total_estimate(count);
+        interval.map_or([value; 3], |interval| [value, interval.low.max(0.0), interval.high])
+    }
+
+    /// Returns the [`Self::total`] with its confidence interval.
+    pub(crate) fn total_estimate(&self, count: usize) -> MeanEstimate {
+        let moments: Moments = self.totals.iter().map(|run| f64::from(run[count])).collect();
+        mean_from_moments(&moments, DEFAULT_CONFIDENCE).expect("there are runs")
+    }
 }
 
-/// The names of some failures, with their impacts before and after.
-type FailureRow<'a> = (Vec<String>, [Option<&'a Impact>; 2]);
+/// The names of some failures, with their impact on each design.
+type MatchedFailures<'a> = (Vec<String>, Vec<Option<&'a Impact>>);
 
-/// Pairs the failures of both designs by name. The first row is that without a failure.
-fn pair_failures(designs: [&PolicyFindings; 2]) -> Vec<FailureRow<'_>> {
-    let mut indices = CompactMap::<String, [Option<usize>; 2]>::new();
-    for (side, design) in designs.iter().enumerate() {
+/// Matches the failures of the `designs` by name. The first row is that without a failure.
+pub(super) fn match_failures<'a>(designs: &[&'a PolicyFindings]) -> Vec<MatchedFailures<'a>> {
+    let mut indices = CompactMap::<String, Vec<Option<usize>>>::new();
+    // The rows follow the ranking of the last design.
+    for (side, design) in designs.iter().rev().enumerate() {
         for (index, failure) in design.failures.iter().enumerate() {
             for mut parts in std::iter::once(&failure.parts).chain(&failure.identical).cloned() {
                 parts.stable_sort();
-                indices.entry(super::failover::failure_name(&parts)).or_default()[side] =
-                    Some(index);
+                let ranks = indices.entry(super::failover::failure_name(&parts)).or_default();
+                ranks.resize(designs.len(), None);
+                ranks[side] = Some(index);
             }
         }
     }
     let mut groups = CompactMap::<_, Vec<String>>::new();
-    for (name, [before, after]) in indices {
-        groups.entry((after, before)).or_default().push(name);
+    for (name, ranks) in indices {
+        groups.entry(ranks).or_default().push(name);
     }
-    let mut rows = vec![(Vec::new(), designs.map(|design| Some(&design.baseline)))];
-    for ((after, before), names) in groups {
-        let impacts = [(0, before), (1, after)]
-            .map(|(side, index)| Some(&designs[side].failures[index?].impact));
-        rows.push((names, impacts));
+    let mut rows =
+        vec![(Vec::new(), designs.iter().map(|design| Some(&design.baseline)).collect())];
+    for (ranks, names) in groups {
+        let ranked = designs.iter().zip(ranks.into_iter().rev());
+        rows.push((
+            names,
+            ranked.map(|(design, rank)| Some(&design.failures[rank?].impact)).collect(),
+        ));
     }
     rows
 }
 
-/// One file against the first, under one policy each.
+/// Returns the one of the `names` of a row that was simulated in most `designs`. Only its figures are
+/// measured: a policy can prefer one of several servers that have the same settings.
+pub(crate) fn tried_failure<'n>(
+    names: &'n [String],
+    designs: &[&PolicyFindings],
+) -> Option<&'n String> {
+    if names.len() == 1 {
+        return names.first();
+    }
+    names
+        .iter()
+        .rev()
+        .max_by_key(|name| designs.iter().filter(|design| has_tried(design, name)).count())
+}
+
+fn has_tried(design: &PolicyFindings, name: &str) -> bool {
+    let parts: Vec<_> = name.split(" + ").collect();
+    design.failures.iter().any(|failure| {
+        failure.parts.len() == parts.len()
+            && failure.parts.iter().all(|part| parts.contains(&part.as_str()))
+    })
+}
+
+/// One file under one policy.
 #[derive(Clone, Debug)]
-pub(crate) struct FileComparison<'a> {
-    pub(crate) files: FileChanges,
+pub(crate) struct FailoverAlternative<'a> {
+    pub(crate) name: String,
+    pub(crate) findings: &'a FailoverFindings,
+    pub(crate) design: &'a PolicyFindings,
+}
+
+/// One alternative against another. Each array has that other one first.
+#[derive(Clone, Debug)]
+pub(crate) struct PairComparison<'a> {
+    pub(crate) names: [String; 2],
+    /// Present if a later file is compared with the first.
+    pub(crate) files: Option<&'a FileChanges>,
     pub(crate) findings: [&'a FailoverFindings; 2],
     pub(crate) designs: [&'a PolicyFindings; 2],
     /// Every failure of either design, those that got worse first.
     pub(crate) failures: Vec<FailureChange<'a>>,
 }
 
-impl<'a> FileComparison<'a> {
-    /// Compares the designs under the `policy` with this index. Each may be worst at another time, so
-    /// a failure is compared at each time.
-    pub(crate) fn new(
-        files: FileChanges,
-        findings: [&'a FailoverFindings; 2],
-        policy: usize,
-    ) -> Self {
-        let designs = findings.map(|findings| &findings.policies[policy]);
-        let mut comparison = Self { files, findings, designs, failures: Vec::new() };
-        let (mut rows, times) = (pair_failures(designs), &findings[0].outages);
+impl<'a> PairComparison<'a> {
+    /// Each design may be worst at another time, so a failure is compared at each time.
+    pub(super) fn new(pair: [&FailoverAlternative<'a>; 2], files: Option<&'a FileChanges>) -> Self {
+        let (findings, designs) = (pair.map(|side| side.findings), pair.map(|side| side.design));
+        let names = pair.map(|side| side.name.clone());
+        let mut comparison = Self { names, files, findings, designs, failures: Vec::new() };
+        let (mut rows, times) = (Vec::new(), &findings[0].outages);
+        for (names, impacts) in match_failures(&designs) {
+            rows.push((names, [impacts[0], impacts[1]]));
+        }
         let named_rows = rows.len();
         // A new or renamed part has no counterpart, which matters if its failure is the worst.
         if let [Some(before), Some(after)] = designs.map(|design| design.failures.first())

@@ -14,6 +14,7 @@ pub(crate) mod decision;
 pub(crate) mod designs;
 pub(crate) mod events;
 pub(crate) mod failover;
+pub(crate) mod failover_comparison;
 pub(crate) mod failure_changes;
 pub(crate) mod file_changes;
 pub(crate) mod findings;

@@ -19,8 +19,8 @@ const NEGLIGIBLE_FRACTION: f64 = 0.01;
 /// Nobody notices this difference in the time of a fax.
 const NEGLIGIBLE_SECONDS: f64 = 0.1;
 
-/// Returns the moments of the first alternative's runs minus the second's: for each metric, and last for
-/// the fraction of faxes delivered. Returns `None` if the runs are not at hand.
+/// Returns the moments of the first alternative's runs minus the second's: for each metric, then for
+/// the fraction of faxes delivered, and for the number undelivered. Returns `None` if the runs are not at hand.
 pub(crate) type PairRuns<'r> = &'r mut dyn FnMut([Alternative; 2]) -> Option<Vec<Moments>>;
 
 /// Returns whether `difference` between these two `values` is too small to matter.
@@ -58,13 +58,15 @@ impl Gap {
     }
 }
 
-/// A leader in a time that leaves out undelivered faxes, although it delivers clearly fewer than `other`.
+/// A leader that delivers clearly fewer faxes than `other`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Shortfall {
     pub(crate) leader: Alternative,
     pub(crate) other: Alternative,
     /// As a fraction of the offered faxes.
     pub(crate) amount: f64,
+    /// The metric in which it leads.
+    pub(crate) metric: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -280,36 +282,62 @@ impl Ranker<'_> {
                 );
             }
         }
-        let is_partial =
-            |&metric: &usize| !population_suffix(&self.table.plan.metrics[metric].name).is_empty();
-        let deciding = behind.first().map_or(metrics.first(), |gap| Some(&gap.metric));
-        let shortfall =
-            if deciding.is_some_and(is_partial) { self.shortfall(&leaders, &ranked) } else { None };
+        let shortfall = behind
+            .first()
+            .map(|gap| gap.metric)
+            .or(self.misleading_tie(metrics))
+            .and_then(|metric| self.shortfall(&leaders, &ranked, metric));
         Ranking { group: self.group, leaders, behind, trade_offs, shortfall, from_baseline }
     }
 
+    /// Returns the first of `metrics`, if a tie in it would suggest that as many faxes get through.
+    fn misleading_tie(&self, metrics: &[usize]) -> Option<usize> {
+        let first = *metrics.first()?;
+        let is_time = !population_suffix(&self.table.plan.metrics[first].name).is_empty();
+        (is_time || self.table.has_default_metrics()).then_some(first)
+    }
+
     /// Finds the first of `leaders` that delivers clearly fewer faxes than the member that delivers most.
-    fn shortfall(&mut self, leaders: &[Alternative], members: &[Alternative]) -> Option<Shortfall> {
+    fn shortfall(
+        &mut self,
+        leaders: &[Alternative],
+        members: &[Alternative],
+        metric: usize,
+    ) -> Option<Shortfall> {
         let (mut other, mut most) = (leaders[0], 0.0);
         for &member in members {
             let gain = self
                 .delivered_difference(member, leaders[0])
-                .map_or(0.0, |difference| difference.value);
+                .map_or(0.0, |[delivered, _]| delivered.value);
             if gain > most {
                 (other, most) = (member, gain);
             }
         }
         leaders.iter().find_map(|&leader| {
-            let difference = self.delivered_difference(other, leader)?;
-            (difference.verdict == PairedVerdict::More && difference.value >= NEGLIGIBLE_FRACTION)
-                .then_some(Shortfall { leader, other, amount: difference.value })
+            let [delivered, undelivered] = self.delivered_difference(other, leader)?;
+            // A few faxes more or less are always under way when a run ends.
+            let matters = delivered.value >= NEGLIGIBLE_FRACTION || undelivered.value <= -1.0;
+            (delivered.verdict == PairedVerdict::More && matters).then_some(Shortfall {
+                leader,
+                other,
+                amount: delivered.value,
+                metric,
+            })
         })
     }
 
-    fn delivered_difference(&mut self, own: Alternative, other: Alternative) -> Option<Difference> {
+    /// Returns the differences in the fraction of faxes delivered, and in the number undelivered.
+    fn delivered_difference(
+        &mut self,
+        own: Alternative,
+        other: Alternative,
+    ) -> Option<[Difference; 2]> {
         let moments =
             self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other]));
-        significance::difference(moments.as_ref()?.last()?, DEFAULT_CONFIDENCE, self.baseline_pairs)
+        let [delivered, undelivered] = moments.as_ref()?.last_chunk()?.each_ref().map(|moments| {
+            significance::difference(moments, DEFAULT_CONFIDENCE, self.baseline_pairs)
+        });
+        Some([delivered?, undelivered?])
     }
 
     /// Orders `members` by their means, best first.

@@ -7,7 +7,7 @@ use super::format;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension, Group};
-use crate::record::conclusion::{FindingIndex, harm_rank};
+use crate::record::conclusion::FindingIndex;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
 use crate::record::ranking::{Gap, RankedStudy, Ranking, Shortfall};
@@ -102,7 +102,7 @@ impl RankedStudy<'_> {
                 .map(|index| behind.get(index))
             {
                 None if ranking.shortfall.is_some_and(|shortfall| shortfall.leader == member) => {
-                    ("1".to_owned(), "only for the faxes that it delivers".to_owned())
+                    ("1".to_owned(), "but it delivers fewer faxes".to_owned())
                 }
                 None if index == 0 => ("1".to_owned(), "best".to_owned()),
                 None => {
@@ -131,6 +131,7 @@ impl RankedStudy<'_> {
     pub(crate) fn sentences(&self, changes: &[FileChanges]) -> [String; 2] {
         let ranking = self.main(self.subject);
         let mut worst = self.conclusion.worst_findings.clone();
+        worst.retain(|at| !self.table.is_breakdown(at[2]));
         worst.stable_sort_by(|&first, &second| {
             let [first, second] = [first, second].map(|at| self.effect_size(at));
             second.0.cmp(&first.0).then(second.1.total_cmp(&first.1))
@@ -148,9 +149,8 @@ impl RankedStudy<'_> {
             && !sentences.is_empty()
         {
             sentences[0] = self.describe_shortfall(&ranking.group, shortfall) + ".";
-            sentences.push(
-                "To rank by the faxes that arrive, put `delivered` first in --metric.".to_owned(),
-            );
+            sentences
+                .push("To rank by the faxes that arrive, use `--metric delivered`.".to_owned());
         }
         if !sentences.is_empty() {
             sentences.extend(self.describe_other_conditions(ranking));
@@ -171,9 +171,7 @@ impl RankedStudy<'_> {
             }
             let has_ranked_variations =
                 self.subject == Dimension::Variation && ranking.behind.len() > 1;
-            worst.retain(|at| {
-                has_ranked_variations || harm_rank(&plan.metrics[at[2]].name).is_some()
-            });
+            worst.retain(|at| has_ranked_variations || self.table.harm_rank(at[2]).is_some());
         }
         sentences.extend(worst.into_iter().map(|at| self.describe_worst_case(at)));
         let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
@@ -199,10 +197,15 @@ impl RankedStudy<'_> {
     fn describe_shortfall(
         &self,
         group: &Group,
-        Shortfall { leader, other, amount }: Shortfall,
+        Shortfall { leader, other, amount, metric }: Shortfall,
     ) -> String {
+        let remark = match metrics::population_suffix(&self.table.plan.metrics[metric].name) {
+            "" if self.table.has_default_metrics() => "before the run ends".to_owned(),
+            "" => format!("although it leads in {}", self.title(metric)),
+            _ => "and its times leave them out".to_owned(),
+        };
         format!(
-            "{} delivers fewer faxes than {}{}, by {} of those offered, and its times leave them out",
+            "{} delivers fewer faxes than {}{}, by {} of those offered, {remark}",
             self.name(group, leader),
             self.name(group, other),
             self.condition(group),

@@ -2,6 +2,7 @@
 
 use toml::{Table, Value};
 
+use super::alignment::TrafficAlignment;
 use super::syntax::explain;
 use super::{Arrivals, DESCRIPTION, LoadedScenario, display_policy_name};
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
@@ -14,7 +15,7 @@ const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "terminals", "facsimil
 
 impl LoadedScenario {
     /// Returns every key's value. Arrays of tables become tables, by name or else by position.
-    fn effective_values(&self) -> Table {
+    pub(super) fn effective_values(&self) -> Table {
         let text = explain::explain(self.root(), &DESCRIPTION, &self.source);
         let mut root: Table = text.parse().expect("an explained scenario is valid TOML");
         root.retain(|key, _| !IGNORED_KEYS.contains(&key));
@@ -59,44 +60,6 @@ impl LoadedScenario {
         Condition::of_path(&(prefix.unwrap_or_default() + path)).is_some()
     }
 
-    /// Returns the overrides that give each traffic source the name of an identical one in `first`. The
-    /// name selects its random numbers, so both files then get the same faxes from it.
-    pub(crate) fn traffic_alignment(&self, first: &Self) -> Vec<String> {
-        let [own, others] =
-            [self, first].map(|loaded| section(&loaded.effective_values(), "traffic"));
-        let (mut unmatched, mut renamed): (Vec<_>, Vec<_>) =
-            ((1..).zip(&others).collect(), Vec::new());
-        for (position, (name, source)) in (1..).zip(&own) {
-            let namesake = unmatched.iter().position(|&(place, (other_name, other))| {
-                other_name == name && first.is_same_source(place, other, source)
-            });
-            match namesake {
-                Some(index) => _ = unmatched.remove(index),
-                None => renamed.push((position, source)),
-            }
-        }
-        let mut options = Vec::new();
-        for (position, source) in renamed {
-            let twin = unmatched
-                .iter()
-                .position(|&(place, (_, other))| first.is_same_source(place, other, source));
-            if let Some((_, (name, _))) = twin.map(|index| unmatched.remove(index)) {
-                options.push(format!("traffic.{position}.name=\"{name}\""));
-            }
-        }
-        // Another source may have the new name, or a target may use the old one.
-        if self.with_overrides(&options).is_ok() { options } else { Vec::new() }
-    }
-
-    /// Returns whether `other` differs only in spelling from `own`, the traffic source at `position`.
-    fn is_same_source(&self, position: usize, own: &Value, other: &Value) -> bool {
-        let (Some(own), Some(other)) = (own.as_table(), other.as_table()) else { return false };
-        own.keys().eq(other.keys())
-            && other.iter().all(|(key, value)| {
-                own[key] == *value || self.has_value(&format!("traffic.{position}.{key}"), value)
-            })
-    }
-
     /// Returns the differences from `first`. `names` are those of `first` and of this file.
     pub(crate) fn changes_from(&self, first: &Self, names: [&str; 2]) -> FileChanges {
         let (before, after) = (first.effective_values(), self.effective_values());
@@ -105,6 +68,8 @@ impl LoadedScenario {
         keys.retain(|change| {
             !(first.is_implied(&change.path, &before) && self.is_implied(&change.path, &after))
         });
+        let alignment = TrafficAlignment::new(self, first);
+        keys.retain(|change| !alignment.has_same_clients(&change.path));
         if !self.logged_faxes().eq(first.logged_faxes()) {
             let [before, after] = [first, self]
                 .map(|loaded| Some(format!("{} faxes", loaded.logged_faxes().count())));
@@ -205,13 +170,13 @@ impl LoadedScenario {
     }
 
     /// Returns whether `value` is only another spelling, such as `60 min` for `1 h`.
-    fn has_value(&self, path: &str, value: &Value) -> bool {
+    pub(super) fn has_value(&self, path: &str, value: &Value) -> bool {
         self.with_overrides(&[format!("{path}={value}")])
             .is_ok_and(|changed| changed.scenario == self.scenario)
     }
 }
 
-fn section(root: &Table, key: &str) -> Table {
+pub(super) fn section(root: &Table, key: &str) -> Table {
     root.get(key).and_then(Value::as_table).cloned().unwrap_or_default()
 }
 
@@ -240,6 +205,6 @@ fn common_names(own: &Table, other: &Table) -> String {
     names.join(", ")
 }
 
-fn plain_text(value: &Value) -> String {
+pub(super) fn plain_text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }

@@ -20,6 +20,7 @@ use serde_json::{Value as Json, json};
 mod tests;
 
 mod action_log;
+pub(crate) mod alignment;
 pub mod calendar;
 mod changes;
 mod checks;

@@ -220,6 +220,11 @@ impl StudyManifest {
         folder.join(&self.scenario)
     }
 
+    /// Returns whether any variation has this value of `--set`.
+    pub(crate) fn has_override(&self, option: &String) -> bool {
+        self.variations.iter().any(|variation| variation.set.contains(option))
+    }
+
     pub(super) const fn variation_count(&self) -> usize {
         self.variations.len()
     }

@@ -18,7 +18,7 @@ use crate::report::figure::study::{
 use crate::report::{diagram, json, page};
 use crate::user_files::{self, hashes, staging};
 
-pub(super) const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
+const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
 
 /// The results that a command writes into a study's folder.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -140,8 +140,16 @@ fn charts(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> V
     charts
 }
 
+/// Removes the parts of charts that the staged `files` do not replace. Another size may have needed more.
+pub(crate) fn remove_further_parts(
+    folder: &Path,
+    files: &mut ResultFiles<'_>,
+) -> Result<(), StoreError> {
+    files.remove(file_names(&further_parts(folder), &FIGURE_EXTENSIONS))
+}
+
 /// Returns the names, without extensions, of the further parts of charts to which the page links.
-pub(super) fn further_parts(folder: &Path) -> Vec<String> {
+fn further_parts(folder: &Path) -> Vec<String> {
     let mut parts = Vec::new();
     for link in read_page(folder).split("<a href=\"") {
         if let Some((name, _)) = link.split_once(".svg\">part ")
@@ -154,7 +162,7 @@ pub(super) fn further_parts(folder: &Path) -> Vec<String> {
     parts
 }
 
-pub(super) fn file_names(charts: &[String], extensions: &[&str]) -> Vec<String> {
+fn file_names(charts: &[String], extensions: &[&str]) -> Vec<String> {
     let mut names = Vec::new();
     for chart in charts {
         names.extend(extensions.iter().map(|extension| format!("{chart}.{extension}")));

@@ -12,7 +12,7 @@ use crate::record::study::StudyPlan;
 use crate::scenario::quoted_list;
 
 /// The values that every study reads, whatever its metrics.
-const STANDARD_COLUMNS: [&str; 3] = ["delivered", "offered", UNTRIGGERED_FAULTS];
+const STANDARD_COLUMNS: [&str; 4] = ["delivered", "offered", "undelivered", UNTRIGGERED_FAULTS];
 
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {

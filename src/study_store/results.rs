@@ -7,7 +7,7 @@ use std::path::Path;
 use super::StoreError;
 use super::journal::Journal;
 use super::load_balance;
-use super::ownership::{FIGURE_EXTENSIONS, file_names, further_parts};
+use super::ownership::remove_further_parts;
 use super::result_files::ResultFiles;
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
@@ -190,7 +190,6 @@ pub(crate) fn write_report<E: From<StoreError>>(
         files.stage_bytes(&name, svg.as_bytes())?;
     }
     files.stage_bytes(FILE, page.render().as_bytes())?;
-    // Charts of another size may have needed more parts.
-    files.remove(file_names(&further_parts(folder), &FIGURE_EXTENSIONS))?;
+    remove_further_parts(folder, &mut files)?;
     Ok(files.publish()?)
 }

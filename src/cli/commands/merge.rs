@@ -78,7 +78,7 @@ impl Merge {
             }
             spelling::adopt_from_study(&manifest, folder);
             let files = (&**folder, manifest.scenario_path(folder));
-            return Failover::merge(files, entry, self.report, self.format);
+            return Failover::merge(files, entry, self.report, &self.figures, self.format);
         }
         if manifest.precision.is_some() {
             return Err(refuse(

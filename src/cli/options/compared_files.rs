@@ -7,6 +7,7 @@ use crate::cli::output::scenario_notes;
 use crate::cli::{file_name, load};
 use crate::experiment::Source;
 use crate::record::file_changes::FileChanges;
+use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::{LoadedScenario, Overrides};
 
 pub(in crate::cli) struct ComparedFile {
@@ -58,7 +59,8 @@ impl ComparedFile {
     /// Returns the differences from `first` that remain once both have the overrides `set`, and their
     /// traffic sources have the same names.
     pub(in crate::cli) fn changes_from(&self, first: &Self, set: &[String]) -> FileChanges {
-        let own_set = [set, &self.loaded.traffic_alignment(&first.loaded)].concat();
+        let own_set =
+            [set, &TrafficAlignment::new(&self.loaded, &first.loaded).overrides()].concat();
         let (before, after) =
             (first.loaded.with_overrides(set), self.loaded.with_overrides(&own_set));
         let before = before.as_ref().unwrap_or(&first.loaded);

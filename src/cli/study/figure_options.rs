@@ -5,12 +5,13 @@ use clap::Args;
 use super::figure_format::FigureFormat;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
+use crate::study_store::result_files::ResultFiles;
 
 /// The default font size, in points.
 const DEFAULT_FONT_SIZE: f64 = 8.0;
 
 /// Options for the size and format of a report's figures.
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(in crate::cli) struct FigureArguments {
     /// Figure size for print, in millimetres, such as 85x60. A chart that does not fit is split into several files
     #[arg(long, value_name = "WIDTHxHEIGHT", requires = "report", value_parser = parse_size)]
@@ -26,12 +27,29 @@ pub(in crate::cli) struct FigureArguments {
 /// The validated size and format of a report's figures.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::cli) struct FigureOptions {
-    pub(super) size: Size,
+    pub(in crate::cli) size: Size,
     /// A format to write in addition to SVG.
     pub(super) format: Option<FigureFormat>,
 }
 
+impl FigureOptions {
+    /// Stages the figure `name` in the further format, if there is one.
+    pub(in crate::cli) fn stage_conversion(
+        self,
+        files: &mut ResultFiles<'_>,
+        name: &str,
+        svg: &str,
+    ) -> Result<(), Failure> {
+        let Some(format) = self.format else { return Ok(()) };
+        Ok(files.stage_bytes(&format!("{name}.{}", format.extension()), &format.convert(svg)?)?)
+    }
+}
+
 impl FigureArguments {
+    pub(in crate::cli) const fn is_given(&self) -> bool {
+        self.figure_size.is_some() || self.figure_format.is_some()
+    }
+
     pub(in crate::cli) fn resolve(&self) -> Result<FigureOptions, Failure> {
         let format = self.figure_format;
         format.map_or(Ok(()), FigureFormat::check_supported)?;

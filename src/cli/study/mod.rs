@@ -70,14 +70,19 @@ impl StudyArguments {
         StudyDir::new(report.or(self.out.as_deref()), manifest, scenarios, outputs, self.force)
     }
 
-    /// Returns the rules for the cases of the study that [`Self::open_dir`] would open. That method
-    /// reports a folder that cannot be read.
+    /// Returns the rules for the cases of the study that [`Self::open_dir`] would open.
     pub(super) fn case_rules(&self, report: Option<&Path>) -> CaseRules {
+        self.saved_study(report).map_or(CaseRules::Current, |manifest| manifest.case_rules())
+    }
+
+    /// Returns the study whose runs [`Self::open_dir`] would use. That method reports a folder that
+    /// cannot be read.
+    pub(super) fn saved_study(&self, report: Option<&Path>) -> Option<StudyManifest> {
         let folder = report.or(self.out.as_deref()).filter(|_| !self.force);
         let manifest = folder.and_then(|folder| StudyManifest::read(folder).ok().flatten());
         let headers = folder.and_then(|folder| read_headers(folder, &[]).ok());
         let has_runs = headers.is_some_and(|headers| !headers.is_empty());
-        manifest.filter(|_| has_runs).map_or(CaseRules::Current, |manifest| manifest.case_rules())
+        manifest.filter(|_| has_runs)
     }
 
     /// Opens the log of runs in the folder of `--out`, if that is given.

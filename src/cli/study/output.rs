@@ -49,14 +49,11 @@ pub(in crate::cli) fn write_report(
     study: &RankedStudy<'_>,
     runs: (&mut Journal, &[u32]),
     context: &ReportContext<'_>,
-    FigureOptions { size, format }: FigureOptions,
+    options: FigureOptions,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, study, runs, context, size, |files, name, svg| {
-        if let Some(format) = format {
-            files.stage_bytes(&format!("{name}.{}", format.extension()), &format.convert(svg)?)?;
-        }
-        Ok(())
+    results::write_report(folder, study, runs, context, options.size, |files, name, svg| {
+        options.stage_conversion(files, name, svg)
     })
 }
 

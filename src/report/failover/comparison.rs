@@ -1,237 +1,222 @@
-//! Words the failures of one file against those of another.
+//! Words and tabulates the failures of several alternatives.
 
+use std::fmt::Write as _;
+
+use super::pair::{explain_part, heading};
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
-use super::{MAX_LISTED, list};
+use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
-use crate::record::failover::Impact;
-use crate::record::failure_changes::{FailureChange, FileComparison, Respect, Trend};
-use crate::record::file_changes::Condition;
+use crate::record::capacity::TargetResult;
+use crate::record::failover::{FailoverFindings, Impact};
+use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
+use crate::record::failure_changes::{
+    FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
+};
+use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
-use crate::report::file_changes::conditions_prefix;
-use crate::report::format::policy_name;
+use crate::report::format::{join_with_and, policy_name, short_span};
 use crate::report::headline::pluralise;
 
-impl FailureChange<'_> {
-    /// Returns the value before and after, or one value if it has not changed.
-    fn cell(&self, respect: Respect) -> String {
-        let value = |impact: &Impact| match respect {
-            Respect::Targets => tables::verdict(impact).to_owned(),
-            Respect::Target(index) => impact.targets[index].value_and_limit().unwrap_or_default(),
-            Respect::Service => tables::service(impact),
-            Respect::Count(count) => tables::number(impact.total(count)),
-        };
-        let [before, after] = self.impacts.map(|impact| impact.map_or("-".to_owned(), value));
-        if before == after { after } else { format!("{before} → {after}") }
-    }
-}
+/// The number of lines that the failures may take in a brief table.
+const BRIEF_LINES: usize = 8;
 
-const fn heading(respect: Respect) -> &'static str {
-    match respect {
-        Respect::Targets | Respect::Target(_) => "targets",
-        Respect::Service => "service",
-        Respect::Count(count) => COUNT_HEADINGS[count],
-    }
-}
-
-impl FileComparison<'_> {
-    fn label(&self, change: &FailureChange<'_>) -> String {
-        let names = if change.is_worst {
-            let [before, after] = self.designs.map(|design| design.failures[0].name());
-            format!("the worst failure ({before} → {after})")
-        } else if change.names.is_empty() {
-            "no failure".to_owned()
-        } else {
-            list(change.names.clone(), MAX_LISTED)
-        };
-        match change.time {
-            Some(time) => format!("{names} {}", super::clock(self.findings[1]).format_window(time)),
-            None => names,
-        }
-    }
-
-    /// Returns the failures that have one of these `trends` at any time.
-    fn names_with(&self, trends: &[Trend]) -> Vec<String> {
-        let mut seen = CompactSet::new();
-        let changes = self.failures.iter().filter(|change| trends.contains(&change.trend()));
-        changes
-            .flat_map(|change| &change.names)
-            .filter(|name| seen.insert(*name))
-            .cloned()
-            .collect()
-    }
-
-    /// Returns the sentences on what the comparison cannot show.
-    fn reservations(&self) -> Vec<String> {
-        let mut sentences = Vec::new();
-        for respect in self.redefined_respects() {
-            let key = if respect == Respect::Targets { "targets" } else { "late-after" };
-            sentences.push(format!(
-                "The files differ in `{key}`, so the column \"{}\" makes neither better.",
-                heading(respect)
-            ));
-        }
-        if !self.has_same_times() {
-            sentences.push(
-                "The parts fail at other times in each file; --at sets one time for all."
-                    .to_owned(),
-            );
-        }
-        let is_unclear = |change: &FailureChange<'_>| {
-            change.trend() == Trend::Unchanged && change.may_have_changed()
-        };
-        if sentences.is_empty() && self.failures.iter().any(is_unclear) {
-            sentences.push(
-                "Some counts differ, but not significantly; more --replications may settle them."
-                    .to_owned(),
-            );
-        }
-        sentences
-    }
-
-    fn headline(&self) -> String {
-        let (file, baseline) = (&self.files.file, &self.files.baseline);
-        let (worst_rows, normal): (Vec<_>, Vec<_>) = self
-            .failures
+impl<'a> FailoverComparison<'a> {
+    /// Compares the policies of all `files`, whose later ones have these `changes`. Returns `None` if there
+    /// is only one file and one policy.
+    pub(crate) fn of(files: &'a [FailoverFindings], changes: &'a [FileChanges]) -> Option<Self> {
+        let mut file_names = changes
             .iter()
-            .filter(|change| change.names.is_empty())
-            .partition(|change| change.is_worst);
-        // Failures of different kinds of part do different kinds of harm, and are ranked by undelivered faxes.
-        let has_worse_worst = worst_rows.iter().any(|change| {
-            change.trend() == Trend::Worse || change.worse_in.contains(&Respect::UNDELIVERED)
-        });
-        let worse = self.names_with(&[Trend::Worse, Trend::Mixed]);
-        let better = self.names_with(&[Trend::Better]).len() as u64;
-        if normal.iter().any(|change| !change.worse_in.is_empty()) {
-            format!("{file} is worse than {baseline} even without a failure.")
-        } else if !worse.is_empty() {
-            format!(
-                "{file} is worse than {baseline} in the failure of {}.",
-                list(worse, MAX_LISTED)
-            )
-        } else if has_worse_worst {
-            format!("{file} is worse than {baseline} in its worst failure.")
-        } else if better > 0 {
-            let failures = pluralise(better, "failure", "failures");
-            format!("{file} is better than {baseline} in {failures}, and clearly worse in none.")
-        } else if worst_rows.iter().any(|change| change.trend() == Trend::Better) {
-            format!("{file} is better than {baseline} in its worst failure.")
-        } else {
-            format!("No failure is clearly better or worse with {file} than with {baseline}.")
+            .take(1)
+            .map(|first| &first.baseline)
+            .chain(changes.iter().map(|later| &later.file));
+        let mut alternatives = Vec::new();
+        for findings in files {
+            let file = file_names.next();
+            for design in &findings.policies {
+                let name = match (file, policy_name(design.policy)) {
+                    (None, policy) => policy.into_owned(),
+                    (Some(file), _) if findings.policies.len() == 1 => file.clone(),
+                    (Some(file), policy) => format!("{file} under {policy}"),
+                };
+                alternatives.push(FailoverAlternative { name, findings, design });
+            }
         }
+        (alternatives.len() > 1).then(|| Self::new(alternatives, changes))
     }
 
-    /// Returns the headline and the supporting sentences.
-    pub(in crate::report) fn summary(&self) -> (String, Vec<String>) {
-        let (file, baseline, mut headline) =
-            (&self.files.file, &self.files.baseline, self.headline());
-        let (mut sentences, mut new_misses) = (Vec::new(), Vec::new());
-        for change in &self.failures {
-            let details: Vec<_> = change
-                .worse_in
-                .iter()
-                .map(|&respect| format!("{} {}", heading(respect), change.cell(respect)))
-                .collect();
-            if !details.is_empty() && sentences.len() < MAX_LISTED {
-                let gain =
-                    if change.trend() == Trend::Mixed { "; better in other respects" } else { "" };
-                sentences.push(format!(
-                    "Worse for {}: {}{gain}.",
-                    self.label(change),
-                    details.join(", ")
-                ));
-            }
-            if let [None, Some(added)] = change.impacts
-                && added.verdict() == Some(TargetVerdict::No)
-            {
-                new_misses.extend_from_slice(&change.names);
-            }
-        }
-        if !new_misses.is_empty() && self.designs[1].baseline.verdict() != Some(TargetVerdict::No) {
-            headline = format!(
-                "{headline} A target is missed in the failure of {}, which {baseline} does not have.",
-                list(new_misses, MAX_LISTED)
-            );
-        }
-        for (name, design, own) in
-            [(baseline, self.designs[0], Trend::Removed), (file, self.designs[1], Trend::Added)]
-        {
+    pub(in crate::report) fn headline(&self) -> String {
+        self.pairs[self.leading_pair()].headline()
+    }
+
+    /// Returns the verdicts on the pairs that the headline leaves out, and on the targets.
+    pub(in crate::report) fn lead(&self) -> Vec<String> {
+        let mut sentences: Vec<_> = self.pairs.iter().map(PairComparison::verdict).collect();
+        sentences.remove(self.leading_pair());
+        sentences.splice(0..0, self.rival_pairs().iter().map(PairComparison::verdict));
+        for FailoverAlternative { name, design, .. } in &self.alternatives {
             let open = match design.count(TargetVerdict::Undecided) {
                 0 => String::new(),
                 count => format!(", and is inconclusive in {count}"),
             };
+            let normal = if design.baseline.verdict() == Some(TargetVerdict::No) {
+                " without any failure and"
+            } else {
+                ""
+            };
+            let all = pluralise(design.failure_count() as u64, "failure", "failures");
             sentences.push(format!(
-                "{name} ({}) misses a target in {} of {} failures{open}.",
-                policy_name(design.policy),
-                design.count(TargetVerdict::No),
-                design.failure_count()
+                "{name} misses a target{normal} in {} of {all}{open}.",
+                design.count(TargetVerdict::No)
             ));
-            let own = self.names_with(&[own]);
-            sentences.extend(
-                (!own.is_empty())
-                    .then(|| format!("Tried only in {name}: {}.", list(own, MAX_LISTED))),
-            );
         }
-        sentences.extend(self.reservations());
-        let mut conditions = self.files.conditions();
-        conditions.retain(|condition| {
-            matches!(condition, Condition::Traffic | Condition::RemoteMachines)
-        });
-        (conditions_prefix(&conditions) + &headline, sentences)
+        let untried = self.failures.iter().flat_map(|failure| failure.names.iter().skip(1));
+        let untried: Vec<_> = untried.cloned().collect::<CompactSet<_>>().into_iter().collect();
+        if !untried.is_empty() {
+            sentences.push(format!(
+                "Not tried, because a part with the same settings was: {}. --part tries any part.",
+                list(untried, MAX_LISTED)
+            ));
+        }
+        sentences
     }
 
-    pub(in crate::report) fn caption(&self) -> String {
+    pub(in crate::report) fn details(&self) -> Vec<String> {
+        let mut seen = CompactSet::new();
+        self.pairs
+            .iter()
+            .flat_map(PairComparison::details)
+            .filter(|sentence| seen.insert(sentence.clone()))
+            .collect()
+    }
+
+    /// Says what the figures in the table and the charts are.
+    pub(in crate::report) fn method(&self) -> String {
+        let findings = self.last_findings();
+        let windows: Vec<_> =
+            findings.outages.iter().map(|&outage| clock(findings).format_window(outage)).collect();
+        let is_uniform = self.alternatives.iter().all(|other| {
+            (&other.findings.outages, other.findings.late_after)
+                == (&findings.outages, findings.late_after)
+        });
         format!(
-            "{} → {}. Faxes are totals per run, including those that suffer without the failure.",
-            self.files.baseline, self.files.file
+            "{} part is down {}, and a fax is late after {}. Faxes are totals, including those that suffer without the failure: \
+             means of {} paired runs, with 95 % confidence intervals.",
+            if is_uniform { "Each" } else { "In the last file, each" },
+            windows.join(" or "),
+            short_span(findings.late_after.as_secs_f64()),
+            findings.replications
         )
     }
 
-    pub(in crate::report) fn table(&self) -> TextTable {
-        let impacts: Vec<_> =
-            self.failures.iter().flat_map(|change| change.impacts).flatten().collect();
-        let mut respects = Vec::new();
-        for count in 0..COUNT_HEADINGS.len() {
-            respects.extend(
-                (count < 2 || impacts.iter().any(|impact| impact.total(count) > 0.0))
-                    .then_some(Respect::Count(count)),
-            );
-        }
-        respects.extend([Respect::Service, Respect::Targets]);
+    pub(in crate::report) fn label(&self, failure: &ComparedFailure<'_>) -> String {
+        let Some(tried) = failure.names.first() else { return "no failure".to_owned() };
+        let time = failure
+            .time
+            .map(|time| format!(" at {}", clock(self.last_findings()).format_instant(time.from)));
+        explain_part(tried) + &time.unwrap_or_default()
+    }
+
+    /// Returns the first `limit` failures, and the runs without a failure.
+    pub(in crate::report) fn first_failures(&self, limit: usize) -> Vec<&ComparedFailure<'a>> {
+        let (failures, normal) = self.failures.split_at(self.failures.len() - 1);
+        failures.iter().take(limit).chain(normal).collect()
+    }
+
+    /// Returns a line for each alternative in the [`Self::first_failures`].
+    pub(in crate::report) fn table(&self, limit: usize) -> TextTable {
+        let counts: Vec<_> =
+            (0..COUNT_HEADINGS.len()).filter(|&count| count < 2 || self.has_faxes(count)).collect();
         let mut rows = Vec::new();
-        for change in &self.failures {
-            let value = change
-                .worse_in
-                .iter()
-                .chain(&change.better_in)
-                .find(|respect| matches!(respect, Respect::Target(_)));
-            let cells = respects.iter().map(|&respect| match (respect, value) {
-                (Respect::Targets, Some(&value)) => format!(
-                    "{}: {}",
-                    change.cell(respect),
-                    change.cell(value).replace(" → ", "\n→ ")
-                ),
-                _ => change.cell(respect),
-            });
-            rows.push(
-                [self.label(change), change.trend().name().to_owned()]
-                    .into_iter()
-                    .chain(cells)
-                    .collect(),
-            );
+        for failure in self.first_failures(limit) {
+            let mut label = self.label(failure);
+            for (index, alternative) in self.alternatives.iter().enumerate() {
+                let mut row = vec![std::mem::take(&mut label), alternative.name.clone()];
+                if let Some(impact) = failure.impacts[index] {
+                    row.extend(
+                        counts.iter().map(|&count| tables::estimate(impact.total_estimate(count))),
+                    );
+                    row.extend([tables::service(impact), target_cell(failure, impact)]);
+                }
+                row.resize(counts.len() + 4, "-".to_owned());
+                row.push(self.change_cell(failure, index).unwrap_or_default());
+                rows.push(row);
+            }
         }
-        let headings = ["failure", "change"].into_iter().chain(respects.into_iter().map(heading));
-        TextTable { headings: headings.map(str::to_owned).collect(), rows }
+        let mut headings = vec!["failure", "alternative"];
+        headings.extend(counts.iter().map(|&count| COUNT_HEADINGS[count]));
+        headings.extend(["service", "targets", "change"]);
+        TextTable { headings: headings.into_iter().map(str::to_owned).collect(), rows }
+    }
+
+    fn has_faxes(&self, count: usize) -> bool {
+        self.failures
+            .iter()
+            .flat_map(|failure| &failure.impacts)
+            .flatten()
+            .any(|impact| impact.total(count) > 0.0)
+    }
+
+    fn change_cell(&self, failure: &ComparedFailure<'_>, alternative: usize) -> Option<String> {
+        let pair = alternative.checked_sub(1)?;
+        let (text, baseline) =
+            (describe_change(failure.changes[pair].as_ref()?), &self.pairs[pair].names[0]);
+        Some(if *baseline == self.alternatives[0].name {
+            text
+        } else {
+            format!("{text}\n(against {baseline})")
+        })
     }
 
     pub(crate) fn to_text(&self) -> String {
-        let (headline, sentences) = self.summary();
-        format!(
-            "{BOLD}{headline}{BOLD:#}\n{}\n\n{}{}\n{}\n",
-            sentences.join("\n"),
-            self.files.to_text(),
-            self.caption(),
-            terminal::render(self.table())
-        )
+        let mut text = self.render_sentences(&[self.lead(), self.details()].concat());
+        text.extend(self.file_changes.iter().map(FileChanges::to_text));
+        text + &format!("{}\n{}\n", self.method(), terminal::render(self.table(usize::MAX)))
     }
+
+    /// Renders what fits on a screen.
+    pub(super) fn to_brief_text(&self) -> String {
+        const COLUMNS: [&str; 5] = ["failure", "alternative", "undelivered", "late", "change"];
+        let limit = BRIEF_LINES.div_ceil(self.alternatives.len());
+        let mut text = self.render_sentences(&self.lead());
+        let _ = write!(
+            text,
+            "{}\n{}",
+            self.method(),
+            terminal::render(self.table(limit).with_columns(&COLUMNS))
+        );
+        text
+    }
+
+    fn render_sentences(&self, sentences: &[String]) -> String {
+        format!("{BOLD}{}{BOLD:#}\n{}\n\n", self.headline(), sentences.join("\n"))
+    }
+}
+
+fn describe_change(change: &FailureChange<'_>) -> String {
+    let exceptions = match (change.trend(), change.balance()) {
+        (Trend::Mixed, Trend::Better) => &change.worse_in,
+        (Trend::Mixed, Trend::Worse) => &change.better_in,
+        (trend, _) => return trend.name().to_owned(),
+    };
+    let headings: Vec<_> = exceptions.iter().map(|&respect| heading(respect).to_owned()).collect();
+    format!("{}, except in\n{}", change.balance().name(), join_with_and(&headings))
+}
+
+/// Returns the verdict, with the value of a target if that makes an alternative better or worse.
+fn target_cell(failure: &ComparedFailure<'_>, impact: &Impact) -> String {
+    for change in failure.changes.iter().flatten() {
+        for respect in change.worse_in.iter().chain(&change.better_in) {
+            if let Respect::Target(index) = *respect
+                && let Some(value) = impact
+                    .targets
+                    .get(index)
+                    .filter(|result| Some(result.verdict) == impact.verdict())
+                    .and_then(TargetResult::value_and_limit)
+            {
+                return format!("{}: {value}", tables::verdict(impact));
+            }
+        }
+    }
+    tables::verdict(impact).to_owned()
 }

@@ -4,12 +4,16 @@ use std::io::Write;
 
 use csv::{Result, Writer};
 
-use crate::record::failover::{FailoverFindings, HarmEstimates};
+use crate::record::failover::{FailoverFindings, HarmEstimates, Impact};
+use crate::record::failover_comparison::FailoverComparison;
+use crate::report::csv::text_cell;
 use crate::report::json::plan::verdict_name;
 use crate::report::json::round_portably;
 
 pub(crate) const FAILURES_FILE: &str = "failures.csv";
 pub(crate) const BACKLOG_FILE: &str = "backlog.csv";
+pub(crate) const COMPARISON_FILE: &str = "comparison.csv";
+pub(crate) const COMPARED_BACKLOG_FILE: &str = "comparison-backlog.csv";
 
 fn number(value: f64) -> String {
     round_portably(value).to_string()
@@ -55,10 +59,61 @@ pub(crate) fn backlog(findings: &FailoverFindings, out: &mut dyn Write) -> Resul
     let (main, measured) = (findings.main(), findings.measured);
     let failures = main.failures.iter().map(|failure| (failure.name(), &failure.impact));
     for (part, impact) in failures.chain([(String::new(), &main.baseline)]) {
-        let step = measured.length().as_secs_f64() / impact.backlog.len() as f64;
-        for (index, mean) in impact.backlog.iter().enumerate() {
-            let from = measured.from.as_secs_f64() + step * index as f64;
-            writer.write_record([&part, &number(from), &number(*mean)])?;
+        for (from, mean) in impact.backlog_over(measured) {
+            writer.write_record([&part, &number(from), &number(mean)])?;
+        }
+    }
+    Ok(writer.flush()?)
+}
+
+/// The first columns of the tables of a comparison. Without a failure, only the alternative is given.
+const COMPARISON_KEYS: [&str; 3] = ["alternative", "part", "outage_from_s"];
+
+/// Returns the [`COMPARISON_KEYS`] of every impact. One of several identical parts stands for all.
+fn compared_impacts<'a>(
+    comparison: &FailoverComparison<'a>,
+) -> Vec<([String; 3], &'a FailoverFindings, &'a Impact)> {
+    let mut rows = Vec::new();
+    for failure in &comparison.failures {
+        for (alternative, impact) in comparison.alternatives.iter().zip(&failure.impacts) {
+            let Some(impact) = *impact else { continue };
+            let outage = failure
+                .names
+                .first()
+                .map(|part| (part.clone(), number(impact.outage.from.as_secs_f64())));
+            let (part, from) = outage.unwrap_or_default();
+            rows.push(([text_cell(&alternative.name), part, from], alternative.findings, impact));
+        }
+    }
+    rows
+}
+
+/// Writes the total counts of each alternative in each failure.
+pub(crate) fn comparison(comparison: &FailoverComparison<'_>, out: &mut dyn Write) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    let mut headings = COMPARISON_KEYS.map(str::to_owned).to_vec();
+    for name in super::tables::COUNT_HEADINGS {
+        headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
+    }
+    writer.write_record(&headings)?;
+    for (keys, _, impact) in compared_impacts(comparison) {
+        let counts =
+            (0..HarmEstimates::NAMES.len()).flat_map(|count| impact.total_with_bounds(count));
+        writer.write_record(keys.into_iter().chain(counts.map(number)))?;
+    }
+    Ok(writer.flush()?)
+}
+
+/// Writes the mean backlog over time of each alternative in each failure.
+pub(crate) fn compared_backlog(
+    comparison: &FailoverComparison<'_>,
+    out: &mut dyn Write,
+) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    writer.write_record(COMPARISON_KEYS.into_iter().chain(["from_s", "backlog"]))?;
+    for (keys, findings, impact) in compared_impacts(comparison) {
+        for (from, mean) in impact.backlog_over(findings.measured) {
+            writer.write_record(keys.iter().chain(&[from, mean].map(number)))?;
         }
     }
     Ok(writer.flush()?)

@@ -3,17 +3,19 @@
 //! - `tables` has the cells of the tables, and `terminal` lays them out as text.
 //! - `proposal` describes the proposed design, and `changes` each change.
 //! - `decision` has the sentences that only the page shows.
+//! - `comparison` sets several policies or files side by side, and `pair` judges two of them.
 //! - `csv` writes the data behind the page.
 
 pub(super) mod changes;
 mod comparison;
 pub(crate) mod csv;
 pub(super) mod decision;
+mod pair;
 pub(super) mod proposal;
 pub(super) mod tables;
 mod terminal;
 
-pub(crate) use self::terminal::{render_brief, render_method, render_text};
+pub(crate) use self::terminal::{render_brief, render_text, render_warnings};
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
 use crate::ordering::StableSort as _;

@@ -1,11 +1,10 @@
-//! The headings and cells of the tables of failures, remedies and policies.
+//! The headings and cells of the tables of failures and remedies.
 
 use super::{clock, label};
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
 use crate::record::failover::{
-    FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
-    is_above_zero,
+    FailoverFindings, FailureFinding, HarmEstimates, Impact, RemedyFinding, is_above_zero,
 };
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
@@ -200,44 +199,4 @@ pub(in crate::report) fn remedies(
         row
     };
     TextTable { headings, rows: designs.into_iter().map(row).collect() }
-}
-
-/// Explains the cells of [`matrix`].
-pub(in crate::report) const MATRIX_CAPTION: &str =
-    "Additional faxes undelivered (and late), by policy";
-
-/// Returns the failures by policy, if there are several policies.
-pub(in crate::report) fn matrix(findings: &FailoverFindings) -> Option<TextTable> {
-    let policies = Some(&findings.policies).filter(|policies| policies.len() > 1)?;
-    let mut failures = Vec::<&FailureFinding>::new();
-    for failure in policies.iter().flat_map(|policy| &policy.failures) {
-        if failures.iter().all(|it| it.parts != failure.parts) {
-            failures.push(failure);
-        }
-    }
-    let cell = |impact: &Impact| {
-        let HarmEstimates { missed, late, unfinished, .. } = impact.faxes;
-        let unfinished =
-            leaves_unfinished(impact).then(|| format!(", {} unfinished", number(unfinished.value)));
-        format!("{} ({}){}", estimate(missed), number(late.value), unfinished.unwrap_or_default())
-    };
-    let row = |name: String, cell: &dyn Fn(&PolicyFindings) -> String| {
-        std::iter::once(name).chain(policies.iter().map(cell)).collect::<Vec<_>>()
-    };
-    let failure_row = |failure: &FailureFinding| {
-        row(label(failure), &|policy| {
-            let same = policy.failures.iter().find(|it| it.parts == failure.parts);
-            same.map_or_else(|| "-".to_owned(), |it| cell(&it.impact))
-        })
-    };
-    let mut rows: Vec<_> = failures.into_iter().map(failure_row).collect();
-    rows.push(row(BASELINE.to_owned(), &|policy| {
-        let HarmEstimates { missed, late, .. } = policy.baseline.faxes;
-        format!("{} ({})", estimate(missed), number(late.value))
-    }));
-    rows.push(row("targets missed in".to_owned(), &|policy| {
-        format!("{} of {}", policy.count(TargetVerdict::No), policy.failure_count())
-    }));
-    let headings = row("failure".to_owned(), &|it| format::policy_name(it.policy).into_owned());
-    Some(TextTable { headings, rows })
 }

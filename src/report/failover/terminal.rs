@@ -1,15 +1,18 @@
 //! Lays out the findings of `faxsim failover` as text for the console.
 
 use std::fmt::Write as _;
+use std::slice;
 
 use anstyle::Style;
 
 use super::tables::{self, TextTable};
 use super::{
-    changes, method, notes, proposal, replay_command, second_copy_note, set_options, summary,
+    changes, describe_assumptions, method, notes, proposal, replay_command, second_copy_note,
+    set_options, summary,
 };
 use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
+use crate::record::failover_comparison::FailoverComparison;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::verdict::warning;
 use crate::report::format;
@@ -32,35 +35,29 @@ fn render_conclusions(findings: &FailoverFindings) -> String {
     text + &format!("\n{}\n\n", method(findings))
 }
 
-/// Renders the end of a comparison whose last file has these `findings`.
-pub(crate) fn render_method(findings: &FailoverFindings, caveats: &[String]) -> String {
-    let windows: Vec<_> = findings
-        .outages
-        .iter()
-        .map(|&outage| super::clock(findings).format_window(outage))
-        .collect();
-    let warnings: String = caveats.iter().map(|caveat| warning(caveat) + "\n").collect();
-    format!(
-        "{warnings}In the last file, each part is down {}. Figures are means of {} paired runs.\n",
-        format::join_with_and(&windows),
-        findings.replications
-    )
+pub(crate) fn render_warnings(caveats: &[String]) -> String {
+    caveats.iter().map(|caveat| warning(caveat) + "\n").collect()
 }
 
 /// Renders what fits on a screen: the conclusions, the worst failures, and any proposal.
 pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
     const COLUMNS: [&str; 6] =
         ["failure", "undelivered", "late", "service", "targets", tables::WORST_TARGET];
-    let mut text = render_conclusions(findings);
-    let (mut table, totals) = if let Some(matrix) = tables::matrix(findings) {
-        let _ = writeln!(text, "{BOLD}{}{BOLD:#}", tables::MATRIX_CAPTION);
-        (matrix, 2)
+    let (mut text, omitted);
+    if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
+        text = comparison.to_brief_text() + &render_warnings(&findings.caveats);
+        text.extend(describe_assumptions(findings).map(|sentence| sentence + "\n"));
+        omitted = "every failure, ".to_owned();
     } else {
-        (tables::ranking(findings).with_columns(&COLUMNS), 1)
-    };
-    let failures = table.rows.len() - totals;
-    table.rows.drain(failures.min(BRIEF_ROWS)..failures);
-    text += &render(table);
+        let mut table = tables::ranking(findings).with_columns(&COLUMNS);
+        let failures = findings.main().failures.len();
+        omitted = match table.rows.drain(failures.min(BRIEF_ROWS)..failures).count() {
+            0 => String::new(),
+            1 => "1 more row, ".to_owned(),
+            count => format!("{count} more rows, "),
+        };
+        text = render_conclusions(findings) + &render(table);
+    }
     text.push('\n');
     if let Some(year) = &findings.year {
         let _ = writeln!(
@@ -70,16 +67,11 @@ pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decisi
             crate::report::year::summary(year).join(" ")
         );
     }
-    let omitted = match failures.saturating_sub(BRIEF_ROWS) {
-        0 => String::new(),
-        1 => "1 more row, ".to_owned(),
-        count => format!("{count} more rows, "),
-    };
     text + &format!("`--all` shows {omitted}more columns and the effect of single remedies.\n")
         + &render_proposal(findings, decision)
 }
 
-/// Renders the conclusions, the failures by policy, the ranking and the remedies. `file` is the
+/// Renders any comparison of policies, the conclusions, the ranking and the remedies. `file` is the
 /// path of the scenario, for commands.
 pub(crate) fn render_text(
     findings: &FailoverFindings,
@@ -87,10 +79,9 @@ pub(crate) fn render_text(
     file: &str,
 ) -> String {
     let (mut text, main) = (render_conclusions(findings), findings.main());
-    if let Some(matrix) = tables::matrix(findings) {
-        let (caption, policy) = (tables::MATRIX_CAPTION, format::policy_name(main.policy));
-        let _ = write!(text, "{BOLD}{caption}{BOLD:#}\n{}", render(matrix));
-        let _ = writeln!(text, "\n{BOLD}Under {policy}{BOLD:#}");
+    if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
+        text.insert_str(0, &comparison.to_text());
+        let _ = writeln!(text, "{BOLD}Under {}{BOLD:#}", format::policy_name(main.policy));
     }
     let _ = writeln!(text, "{}", render(tables::ranking(findings)));
     for note in notes(findings) {

@@ -42,37 +42,51 @@ pub struct Axes<'a> {
 
 /// The width of the marker before a name in the legend. Like all lengths here, it is in drawing
 /// units (pixels, on a screen) until `scaled` converts it to the finer units of the canvas.
-const MARKER_WIDTH: i32 = 26;
+pub(super) const MARKER_WIDTH: i32 = 26;
 /// The minimum height of the plot area. A figure whose legend would leave less is split.
 const MIN_PLOT_HEIGHT: i32 = 90;
 /// The distance from the ends of the axes to the outermost markers.
 const INSET: i32 = 7;
+const MARKERS_OVER_TIME: usize = 6;
 
 /// The layout of the legend: beside the plot, or in rows below it if the figure is narrow. Long
 /// names are wrapped, never truncated.
-struct Legend {
+pub(super) struct Legend {
     /// Each name's wrapped lines, and the position of its marker relative to the legend's top left
     /// corner.
-    entries: Vec<(Vec<String>, [i32; 2])>,
+    pub(super) entries: Vec<(Vec<String>, [i32; 2])>,
     width: i32,
-    height: i32,
+    pub(super) height: i32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Flow {
+    Rows,
+    Column,
 }
 
 impl Legend {
     fn new(size: Size, names: &[&str]) -> Self {
         let figure_width = size.units[0] as i32;
-        let max_width = if size.is_narrow() { figure_width - 16 } else { figure_width * 2 / 5 };
+        if size.is_narrow() {
+            Self::arrange(names, figure_width - 16, Flow::Rows)
+        } else {
+            Self::arrange(names, figure_width * 2 / 5, Flow::Column)
+        }
+    }
+
+    pub(super) fn arrange(names: &[&str], max_width: i32, flow: Flow) -> Self {
         let mut legend = Self { entries: Vec::new(), width: 0, height: 0 };
         let (mut x, mut y) = (0, 0);
         for name in names {
             let lines = wrap_to_width(name, max_width - MARKER_WIDTH, 12);
             let width = MARKER_WIDTH + lines.iter().map(|it| text_width(it, 12)).max().unwrap_or(0);
-            if x > 0 && (!size.is_narrow() || x + width > max_width) {
+            if x > 0 && (flow == Flow::Column || x + width > max_width) {
                 (x, y) = (0, legend.height);
             }
             legend.height = legend
                 .height
-                .max(y + lines.len() as i32 * LINE_HEIGHT + if size.is_narrow() { 2 } else { 6 });
+                .max(y + lines.len() as i32 * LINE_HEIGHT + if flow == Flow::Rows { 2 } else { 6 });
             legend.width = legend.width.max(x + width);
             legend.entries.push((lines, [x, y]));
             x += width + 6;
@@ -127,8 +141,15 @@ pub fn draw_sized(
         });
     }
     let formula = exact.map_or("", |exact| exact.name);
-    CurvePlot { size, alt_text: title, axes, y_axis: ValueAxis::new(&points, true), formula }
-        .draw(&series)
+    CurvePlot {
+        size,
+        alt_text: title,
+        axes,
+        y_axis: ValueAxis::new(&points, true),
+        formula,
+        outage: None,
+    }
+    .draw(&series)
 }
 
 fn with_x_values<T: Copy>(values: &[f64], points: &[Option<T>]) -> Vec<(f64, T)> {
@@ -152,6 +173,8 @@ pub(super) struct CurvePlot<'a> {
     pub(super) y_axis: ValueAxis,
     /// The source of any exact values.
     pub(super) formula: &'a str,
+    /// For curves over time, the range of x to shade. Only a few of their points get a marker.
+    pub(super) outage: Option<[f64; 2]>,
 }
 
 /// The positions within one part.
@@ -241,6 +264,14 @@ impl CurvePlot<'_> {
 
     fn draw_axes(&self, area: &Canvas<'_>, frame: &Frame) {
         let ([left, _, right, bottom], (first, last)) = (frame.edges, self.x_range());
+        if let Some(outage) = self.outage {
+            let [from, until] = outage.map(|x| self.to_canvas(frame, x.clamp(first, last), 0.0).0);
+            area.draw(&Rectangle::new(
+                [(from, frame.edges[1]), (until, bottom)],
+                fill_style(PALE, 0.12),
+            ))
+            .expect(DRAWING_CANNOT_FAIL);
+        }
         for (tick, label) in frame.y_ticks.clone() {
             let (_, y) = self.to_canvas(frame, first, tick);
             draw_line(area, &[(left, y), (right, y)], GRID, 1.0);
@@ -279,7 +310,7 @@ impl CurvePlot<'_> {
     }
 
     fn draw_series(&self, area: &Canvas<'_>, frame: &Frame, series: &[Series]) {
-        for Series { style, points, .. } in series {
+        for Series { style, points, .. } in series.iter().filter(|_| self.outage.is_none()) {
             let upper = points.iter().map(|&(x, [_, _, high])| self.to_canvas(frame, x, high));
             let lower = points.iter().rev().map(|&(x, [_, low, _])| self.to_canvas(frame, x, low));
             area.draw(&Polygon::new(
@@ -292,7 +323,11 @@ impl CurvePlot<'_> {
             let means: Vec<_> =
                 points.iter().map(|&(x, [mean, ..])| self.to_canvas(frame, x, mean)).collect();
             draw_curve(area, *style, means.clone());
-            for mean in means {
+            let spacing =
+                if self.outage.is_some() { means.len() / MARKERS_OVER_TIME + 1 } else { 1 };
+            for mean in
+                means.into_iter().skip(style * spacing / series.len() % spacing).step_by(spacing)
+            {
                 draw_marker(area, *style, mean);
             }
             for &(x, value) in exact {

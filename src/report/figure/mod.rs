@@ -9,6 +9,10 @@ pub mod curves;
 pub mod deviations;
 pub mod distributions;
 #[cfg(feature = "figures")]
+pub(crate) mod failover;
+#[cfg(feature = "figures")]
+mod grouped_bars;
+#[cfg(feature = "figures")]
 pub mod intervals;
 pub mod outages;
 pub mod over_time;

@@ -109,6 +109,24 @@ impl StudyCharts<'_> {
         (0..table.plan.metrics.len()).filter(|&metric| table.varies(metric)).collect()
     }
 
+    /// Returns whether a later metric of load balance has the same means, as with servers of one size.
+    pub(in crate::report) fn is_repeated(&self, metric: usize) -> bool {
+        let table = self.study.table;
+        let mut later =
+            (metric + 1..table.plan.metrics.len()).filter(|&other| table.is_load_balance(other));
+        table.is_load_balance(metric) && later.any(|other| self.have_same_means(metric, other))
+    }
+
+    fn have_same_means(&self, metric: usize, other: usize) -> bool {
+        let table = self.study.table;
+        table.for_metric(metric).zip(table.for_metric(other)).all(|(first, second)| {
+            match (first.mean, second.mean) {
+                (Some(first), Some(second)) => (first.value - second.value).abs() < 1e-6,
+                (first, second) => first == second,
+            }
+        })
+    }
+
     fn metric_name(&self, metric: usize) -> &str {
         &self.study.table.plan.metrics[metric].name
     }
@@ -197,8 +215,15 @@ impl StudyCharts<'_> {
                 let up = if panel.is_empty() { title.clone() } else { format!("{panel}: {title}") };
                 let titles = &Axes { across: x_title(sweep), values: &values, up };
                 parts.extend(
-                    CurvePlot { size: self.size, alt_text, axes: titles, y_axis: axis, formula }
-                        .draw_parts(&series),
+                    CurvePlot {
+                        size: self.size,
+                        alt_text,
+                        axes: titles,
+                        y_axis: axis,
+                        formula,
+                        outage: None,
+                    }
+                    .draw_parts(&series),
                 );
             }
         } else {

@@ -9,7 +9,7 @@ use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     failure_name,
 };
-use crate::record::failure_changes::FileComparison;
+use crate::record::failure_changes::PairComparison;
 use crate::record::metrics::Better;
 use crate::record::proposal::{Change, Item};
 use crate::report::failover::{changes, proposal, replay_command};
@@ -22,7 +22,7 @@ pub(crate) const FILE: &str = "failover.json";
 pub(crate) fn render(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
-    comparisons: &[FileComparison<'_>],
+    comparisons: &[PairComparison<'_>],
     file: &str,
 ) -> String {
     let mut document = json!({
@@ -46,8 +46,9 @@ pub(crate) fn render(
     if let Some(decision) = decision {
         document["proposal"] = proposal_json(findings, decision);
     }
-    if !comparisons.is_empty() {
-        document["comparisons"] = comparisons.iter().map(comparison_json).collect();
+    let of_files = comparisons.iter().filter(|pair| pair.files.is_some());
+    if of_files.clone().next().is_some() {
+        document["comparisons"] = of_files.map(comparison_json).collect();
     }
     pretty_print(&with_warnings(document, &findings.caveats))
 }
@@ -97,7 +98,7 @@ fn change_json(change: &Change) -> Json {
     })
 }
 
-fn comparison_json(comparison: &FileComparison<'_>) -> Json {
+fn comparison_json(comparison: &PairComparison<'_>) -> Json {
     let mut failures = Vec::new();
     for change in &comparison.failures {
         let mut object = json!({ "parts": change.names, "worst": change.is_worst, "change": change.trend().name() });

@@ -13,6 +13,7 @@ pub(crate) mod capacity;
 pub mod checks;
 mod delivery_times;
 pub(crate) mod designs;
+#[cfg(feature = "figures")]
 pub(crate) mod failover;
 pub(crate) mod load_balance;
 pub mod mutants;

@@ -90,9 +90,11 @@ impl StudyPage<'_> {
         let [headline, lead] = study.sentences(self.changes);
         let charts = StudyCharts { study, details: self.details, size: Size::INLINE };
         let metrics = charts.varying_metrics();
-        let means: Vec<_> = metrics.iter().map(|&metric| charts.means(metric)).collect();
+        let mut charted = metrics.clone();
+        charted.retain(|&metric| !charts.is_repeated(metric));
+        let means: Vec<_> = charted.iter().map(|&metric| charts.means(metric)).collect();
         let differences: Vec<_> =
-            metrics.iter().flat_map(|&metric| charts.differences(metric)).collect();
+            charted.iter().flat_map(|&metric| charts.differences(metric)).collect();
         let context_line = html! {
             b { (title) }
             @if self.changes.is_empty() { span { (pluralise(plan.rules.len() as u64, "policy", "policies")) } }
@@ -210,20 +212,11 @@ impl StudyPage<'_> {
     }
 
     fn chart(&self, chart: &Chart, caption: &str) -> Markup {
-        let (file, prefix) =
-            (format!("{}.svg", chart.name), format!("{}{PART_SUFFIX}", chart.name));
         html! { figure id=(chart.name) {
             h2 { (chart.title) }
             @if !caption.is_empty() { p { (caption) } }
             @for part in &chart.parts { (PreEscaped(part)) }
-            div.get style="flex-wrap:wrap" {
-                a href=(chart.data_file) { "data" }
-                a href=(file) { "SVG" }
-                @for figure in self.figures {
-                    @if let Some(number) = figure.name.strip_prefix(&prefix) { a href={ (figure.name) ".svg" } { "part " (number) } }
-                }
-                @if chart.parts.len() == 1 { a.png href=(file) { "PNG" } }
-            }
+            (chart_links(chart, self.figures))
         } }
     }
 
@@ -242,4 +235,17 @@ impl StudyPage<'_> {
             p { "Files: " a href=(SUMMARY_FILE) { (SUMMARY_FILE) } @for file in files { ", " a href=(file) { (file) } } }
         }
     }
+}
+
+/// Renders the links to the data of `chart`, and to its files among `figures`.
+pub(super) fn chart_links(chart: &Chart, figures: &[Figure]) -> Markup {
+    let (file, prefix) = (format!("{}.svg", chart.name), format!("{}{PART_SUFFIX}", chart.name));
+    html! { div.get style="flex-wrap:wrap" {
+        a href=(chart.data_file) { "data" }
+        a href=(file) { "SVG" }
+        @for figure in figures {
+            @if let Some(number) = figure.name.strip_prefix(&prefix) { a href={ (figure.name) ".svg" } { "part " (number) } }
+        }
+        @if chart.parts.len() == 1 { a.png href=(file) { "PNG" } }
+    } }
 }

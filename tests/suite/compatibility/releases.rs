@@ -172,6 +172,15 @@ fn studies_are_merged_to_the_same_results() {
     }
 }
 
+#[test]
+fn study_gives_the_default_metrics_from_its_saved_runs() {
+    let files = ReleaseFiles::new("852759ee");
+    let journal = files.read("study/journal-0-of-1.csv");
+    files.faxsim("compare site.toml --rules conventional,hardened --replications 2 --out study", 0);
+    assert!(files.read("study/runs.csv").contains(",undelivered,0"));
+    assert_eq!(files.read("study/journal-0-of-1.csv"), journal);
+}
+
 /// A study's revision is the version number of the simulator's behaviour when its runs were made.
 /// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
 /// more. It refuses to extend a study that records an older revision.

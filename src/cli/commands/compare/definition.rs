@@ -13,29 +13,18 @@ use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::ordering::CompactSet;
 use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
+use crate::record::conclusion::DEFAULT_METRICS;
 use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
 use crate::record::synonyms::position_of_path;
 use crate::report::format;
+use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
 use crate::units::Span;
 
 /// `seed` is the internal name of the `patent` policy, not a random seed.
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
-
-/// The metrics shown by default. `doubled` counts duplicated faxes.
-const DEFAULT_METRICS: [&str; 9] = [
-    "refused",
-    "abandoned",
-    "lost",
-    "doubled",
-    "late",
-    "takeovers",
-    "delivery_time.p95",
-    "jain.carried",
-    "jain.line_utilisation",
-];
 
 const DEFAULT_REPLICATIONS: u32 = 20;
 
@@ -228,12 +217,17 @@ impl Compare {
 
     /// Repeats the `variations` for each of the `files`.
     fn for_each_file(&self, files: &[ComparedFile], variations: &[Variation]) -> Vec<Variation> {
-        let mut repeated = Vec::new();
+        // Saved runs keep the alignment with which they were made.
+        let (saved, mut repeated) = (self.study.saved_study(self.report.as_deref()), Vec::new());
         for ComparedFile { name, loaded, .. } in files {
             let choice = format!("{FILE_PREFIX}{name}");
-            let mut own = loaded.traffic_alignment(&files[0].loaded);
-            own.extend(self.rules.is_empty().then(|| format!("rules={}", loaded.scenario.rules)));
+            let alignment = TrafficAlignment::new(loaded, &files[0].loaded);
             for variation in variations {
+                let mut own = alignment.overrides_after(&variation.set);
+                own.retain(|option| saved.as_ref().is_none_or(|study| study.has_override(option)));
+                own.extend(
+                    self.rules.is_empty().then(|| format!("rules={}", loaded.scenario.rules)),
+                );
                 let name = if self.vary.is_empty() {
                     choice.clone()
                 } else {

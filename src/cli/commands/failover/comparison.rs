@@ -1,6 +1,8 @@
 //! `faxsim failover` with several files. Each has a study of its own. That of the last file is in the
 //! output folder, and those of the others are in folders within it.
 
+use std::path::Path;
+
 use super::{AnalysisOptions, Failover, output, plan_cases};
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::{Failure, usage};
@@ -8,9 +10,11 @@ use crate::cli::options::compared_files::ComparedFile;
 use crate::cli::output::screen;
 use crate::experiment::cases::CaseRules;
 use crate::record::failover::FailoverFindings;
-use crate::record::failure_changes::FileComparison;
+use crate::record::failover_comparison::FailoverComparison;
 use crate::report::diagram::Diagram;
 use crate::report::page;
+use crate::report::page::failover::ComparisonView;
+use crate::scenario::alignment::TrafficAlignment;
 use crate::study_store::ownership::Outputs;
 
 impl Failover {
@@ -22,10 +26,14 @@ impl Failover {
         is_merge: bool,
     ) -> Result<Option<FailoverFindings>, Failure> {
         let last = files.len() - 1;
-        let options = files
-            .iter()
-            .map(|file| self.options_for(file, files))
-            .collect::<Result<Vec<_>, _>>()?;
+        let mut subfolders: Vec<_> = (1..=last).map(|number| format!("file-{number}")).collect();
+        let (root, mut dirs) = (self.report.as_ref().or(self.study.out.as_ref()), Vec::new());
+        let mut folders: Vec<_> = subfolders.iter().map(|name| Some(root?.join(name))).collect();
+        folders.push(root.cloned());
+        let mut options = Vec::new();
+        for (file, folder) in files.iter().zip(&folders) {
+            options.push(self.options_for(file, files, folder.as_deref())?);
+        }
         let mut designs = Vec::new();
         for (file, options) in files.iter().zip(&options) {
             let loaded = file.loaded.with_overrides(&options.set[self.options.set.len()..])?;
@@ -35,10 +43,6 @@ impl Failover {
             designs.push(design);
         }
         let command = self.command_line(&self.options, files);
-        let mut subfolders: Vec<_> = (1..=last).map(|number| format!("file-{number}")).collect();
-        let (root, mut dirs) = (self.report.as_ref().or(self.study.out.as_ref()), Vec::new());
-        let mut folders: Vec<_> = subfolders.iter().map(|name| Some(root?.join(name))).collect();
-        folders.push(root.cloned());
         // The output folder comes first, while it is still empty.
         for ((file, design), folder) in files.iter().zip(&designs).zip(folders).rev() {
             let manifest =
@@ -62,25 +66,19 @@ impl Failover {
         }
         let set =
             Vec::from_iter(self.options.rules.first().map(|policy| format!("rules={policy}")));
-        let mut comparisons = Vec::new();
-        for (file, own) in files.iter().zip(&findings).skip(1) {
-            for policy in 0..own.policies.len() {
-                comparisons.push(FileComparison::new(
-                    file.changes_from(&files[0], &set),
-                    [&findings[0], own],
-                    policy,
-                ));
-            }
-        }
+        let changes: Vec<_> =
+            files[1..].iter().map(|file| file.changes_from(&files[0], &set)).collect();
+        let comparison =
+            FailoverComparison::of(&findings, &changes).expect("there are several files");
         let is_written = output::write_data(
             &dirs[last],
             (&findings[last], None),
-            &comparisons,
+            Some(&comparison),
             &files[last].name,
         )?;
         screen::print(&output::render(
             (&findings[last], None),
-            &comparisons,
+            Some(&comparison),
             files[last].source().name,
             format,
             false,
@@ -91,15 +89,10 @@ impl Failover {
                 .zip(&designs)
                 .map(|(file, design)| (file.name.clone(), Diagram::of_site(&design.baseline())))
                 .collect();
-            output::write_page(
-                folder,
-                vec![page::failover::comparison_file(
-                    &findings[last],
-                    &comparisons,
-                    &sites,
-                    &command,
-                )],
-            )?;
+            let figures = self.figures.resolve()?;
+            let view = ComparisonView::new(&comparison, figures.size);
+            let page = (page::FILE.to_owned(), view.page_of_files(&sites, &command));
+            output::write_page(folder, vec![page], Some(&view), figures)?;
         }
         Ok(findings.pop())
     }
@@ -110,6 +103,7 @@ impl Failover {
         &self,
         file: &ComparedFile,
         files: &[ComparedFile],
+        folder: Option<&Path>,
     ) -> Result<AnalysisOptions, Failure> {
         let mut options = AnalysisOptions { parts: Vec::new(), ..self.options.clone() };
         for part in &self.options.parts {
@@ -124,7 +118,13 @@ impl Failover {
                 file.name
             )));
         }
-        options.set.extend(file.loaded.traffic_alignment(&files[files.len() - 1].loaded));
+        let mut alignment =
+            TrafficAlignment::new(&file.loaded, &files[files.len() - 1].loaded).overrides();
+        if let Some(study) = self.study.saved_study(folder) {
+            // Saved runs keep the alignment with which they were made.
+            alignment.retain(|option| study.has_override(option));
+        }
+        options.set.extend(alignment);
         Ok(options)
     }
 }

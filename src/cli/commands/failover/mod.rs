@@ -21,6 +21,7 @@ use crate::cli::options::compared_files::ComparedFile;
 use crate::cli::options::policy_names;
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
+use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::report_location;
 use crate::cli::study::{StudyArguments, StudyDir, check_replications, shard};
 use crate::cli::{help_footer, load, option_args, runner};
@@ -30,10 +31,12 @@ use crate::experiment::failover::{
 };
 use crate::experiment::{Source, year};
 use crate::record::failover::FailoverFindings;
+use crate::record::failover_comparison::FailoverComparison;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::record::year::Year;
 use crate::report::origin::Command;
+use crate::report::page::failover::ComparisonView;
 use crate::report::{format, page};
 use crate::scenario::{LoadedScenario, Overrides, Scenario};
 use crate::simulation;
@@ -78,6 +81,8 @@ pub(in crate::cli) struct Failover {
     /// and the assumptions
     #[arg(long, value_name = "DIR", group = "folder")]
     report: Option<PathBuf>,
+    #[command(flatten)]
+    figures: FigureArguments,
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
@@ -124,6 +129,12 @@ struct AnalysisOptions {
 
 impl Failover {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        if self.figures.is_given() && self.files.len().max(self.options.rules.len()) == 1 {
+            return Err(usage(
+                "--figure-size and --figure-format are for the charts of a comparison; name several policies or files",
+            ));
+        }
+        self.figures.resolve()?;
         self.execute(if self.json { OutputFormat::Json } else { OutputFormat::Table }, false)
     }
 
@@ -133,6 +144,7 @@ impl Failover {
         (folder, file): (&Path, PathBuf),
         entry: &FailoverEntry,
         has_report: bool,
+        figures: &FigureArguments,
         format: OutputFormat,
     ) -> Result<(), Failure> {
         let options = AnalysisOptions::deserialize(&entry.options).map_err(|_| {
@@ -162,6 +174,7 @@ impl Failover {
             study: StudyArguments { jobs: None, out: Some(folder.to_owned()), force: false },
             report: has_report.then(|| folder.to_owned()),
             propose: None,
+            figures: figures.clone(),
             open: false,
             shard: None,
             json: false,
@@ -235,7 +248,7 @@ impl Failover {
         }
         let text = output::render(
             (&findings, decision.as_ref()),
-            &[],
+            None,
             source.name,
             format,
             screen::is_brief(self.all),
@@ -243,16 +256,25 @@ impl Failover {
         if let Some(decision) = decision.as_mut().filter(|_| self.report.is_some()) {
             name_in_report(name).clone_into(&mut decision.file);
         }
-        let is_written = output::write_data(&dir, (&findings, decision.as_ref()), &[], name)?;
+        let is_written = output::write_data(&dir, (&findings, decision.as_ref()), None, name)?;
         screen::print(&text)?;
         if let Some(folder) = self.report.as_ref().filter(|_| is_written) {
             let changed = loaded
                 .with_overrides(decision.as_ref().map_or(&[], |decision| &decision.proposal.set))?;
             let sites = [&design.baseline(), &changed.scenario];
-            output::write_page(
-                folder,
-                page::failover::files(&findings, decision.as_ref(), sites, name, &command),
-            )?;
+            let options = self.figures.resolve()?;
+            let policies = FailoverComparison::of(std::slice::from_ref(&findings), &[]);
+            let view =
+                policies.as_ref().map(|policies| ComparisonView::new(policies, options.size));
+            let files = page::failover::files(
+                &findings,
+                decision.as_ref(),
+                view.as_ref(),
+                sites,
+                name,
+                &command,
+            );
+            output::write_page(folder, files, view.as_ref(), options)?;
         }
         if runner::is_interrupted() {
             return Err(Failure::interrupted_with(match &dir {

@@ -3,19 +3,20 @@
 //! all failures, the remedies for single ones, and each failure's backlog over time.
 
 mod backlog;
+mod comparison;
 mod map;
 mod summary;
 
 use maud::{Markup, PreEscaped, html};
 
+pub(crate) use self::comparison::ComparisonView;
 use super::{collapsible, page_header, provenance, render_page_with_head, render_warning};
 use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
-use crate::record::failure_changes::FileComparison;
 use crate::report::chart::svg::{self, SvgChart};
-use crate::report::diagram::Diagram;
 use crate::report::failover::tables::{self, TextTable};
 use crate::report::failover::{self as text, csv};
+use crate::report::figure::failover::{BACKLOG_NAME, OUTCOMES_NAME};
 use crate::report::origin::Command;
 use crate::report::{format, json};
 use crate::scenario::Scenario;
@@ -36,7 +37,7 @@ const MAX_OPEN_CHARTS: usize = 12;
 pub(crate) fn chart_names(failures: usize) -> Vec<String> {
     (0..failures)
         .map(backlog::chart_name)
-        .chain([MAP_NAME, PROPOSED_MAP_NAME].map(str::to_owned))
+        .chain([MAP_NAME, PROPOSED_MAP_NAME, OUTCOMES_NAME, BACKLOG_NAME].map(str::to_owned))
         .collect()
 }
 
@@ -45,6 +46,7 @@ pub(crate) fn chart_names(failures: usize) -> Vec<String> {
 pub(crate) fn files(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
+    policies: Option<&ComparisonView<'_>>,
     [scenario, proposed]: [&Scenario; 2],
     file: &str,
     command: &Command,
@@ -71,9 +73,6 @@ pub(crate) fn files(
             (ranking(findings))
             p.pale.notes { (text::notes(findings).join(" ")) }
         }
-        @if let Some(matrix) = tables::matrix(findings) {
-            section { h2 { (tables::MATRIX_CAPTION) } (table(&matrix, &|_, name| html! { (name) })) }
-        }
         @for failure in &main.failures { (remedies(findings, failure, decision)) }
         @if let Some(year) = &findings.year { (super::year::section(year)) }
         section {
@@ -90,7 +89,13 @@ pub(crate) fn files(
         }
     };
     let body = html! {
-        (page_header(&context, &headline, &sentences.join(" "), &[]))
+        @if let Some(policies) = policies {
+            (policies.render(title))
+            section.first-policy {
+                h2 { "The rest of this page is about " (format::policy_name(main.policy)) ", the first policy" }
+                p.statement { (headline) " " (sentences.join(" ")) }
+            }
+        } @else { (page_header(&context, &headline, &sentences.join(" "), &[])) }
         @if decision.is_none() { (render_warning(OTHER_MODEL)) }
         @for caveat in &findings.caveats { (render_warning(caveat)) }
         (summary::changes(findings, decision))
@@ -115,37 +120,6 @@ pub(crate) fn files(
     let charts =
         charts.chain(proposed_map.map(|map| (format!("{PROPOSED_MAP_NAME}.svg"), map.svg)));
     charts.chain([(format!("{MAP_NAME}.svg"), map.svg), (super::FILE.to_owned(), page)]).collect()
-}
-
-/// Returns the name and contents of the page that compares several files, whose diagrams are `sites`.
-pub(crate) fn comparison_file(
-    findings: &FailoverFindings,
-    comparisons: &[FileComparison<'_>],
-    sites: &[(String, Diagram)],
-    command: &Command,
-) -> (String, String) {
-    const TITLE: &str = "Failures before and after";
-    let mut data_files = vec![json::failover::FILE];
-    data_files.extend(sites.last().map(|(name, _)| name.as_str()));
-    let body = html! {
-        @for (index, comparison) in comparisons.iter().enumerate() {
-            @let (headline, sentences) = comparison.summary();
-            @if index == 0 { (page_header(&html! { b { (TITLE) } }, &headline, &sentences.join(" "), &[])) }
-            @else { section { h2 { (headline) } p.statement { (sentences.join(" ")) } } }
-            section { h2 { "Each failure" } p { (comparison.caption()) } (table(&comparison.table(), &|_, name| html! { (name) })) }
-            (comparison.files.to_html())
-        }
-        @for caveat in &findings.caveats { (render_warning(caveat)) }
-        (super::site_figures(sites))
-        section {
-            p.pale { (text::render_method(findings, &[])) }
-            (collapsible("How this page was made", "", &provenance(command, &data_files, &html! {})))
-        }
-    };
-    (
-        super::FILE.to_owned(),
-        render_page_with_head(TITLE, &html! { style { (PreEscaped(STYLE)) } }, &body),
-    )
 }
 
 /// Returns the ID of the element that shows the failure with the zero-based `rank`.

@@ -1,4 +1,4 @@
-//! Tests `faxsim failover` with several files.
+//! Tests `faxsim failover` with several files or policies.
 
 use std::fs;
 
@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 
 use crate::browser;
 use crate::cli::studies::alternatives::two_files;
+use crate::cli::{TestDir, file_names};
 use crate::support::size::quick_or_full;
 
 const OPTIONS: &str = "--replications 8";
@@ -138,7 +139,7 @@ fn backup_trunk_is_better_although_another_failure_is_now_the_worst() {
     let text = dir.faxsim("failover old.toml new.toml").stdout;
     assert!(
         text.starts_with(
-            "new.toml is better than old.toml in 1 failure, and clearly worse in none.\n"
+            "new.toml is better than old.toml in the failure of sip, and clearly worse in none."
         ),
         "{text}"
     );
@@ -174,4 +175,73 @@ fn comparison_can_be_saved_and_sharded() {
         assert_eq!(whole, shards, "{name}");
     }
     browser::assert_page_is_readable(&dir.path("whole/index.html"));
+}
+
+const DEPARTMENTS: &str = "length = '5 h'\nservers.s = { count = 2, lines = 2 }\n\
+    clients.pc = { count = 2, server = 's' }\ntraffic = [{ from = 'pc1', rate = '60 /h' }, { from = 'pc2', rate = '10 /h' }]\n";
+
+#[test]
+fn policies_and_files_get_the_same_view() {
+    let [old, new] =
+        ["conventional", "patent"].map(|policy| format!("policy = '{policy}'\n{DEPARTMENTS}"));
+    let dir = two_files(&old, &new);
+    let mut views = Vec::new();
+    for (folder, subject) in
+        [("policies", "old.toml --policy conventional,patent"), ("files", "old.toml new.toml")]
+    {
+        let text = dir
+            .faxsim(&format!("failover {subject} --part s1.unit,s2 {OPTIONS} --report {folder}"))
+            .stdout;
+        let mut view = text.lines().next().unwrap().to_owned();
+        for name in ["comparison.csv", "comparison-backlog.csv"] {
+            view += &fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap();
+        }
+        views.push(view.replace("old.toml", "conventional").replace("new.toml", "patent"));
+    }
+    assert!(views[0].starts_with("patent is better than conventional in the failure of s1.unit"));
+    assert_eq!(views[0], views[1]);
+    browser::assert_page_is_readable(&dir.path("policies/index.html"));
+}
+
+#[test]
+fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
+    let fault = "faults = [{ part = 's1.modem', at = '1 h', repair-after = '1 h' }]";
+    let dir = TestDir::new(&format!("{DEPARTMENTS}{fault}"));
+    let plain = dir
+        .faxsim(&format!(
+            "compare office.toml --policy conventional,patent --metric late {OPTIONS} --json"
+        ))
+        .json();
+    let [alone, shared] = [0, 1].map(|policy| plain["found"][policy]["mean"].as_f64().unwrap());
+    for (policies, verdict, expected) in [
+        ("conventional,patent", "patent is better", [shared, alone]),
+        ("patent,conventional", "conventional is worse", [alone, shared]),
+    ] {
+        let text = dir
+            .faxsim(&format!(
+                "failover office.toml --policy {policies} --part s1.modem --at 1h {OPTIONS}"
+            ))
+            .stdout;
+        assert!(text.starts_with(verdict), "{text}");
+        let words = text.lines().next().unwrap().trim_end_matches('.').split(' ');
+        let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
+        assert!(
+            (0..2).all(|index| (numbers[index] - expected[index]).abs() <= 0.5),
+            "{expected:?}: {text}"
+        );
+    }
+}
+
+#[test]
+fn charts_for_print_are_split_and_leave_no_stale_parts() {
+    let dir = two_files(DEPARTMENTS, &DEPARTMENTS.replace("lines = 2", "lines = 3"));
+    dir.faxsim("failover old.toml new.toml --replications 2 --report page --figure-size 85x60");
+    assert!(dir.path("page/comparison-part2.svg").exists());
+    for name in file_names(&dir.path("page")).iter().filter(|name| name.contains(".svg")) {
+        let chart = fs::read_to_string(dir.path(&format!("page/{name}"))).unwrap();
+        let height = chart.split("height=\"").nth(1).unwrap().split("mm").next().unwrap();
+        assert!(height.parse::<f64>().unwrap() <= 60.0, "{name}");
+    }
+    dir.faxsim("merge page --report");
+    assert!(!dir.path("page/comparison-part2.svg").exists());
 }

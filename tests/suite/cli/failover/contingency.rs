@@ -432,7 +432,11 @@ fn policies_are_analysed_as_they_would_be_alone() {
     assert!(failures(&findings).iter().all(|it| it["part"] != "queue"));
     let text = failover(&dir, &both).stdout;
     let row = text.lines().find(|line| line.starts_with("queue.storage")).unwrap();
-    assert_eq!(row.split_whitespace().nth(1), Some("-"), "{text}");
+    assert_eq!(
+        row.split_whitespace().skip_while(|cell| *cell != "conventional").nth(1),
+        Some("-"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -4,4 +4,5 @@ pub(super) mod alternatives;
 mod cluster;
 mod compare;
 mod figures;
+mod ranking;
 mod study_records;

@@ -1,0 +1,165 @@
+//! The failures of all alternatives side by side. An alternative is a policy, a file, or a file under
+//! one of several policies.
+
+use super::failover::{FailoverFindings, Impact};
+use super::failure_changes::{
+    FailoverAlternative, FailureChange, PairComparison, Trend, match_failures, tried_failure,
+};
+use super::file_changes::FileChanges;
+use super::window::Window;
+use crate::ordering::StableSort as _;
+
+/// One failure at one time, or the runs without a failure.
+#[derive(Debug)]
+pub(crate) struct ComparedFailure<'a> {
+    /// The failure that was tried, and then those that it stands for in every alternative. Empty if nothing fails.
+    pub(crate) names: Vec<String>,
+    /// The outage, if the failure has a row for each of several.
+    pub(crate) time: Option<Window>,
+    /// For each alternative. `None` if it has no such part.
+    pub(crate) impacts: Vec<Option<&'a Impact>>,
+    /// For each of the [pairs](FailoverComparison::pairs). `None` if neither side has such a part.
+    pub(crate) changes: Vec<Option<FailureChange<'a>>>,
+}
+
+impl ComparedFailure<'_> {
+    fn has_worsened(&self) -> bool {
+        !self.names.is_empty()
+            && self.changes.iter().flatten().any(|change| change.balance() == Trend::Worse)
+    }
+
+    /// Returns a key that is highest for the failure that the reader should see first.
+    fn prominence(&self) -> (bool, f64, f64) {
+        let changes = self.changes.iter().flatten();
+        let harms = self.impacts.iter().flatten().map(|impact| impact.total(0) + impact.total(1));
+        let harm = harms.fold(0.0, f64::max);
+        let size = if self.impacts.contains(&None) {
+            harm
+        } else {
+            changes.map(FailureChange::size).fold(0.0, f64::max)
+        };
+        (!self.names.is_empty(), size, harm)
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct FailoverComparison<'a> {
+    /// By file, and then by policy.
+    pub(crate) alternatives: Vec<FailoverAlternative<'a>>,
+    /// Those of each later file from the first.
+    pub(crate) file_changes: &'a [FileChanges],
+    /// One for each alternative but the first. A later file is compared with the first under the same
+    /// policy, and a later policy of the first file with its first policy.
+    pub(crate) pairs: Vec<PairComparison<'a>>,
+    /// Those that a file makes worse, then the largest differences, and last the runs without a failure.
+    pub(crate) failures: Vec<ComparedFailure<'a>>,
+}
+
+impl<'a> FailoverComparison<'a> {
+    /// There must be at least two `alternatives`.
+    pub(crate) fn new(
+        alternatives: Vec<FailoverAlternative<'a>>,
+        file_changes: &'a [FileChanges],
+    ) -> Self {
+        let (policies, mut pairs) = (alternatives[0].findings.policies.len(), Vec::new());
+        for (index, own) in alternatives.iter().enumerate().skip(1) {
+            let files = (index / policies).checked_sub(1).map(|file| &file_changes[file]);
+            let baseline = if files.is_some() { index % policies } else { 0 };
+            pairs.push(PairComparison::new([&alternatives[baseline], own], files));
+        }
+        let designs: Vec<_> = alternatives.iter().map(|alternative| alternative.design).collect();
+        let mut comparison = Self { alternatives, file_changes, pairs, failures: Vec::new() };
+        let times = &comparison.alternatives[0].findings.outages;
+        let has_several_times =
+            times.len() > 1 && comparison.pairs.iter().all(PairComparison::has_same_times);
+        for (mut names, impacts) in match_failures(&designs) {
+            let tried = tried_failure(&names, &designs).cloned();
+            names.stable_sort_by_key(|name| Some(name) != tried.as_ref());
+            if names.is_empty() || !has_several_times {
+                comparison.add_failure(names, None, impacts);
+                continue;
+            }
+            for (index, &time) in times.iter().enumerate() {
+                let at_time = impacts.iter().map(|&impact| Some(&impact?.by_time[index])).collect();
+                comparison.add_failure(names.clone(), Some(time), at_time);
+            }
+        }
+        comparison.failures.stable_sort_by(|first, second| {
+            second
+                .prominence()
+                .partial_cmp(&first.prominence())
+                .expect("means of counts are numbers")
+        });
+        if !file_changes.is_empty() {
+            comparison.failures.stable_sort_by_key(|failure| !failure.has_worsened());
+        }
+        comparison
+    }
+
+    fn add_failure(
+        &mut self,
+        names: Vec<String>,
+        time: Option<Window>,
+        impacts: Vec<Option<&'a Impact>>,
+    ) {
+        let changes =
+            self.pairs.iter().map(|pair| find_change(pair, names.first(), time).cloned()).collect();
+        self.failures.push(ComparedFailure { names, time, impacts, changes });
+    }
+
+    /// Returns the findings that decide the exit code.
+    pub(crate) fn last_findings(&self) -> &'a FailoverFindings {
+        self.alternatives[self.alternatives.len() - 1].findings
+    }
+
+    /// Returns the pair to lead with: that whose own side has the fewest undelivered faxes, and then late
+    /// ones, in the failures that all have. If there are several files, it is a pair of files.
+    pub(crate) fn leading_pair(&self) -> usize {
+        let candidates = (0..self.pairs.len())
+            .filter(|&pair| self.file_changes.is_empty() || self.pairs[pair].files.is_some());
+        candidates
+            .min_by_key(|&pair| self.common_harm(pair + 1))
+            .expect("there are two alternatives")
+    }
+
+    fn common_harm(&self, alternative: usize) -> [u64; 2] {
+        let mut faxes = [0.0; 2];
+        for failure in self.failures.iter().filter(|failure| !failure.impacts.contains(&None)) {
+            for (count, sum) in faxes.iter_mut().enumerate() {
+                *sum += failure.impacts[alternative].map_or(0.0, |impact| impact.total(count));
+            }
+        }
+        faxes.map(|sum| sum.round() as u64)
+    }
+
+    /// Compares the own side of the leading pair with the other policies of its file, and with the other
+    /// later files unless their conditions differ.
+    pub(crate) fn rival_pairs(&self) -> Vec<PairComparison<'a>> {
+        let (leader, mut rivals) = (self.leading_pair() + 1, Vec::new());
+        let policies = self.last_findings().policies.len();
+        let has_same_conditions =
+            self.file_changes.iter().all(|changes| changes.conditions().is_empty());
+        for (index, other) in self.alternatives.iter().enumerate().skip(1) {
+            let is_same_file = index / policies == leader / policies;
+            let is_rival_file =
+                index >= policies && index % policies == leader % policies && has_same_conditions;
+            if index != leader && (is_same_file || is_rival_file) {
+                rivals.push(PairComparison::new([other, &self.alternatives[leader]], None));
+            }
+        }
+        rivals
+    }
+}
+
+fn find_change<'p, 'a>(
+    pair: &'p PairComparison<'a>,
+    name: Option<&String>,
+    time: Option<Window>,
+) -> Option<&'p FailureChange<'a>> {
+    pair.failures.iter().find(|change| match name {
+        None => change.names.is_empty() && !change.is_worst,
+        Some(name) => {
+            change.names.contains(name) && (change.time == time || change.time.and(time).is_none())
+        }
+    })
+}
