@@ -11,6 +11,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
+use super::takeovers::TakeoverKind;
 use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Session, V34Rate};
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
@@ -428,6 +429,10 @@ pub(crate) enum AnnotationKind {
     OneCopy(JobId),
     /// A client is referred to a peer that has space for its fax.
     Referred(JobId),
+    /// A server has received or adopted the fax of another.
+    TookOver(JobId, TakeoverKind),
+    /// This server gives back a fax that it has received, because it has no line for it.
+    Returned(JobId, ServerId),
     /// A line's turnaround begins or ends. Reported during the warm-up too.
     Turnaround(TurnaroundEvent),
     /// The backlog has changed to this number of faxes. Reported during the warm-up too.

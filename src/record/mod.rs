@@ -29,6 +29,7 @@ pub mod sizing;
 pub(crate) mod spans;
 pub mod study;
 pub(crate) mod synonyms;
+pub(crate) mod takeovers;
 pub mod time_series;
 pub(crate) mod timeline;
 pub mod verdict;

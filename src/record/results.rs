@@ -4,6 +4,7 @@
 use super::causes::CauseTotals;
 use super::findings::RunFindings;
 use super::service::ServiceRecord;
+use super::takeovers::TakenFaxes;
 use super::{CallStats, Record, TimeStats};
 
 /// A run's record, together with the extended metrics of the run, its servers and its traffic
@@ -49,6 +50,8 @@ pub struct ExtendedMetrics {
     pub(crate) damaged: u64,
     /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,
+    /// Runs only: the faxes that peers took over.
+    pub(crate) taken_over: Vec<TakenFaxes>,
     /// Runs only: faults whose trigger was not reached.
     pub(crate) untriggered_faults: u64,
     /// Runs only: faxes that were in doubt at least once.

@@ -3,6 +3,7 @@
 //! that attributes harm and delay to causes.
 
 use super::format::{self, short_span, span};
+use super::takeovers;
 use crate::ids::Part;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
@@ -27,7 +28,19 @@ pub(crate) fn for_run(results: &Results) -> Headline {
     // Explain at most two groups of harmed faxes and one outage.
     let mut sentences = fax_sentences(&results.run.findings.faxes);
     sentences.extend(describe_causes(results, [2, 1]));
+    sentences.extend(takeovers::describe(results));
     Headline { result: sentences.remove(0), cause: sentences.join(" ") }
+}
+
+/// Returns the headline for the messages of a run. Unless faxes were harmed, it is about the takeovers.
+pub(crate) fn for_messages(results: &Results) -> Headline {
+    let Headline { result, cause } = for_run(results);
+    let faxes = &results.run.findings.faxes;
+    let is_unharmed = results.run.findings.harms.is_empty() && faxes.delivered == faxes.offered;
+    match takeovers::summarise(results).filter(|_| is_unharmed) {
+        Some(summary) => Headline { result: summary, cause: format!("{result} {cause}") },
+        None => Headline { result, cause },
+    }
 }
 
 /// Formats `count` followed by `singular` or `plural`, as in "10 callers gave up".

@@ -29,6 +29,7 @@ pub mod sequence_svg;
 pub mod sizing;
 pub mod story;
 pub mod tables;
+mod takeovers;
 mod text_table;
 pub mod xferfaxlog;
 pub(crate) mod year;

@@ -10,6 +10,7 @@ use anstyle::Style;
 use super::format;
 use super::headline;
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
+use super::takeovers;
 pub(crate) use super::text_table::render_table;
 use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -79,6 +80,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
         ));
     }
     causes.extend_from_slice(&findings.control_runs);
+    causes.extend(takeovers::describe(results));
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
@@ -103,7 +105,10 @@ fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> Stri
     header.extend(describe_run(record).lines().map(str::to_owned));
     let mut lines =
         vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(&findings.faxes)))];
-    lines.extend(causes.iter().map(|cause| wrap(cause)));
+    // The causes of harm come first, and may fill the screen.
+    let takeovers = takeovers::describe(results);
+    let shown = takeovers.iter().take(takeovers::MAX_SENTENCES.saturating_sub(causes.len()));
+    lines.extend(causes.iter().chain(shown).map(|sentence| wrap(sentence)));
     lines.push(format!("\n{}\n", wrap(&header.join(", "))));
     lines.push(metrics.lines_table(record) + &wrap(&metrics.load_balance_line()));
     lines.push(wrap(&format!(

@@ -1,17 +1,17 @@
 //! Renders a sequence chart as an image. A long chart is cut off after its first rows.
 
-use super::participants::Participants;
+use super::participants::{Participants, roles};
 use super::rows::ChartRow;
 use super::{TraceError, TraceSource, add_participants, is_visible, layout};
 use crate::ids::JobId;
 use crate::report::headline::pluralise;
-use crate::report::sequence_svg::{self, SequenceChart};
+use crate::report::sequence_svg::{self, ChartLabels, SequenceChart};
 
 /// The maximum number of rows in an image, counting messages and marks (other events).
 pub(crate) const MAX_IMAGE_ROWS: u64 = 1_000;
 
-/// A function that renders a chart. Its second argument is the number of rows that were cut off.
-pub(crate) type RenderFn = fn(&SequenceChart<'_>, u64) -> String;
+/// A function that renders a chart. Its last argument is the number of rows that were cut off.
+pub(crate) type RenderFn = fn(&SequenceChart<'_>, &ChartLabels, u64) -> String;
 
 /// A rendered sequence chart, truncated to `MAX_IMAGE_ROWS` rows.
 pub(crate) struct ChartImage {
@@ -37,14 +37,14 @@ pub(crate) fn draw_svg<P: TraceSource>(
 }
 
 /// Renders `chart` as SVG. If rows were `omitted`, a final row says how many.
-pub(crate) fn render_svg(chart: &SequenceChart<'_>, omitted: u64) -> String {
+pub(crate) fn render_svg(chart: &SequenceChart<'_>, labels: &ChartLabels, omitted: u64) -> String {
     if omitted == 0 {
-        return sequence_svg::draw(chart);
+        return sequence_svg::draw_labelled(chart, labels);
     }
     let closing =
         sequence_svg::Row::Closing(pluralise(omitted, "more row", "more rows") + " not shown");
     let rows = [chart.rows, &[closing]].concat();
-    sequence_svg::draw(&SequenceChart { rows: &rows, ..*chart })
+    sequence_svg::draw_labelled(&SequenceChart { rows: &rows, ..*chart }, labels)
 }
 
 /// Renders the chart with `render`, limited to `job` if given.
@@ -66,6 +66,13 @@ pub(crate) fn draw_with<P: TraceSource>(
     };
     source.for_each_row(job, &mut on_row, &|| true)?;
     rows.retain(|(_, row)| is_visible(&participants, job, row));
+    let mut labels =
+        ChartLabels { roles: roles(source.scenario(), &participants.names()), jobs: Vec::new() };
+    for (_, row) in &rows {
+        if let ChartRow::Message(departure, _) = row {
+            labels.jobs.push(departure.message.job().map(|job| job.0));
+        }
+    }
     let (rows, bars) = layout::lay_out(&participants, &rows);
     let chart = SequenceChart {
         title: &source.scenario().title,
@@ -73,5 +80,8 @@ pub(crate) fn draw_with<P: TraceSource>(
         rows: &rows,
         bars: &bars,
     };
-    Ok(ChartImage { total_rows, text: render(&chart, total_rows.saturating_sub(MAX_IMAGE_ROWS)) })
+    Ok(ChartImage {
+        total_rows,
+        text: render(&chart, &labels, total_rows.saturating_sub(MAX_IMAGE_ROWS)),
+    })
 }

@@ -93,3 +93,17 @@ pub(super) fn names_in_column_order(scenario: &Scenario) -> impl Iterator<Item =
 pub(super) fn max_name_width(scenario: &Scenario) -> usize {
     names_in_column_order(scenario).map(|name| name.chars().count()).max().unwrap_or(0)
 }
+
+/// Says what kind of node each of `names` is.
+pub(super) fn roles(scenario: &Scenario, names: &[String]) -> Vec<&'static str> {
+    let (sites, mut roles) = (scenario.sites(), CompactMap::new());
+    for (index, site) in sites.iter().enumerate() {
+        roles.insert(
+            &site.name,
+            if index < scenario.servers.len() { "fax server" } else { "shared queue" },
+        );
+    }
+    roles.extend(scenario.terminals.iter().map(|node| (&node.name, "client")));
+    roles.extend(scenario.facsimiles.iter().map(|node| (&node.name, "remote fax machine")));
+    names.iter().map(|name| roles.get(&name).copied().unwrap_or("not in the scenario")).collect()
+}

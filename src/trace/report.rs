@@ -1,13 +1,13 @@
 //! Builds the contents of a trace report: the headline, the table of messages, and the chart of an
 //! expected message sequence.
 
-use super::participants::names_in_column_order;
+use super::participants::{names_in_column_order, roles};
 use super::rows::ChartRow;
 use super::{ScenarioRun, TraceError, TraceSource as _, route_names};
 use crate::ids::JobId;
 use crate::report::csv;
 use crate::report::headline::{self, Headline};
-use crate::report::sequence_svg::{self, Arrow, ArrowEnd, SequenceChart};
+use crate::report::sequence_svg::{self, Arrow, ArrowEnd, ChartLabels, SequenceChart};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Departure, Outcome};
 use crate::units::Time;
@@ -22,7 +22,7 @@ pub(crate) fn headline(
     let Some(JobId(job)) = job else {
         let run = simulation::run(scenario, &mut (), &mut |_| true);
         let run = run.ok_or(super::RunError::Interrupted)?;
-        return Ok(headline::for_run(&run.results(scenario)));
+        return Ok(headline::for_messages(&run.results(scenario)));
     };
     let outcome_text =
         match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
@@ -117,5 +117,9 @@ pub(crate) fn expected_sequence_svg(scenario: &Scenario, messages: &[ExpectedMes
     };
     let rows: Vec<_> = messages.iter().map(to_row).collect();
     let title = format!("{}, expected sequence", scenario.title);
-    sequence_svg::draw(&SequenceChart { title: &title, names: &names, rows: &rows, bars: &[] })
+    let labels = ChartLabels { roles: roles(scenario, &names), jobs: Vec::new() };
+    sequence_svg::draw_labelled(
+        &SequenceChart { title: &title, names: &names, rows: &rows, bars: &[] },
+        &labels,
+    )
 }

@@ -481,6 +481,8 @@ impl Observer for CapacityObserver {
             | AnnotationKind::BlockedByAdoptedFax
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::Backlog(_)
+            | AnnotationKind::TookOver(..)
+            | AnnotationKind::Returned(..)
             | AnnotationKind::Referred(_) => {}
         }
     }

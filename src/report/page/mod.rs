@@ -212,7 +212,7 @@ fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Ma
             h2 { (heading) }
             p { (caption) }
             (svg::render_legend(&sequence_svg::legend(svg)))
-            label.enlarge { input type="checkbox"; " Enlarge" }
+            label.enlarge.shrunk[sequence_svg::is_wider_than_page(svg)] { input type="checkbox"; " Enlarge" }
             div.wide { (svg::inline_svg(svg)) }
             div.get {
                 @for file in files { a href=(file) { (link_text(file)) } }

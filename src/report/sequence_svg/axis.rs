@@ -8,7 +8,7 @@ use super::{
 };
 use crate::report::format::escape_xml;
 
-/// The y coordinate of the bottom of the name boxes, where the lifelines start.
+/// The y coordinate at which the lifelines start, below their names.
 const LIFELINE_TOP: usize = TOP_MARGIN - 28;
 const BAR_WIDTH: usize = 8;
 /// Distance of an outage bar to the left of its lifeline.
@@ -16,7 +16,8 @@ const OUTAGE_BAR_OFFSET: usize = 14;
 const MIN_BAR_HEIGHT: f64 = 6.0;
 
 /// Draws the name boxes, lifelines and state bars.
-pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, layout: &Layout) {
+pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, roles: &[&str], layout: &Layout) {
+    let box_height = if roles.is_empty() { 28 } else { 42 };
     let gaps = chart.rows.iter().zip(&layout.row_centres);
     let gaps = gaps.filter(|(row, _)| matches!(row, Row::Gap(_)));
     let gaps: Vec<_> = gaps.map(|(_, y)| (y - GAP_HEIGHT / 2, y + GAP_HEIGHT / 2)).collect();
@@ -26,12 +27,19 @@ pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, layout: &Layout)
         // CSS classes: `card` is a name box, `b` is bold and `m` is centred.
         let _ = write!(
             svg,
-            "<rect class=\"card\" x=\"{left}\" y=\"{}\" width=\"{NAME_BOX_WIDTH}\" height=\"28\" rx=\"4\"/>\n\
+            "<rect class=\"card\" x=\"{left}\" y=\"{}\" width=\"{NAME_BOX_WIDTH}\" height=\"{box_height}\" rx=\"4\"/>\n\
              <text class=\"b m\" x=\"{x}\" y=\"{}\">{}</text>\n",
             LIFELINE_TOP - 28,
             LIFELINE_TOP - 9,
             escape_xml(name),
         );
+        if let Some(role) = roles.get(index) {
+            let _ = writeln!(
+                svg,
+                "<text class=\"s m\" x=\"{x}\" y=\"{}\">{role}</text>",
+                LIFELINE_TOP + 8
+            );
+        }
     }
     for &StateBar { on: lifeline, state, from, to } in chart.bars {
         let [top, bottom] = [from, to]

@@ -30,6 +30,15 @@ pub struct SequenceChart<'a> {
     pub bars: &'a [StateBar],
 }
 
+/// What a chart says about its lifelines and messages. Either list may be empty.
+#[derive(Debug, Default)]
+pub(crate) struct ChartLabels {
+    /// The kind of each participant, such as "client".
+    pub(crate) roles: Vec<&'static str>,
+    /// The fax that each arrow concerns, from top to bottom.
+    pub(crate) jobs: Vec<Option<u32>>,
+}
+
 /// A row of a chart.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Row {
@@ -121,10 +130,12 @@ pub struct StateBar {
 
 /// Width of the timestamp column, left of the name boxes. All lengths here are in pixels.
 const TIMESTAMP_WIDTH: usize = 76;
-/// Distance between lifelines, unless a label needs more.
+/// Distance between lifelines, unless a label needs more, or the page has less.
 const MIN_COLUMN_WIDTH: usize = 168;
-/// Maximum distance between lifelines, chosen so that five fit on a typical screen.
+/// Maximum distance between lifelines.
 const MAX_COLUMN_WIDTH: usize = 210;
+/// The width of a page's contents in a window of 1,200 pixels. Lifelines move closer to fit it.
+const PAGE_WIDTH: usize = 1_110;
 /// Space to the right of the last lifeline.
 const RIGHT_MARGIN: usize = NAME_BOX_WIDTH / 2 + PADDING;
 /// Space above the first row.
@@ -135,6 +146,8 @@ const GAP_HEIGHT: usize = 24;
 const NAME_BOX_WIDTH: usize = 120;
 /// Approximate width of a character in an arrow's label.
 const LABEL_CHAR_WIDTH: usize = 6;
+/// Width of a character in a name, which a phone enlarges.
+const NAME_CHAR_WIDTH: usize = 15;
 /// Upper bound on the mean character width of any text.
 const MAX_CHAR_WIDTH: usize = 7;
 /// Distance from a lifeline to the text of a marker on it.
@@ -180,6 +193,10 @@ impl Layout {
             _ => 0,
         });
         let column_width = label_widths.fold(MIN_COLUMN_WIDTH, usize::max).min(MAX_COLUMN_WIDTH);
+        let longest_name = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
+        let narrowest = (longest_name * NAME_CHAR_WIDTH).max(NAME_BOX_WIDTH + 3);
+        let available = (PAGE_WIDTH - left - RIGHT_MARGIN) / (names.len().max(2) - 1);
+        let column_width = column_width.min(available.max(narrowest));
         let layout = Self { left, column_width, row_centres, lifeline_bottom, bottom, width: 0 };
         let lifelines_width = layout.lifeline_x(names.len().max(2) - 1) + RIGHT_MARGIN;
         let width =
@@ -202,12 +219,18 @@ impl Layout {
             * next_centre.map_or(ROW_HEIGHT as f64, |next_centre| *next_centre as f64 - y)
     }
 
+    /// Returns whether the `text` of a marker fits the page only to the left of its `lifeline`.
+    fn is_text_on_left(&self, lifeline: usize, text: &str) -> bool {
+        let (x, width) = (self.lifeline_x(lifeline), text_width(text));
+        x + TEXT_OFFSET + width > PAGE_WIDTH && width <= x + NAME_BOX_WIDTH / 2 - self.left
+    }
+
     /// Returns the image width that the text of `row` needs.
     fn required_width(&self, row: &Row) -> usize {
-        let text_width = |text: &str| text.chars().count() * MAX_CHAR_WIDTH + PADDING;
         match row {
             Row::Arrow(arrow) => text_width(&arrow.words),
             Row::End(_) | Row::Gap(_) => 0,
+            Row::Mark { on, words: text, .. } if self.is_text_on_left(on.unwrap_or(0), text) => 0,
             Row::Mark { on, words: text, .. } => {
                 self.lifeline_x(on.unwrap_or(0)) + TEXT_OFFSET + text_width(text)
             }
@@ -216,15 +239,33 @@ impl Layout {
     }
 }
 
+fn text_width(text: &str) -> usize {
+    text.chars().count() * MAX_CHAR_WIDTH + PADDING
+}
+
 /// Renders a chart as an SVG document.
 pub fn draw(chart: &SequenceChart<'_>) -> String {
+    draw_labelled(chart, &ChartLabels::default())
+}
+
+/// Like [`draw`], with the roles of the lifelines. If there are several faxes, each arrow has the number
+/// and the colour of its own.
+pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> String {
     let layout = Layout::new(chart);
+    let jobs = labels.jobs.iter().flatten();
+    let jobs = if jobs.clone().min() == jobs.max() { &[] } else { &labels.jobs[..] };
     let mut svg = String::new();
-    axis::draw(&mut svg, chart, &layout);
-    rows::draw(&mut svg, chart.rows, &layout);
+    axis::draw(&mut svg, chart, &labels.roles, &layout);
+    rows::draw(&mut svg, chart.rows, jobs, &layout);
     let alt_text = format!("{}: sequence chart", chart.title);
     let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
     standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
+}
+
+/// Returns whether a page must shrink `chart`, a document from [`draw`].
+pub(super) fn is_wider_than_page(chart: &str) -> bool {
+    let view_box = chart.split_once("viewBox=\"0 0 ").unwrap_or_default().1;
+    view_box.split(' ').next().and_then(|width| width.parse().ok()) > Some(PAGE_WIDTH)
 }
 
 /// Returns legend entries for the symbols that occur in `markup`, the SVG of one or more charts.
@@ -239,6 +280,13 @@ pub(crate) fn legend(markup: &str) -> Vec<svg::LegendEntry> {
         ("call", LegendEntry::swatch("work", "in a call")),
         ("out", LegendEntry::hatched("down or partly failed")),
         ("timer", LegendEntry::centred(&timer, "timeout")),
+        (
+            "job",
+            LegendEntry::new(
+                html! { rect.l.ink width="14" height="9" rx="4.5" {} },
+                "number of the fax",
+            ),
+        ),
     ];
     let is_used = |class: &str| markup.contains(&format!("class=\"{class}\""));
     entries.into_iter().filter(|(class, _)| is_used(class)).map(|(_, entry)| entry).collect()

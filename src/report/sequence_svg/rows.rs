@@ -12,13 +12,23 @@ use crate::report::sequence::MarkKind;
 /// Half the width of the cross that marks a lost message.
 const CROSS_RADIUS: usize = 6;
 
-/// Draws all rows.
-pub(super) fn draw(svg: &mut String, rows: &[Row], layout: &Layout) {
-    // Slanted arrows cross other rows, so draw them first, underneath the text.
-    for (row, y) in rows.iter().zip(&layout.row_centres) {
-        if let Row::Arrow(arrow) = row {
-            draw_slanted_arrow(svg, arrow, *y, layout);
-        }
+/// The CSS classes of the colours that faxes take in turn.
+const JOB_COLOURS: [&str; 5] = ["slow", "work", "help", "good", "other"];
+
+/// Draws all rows. `jobs` has the fax of each arrow, or is empty.
+pub(super) fn draw(svg: &mut String, rows: &[Row], jobs: &[Option<u32>], layout: &Layout) {
+    // Slanted arrows cross other rows, so draw all arrows first, underneath the text.
+    let mut jobs = jobs.iter();
+    for (row, &y) in rows.iter().zip(&layout.row_centres) {
+        let Row::Arrow(arrow) = row else { continue };
+        let Some(&Some(job)) = jobs.next() else {
+            draw_arrow(svg, arrow, y, layout);
+            continue;
+        };
+        let _ = write!(svg, "<g class=\"fax {}\">", JOB_COLOURS[job as usize % JOB_COLOURS.len()]);
+        draw_arrow(svg, arrow, y, layout);
+        draw_job_number(svg, job, layout.lifeline_x(arrow.from), y);
+        svg.push_str("</g>\n");
     }
     for (row, &y) in rows.iter().zip(&layout.row_centres) {
         match row {
@@ -26,7 +36,7 @@ pub(super) fn draw(svg: &mut String, rows: &[Row], layout: &Layout) {
                 if let Some(at) = arrow.at {
                     draw_timestamp(svg, &at.to_string(), y, layout);
                 }
-                draw_message(svg, arrow, y, layout);
+                draw_label(svg, arrow, y, layout);
             }
             Row::End(at) => draw_timestamp(svg, &at.to_string(), y, layout),
             Row::Gap(text) => draw_timestamp(svg, text, y, layout),
@@ -50,16 +60,28 @@ fn medium_class(arrow: &Arrow) -> &'static str {
     if arrow.pstn { "pstn" } else { "lan" }
 }
 
-/// Draws the arrow of a message that does not arrive in the row in which it is sent. Does nothing
-/// for a horizontal arrow.
-fn draw_slanted_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
+/// Draws the number of a fax at the start of its arrow, and below the arrow's label.
+fn draw_job_number(svg: &mut String, job: u32, x: usize, y: usize) {
+    let width = 10 + job.to_string().len() * 8;
+    let _ = write!(
+        svg,
+        "<rect class=\"job\" x=\"{}\" y=\"{}\" width=\"{width}\" height=\"16\" rx=\"8\"/>\
+         <text class=\"b m\" x=\"{x}\" y=\"{}\">{job}</text>",
+        x - width / 2,
+        y - 5,
+        y + 7
+    );
+}
+
+/// Draws the arrow of a message. It is slanted unless it arrives in the row in which it is sent.
+fn draw_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let class = medium_class(arrow);
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     // Halfway, the arrow could end on a third lifeline, and seem to be addressed to it.
     let half_column = layout.column_width.min(from.abs_diff(to)) / 2;
     let short_of_receiver = if to > from { to - half_column } else { to + half_column };
     let (end_x, end_y) = match arrow.end {
-        ArrowEnd::Level => return,
+        ArrowEnd::Level => return draw_level_arrow(svg, class, [from, to], y),
         ArrowEnd::Arrives(row) => {
             (if to > from { to - 2 } else { to + 2 }, layout.row_centres[row])
         }
@@ -89,6 +111,18 @@ fn draw_slanted_arrow(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout
     }
 }
 
+fn draw_level_arrow(svg: &mut String, class: &str, [from, to]: [usize; 2], y: usize) {
+    // The base of the arrowhead is closer to the sender than its tip.
+    let (tip, base) = if to > from { (to - 2, to - 12) } else { (to + 2, to + 12) };
+    let _ = write!(
+        svg,
+        "<line class=\"{class}\" x1=\"{from}\" y1=\"{y}\" x2=\"{base}\" y2=\"{y}\"/>\n\
+             <polygon class=\"{class}head\" points=\"{tip},{y} {base},{} {base},{}\"/>\n",
+        y - 5,
+        y + 5,
+    );
+}
+
 /// Draws the arrowhead of a line that runs from `from` to `tip`.
 fn draw_arrowhead(svg: &mut String, class: &str, from: (usize, usize), tip: (usize, usize)) {
     let (x, y) = (tip.0 as f64, tip.1 as f64);
@@ -115,10 +149,9 @@ fn draw_timestamp(svg: &mut String, text: &str, y: usize, layout: &Layout) {
     let _ = writeln!(svg, "<text class=\"at\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }
 
-/// Draws the label of a message. Also draws the arrow if it is horizontal.
-fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
+/// Draws the label of a message.
+fn draw_label(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
-    let class = medium_class(arrow);
     let half_width = arrow.label_width() / 2;
     // The label goes beside the sender, clear of the lifelines and bars that the arrow crosses.
     let label_x = match arrow.end {
@@ -127,17 +160,6 @@ fn draw_message(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
         _ => from - layout.column_width / 2,
     };
     let label_x = label_x.clamp(half_width, (layout.width - half_width).max(half_width));
-    if arrow.end == ArrowEnd::Level {
-        // The base of the arrowhead is closer to the sender than its tip.
-        let (tip, base) = if to > from { (to - 2, to - 12) } else { (to + 2, to + 12) };
-        let _ = write!(
-            svg,
-            "<line class=\"{class}\" x1=\"{from}\" y1=\"{y}\" x2=\"{base}\" y2=\"{y}\"/>\n\
-             <polygon class=\"{class}head\" points=\"{tip},{y} {base},{} {base},{}\"/>\n",
-            y - 5,
-            y + 5,
-        );
-    }
     let _ = writeln!(
         svg,
         "<text class=\"said\" x=\"{label_x}\" y=\"{}\"><tspan class=\"b\">{}</tspan>  {}</text>",
@@ -164,6 +186,11 @@ fn draw_mark(
         };
         let _ = writeln!(svg, "<circle class=\"{class}\" cx=\"{x}\" cy=\"{y}\" r=\"4\"/>");
     }
-    let (x, y, text) = (x + TEXT_OFFSET, y + 4, escape_xml(text));
-    let _ = writeln!(svg, "<text class=\"news\" x=\"{x}\" y=\"{y}\">{text}</text>");
+    let (x, class) = if layout.is_text_on_left(lifeline.unwrap_or(0), text) {
+        (x - 2 * TEXT_OFFSET, "news e")
+    } else {
+        (x + TEXT_OFFSET, "news")
+    };
+    let (y, text) = (y + 4, escape_xml(text));
+    let _ = writeln!(svg, "<text class=\"{class}\" x=\"{x}\" y=\"{y}\">{text}</text>");
 }

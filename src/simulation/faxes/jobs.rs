@@ -17,7 +17,7 @@ use crate::engine::EventKey;
 use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
-use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Message, Part};
+use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
@@ -195,6 +195,7 @@ pub(crate) struct Handover {
     pub(crate) call: Option<u32>,
     /// Whether the receiver has started to receive the document.
     pub(crate) arriving: bool,
+    pub(crate) medium: Medium,
 }
 
 impl Handover {

@@ -14,6 +14,7 @@ mod health;
 pub(crate) mod inspection;
 mod on_time;
 pub(crate) mod service;
+mod takeovers;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
 pub(crate) mod waits;
@@ -22,6 +23,7 @@ pub(crate) mod windows;
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
+use self::takeovers::TakeoverTally;
 use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, Takeover, TraceEvent};
 use super::{Core, FinishedRun};
@@ -105,6 +107,7 @@ pub struct MetricsCollector {
     carried_by_trunk: Vec<u64>,
     /// Submissions referred to a peer with free disk space.
     referred: u64,
+    taken_over: TakeoverTally,
     /// Faxes whose client was told that the outcome is unknown.
     outcome_unknown: u64,
     /// Faxes taken over from a dead server.
@@ -180,6 +183,7 @@ impl MetricsCollector {
             dropped_by_trunk: vec![0; scenario.trunks.len()],
             carried_by_trunk: vec![0; scenario.trunks.len()],
             referred: 0,
+            taken_over: TakeoverTally::default(),
             outcome_unknown: 0,
             adopted: 0,
             servers: vec![ServerCounts::default(); scenario.sites().len()],
@@ -285,6 +289,7 @@ impl Observer for MetricsCollector {
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         self.causes[job.direction as usize].add(breakdown);
         self.harm.add(job, breakdown, self.late_after);
+        self.taken_over.settle(job.job, job.direction);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
         self.delivered_or_stored += u64::from(match job.outcome {
             Some(outcome) => outcome == Outcome::Delivered,
@@ -318,6 +323,8 @@ impl Observer for MetricsCollector {
             AnnotationKind::Damaged(_) => self.damaged += 1,
             AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
             AnnotationKind::Referred(_) => self.referred += 1,
+            AnnotationKind::TookOver(job, kind) => self.taken_over.add(job, kind),
+            AnnotationKind::Returned(job, server) => self.taken_over.withdraw(job, server),
             AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
             AnnotationKind::Duplicate { direction, is_result_only: is_result, failed_part } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);
@@ -634,6 +641,7 @@ impl MetricsCollector {
         run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
         run_metrics.damaged = self.damaged;
+        run_metrics.taken_over = self.taken_over.results();
         (run_metrics.with_one_copy, run_metrics.referred) =
             (self.accepted_with_one_copy, self.referred);
         for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {

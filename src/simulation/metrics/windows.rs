@@ -241,6 +241,7 @@ impl ScopedCollector {
         let window = self.scope.window;
         match annotation.0 {
             AnnotationKind::Unanswered(ref call) => window.contains(call.dialled_at),
+            AnnotationKind::TookOver(..) | AnnotationKind::Returned(..) => false,
             AnnotationKind::Damaged(job)
             | AnnotationKind::OneCopy(job)
             | AnnotationKind::Referred(job) => now >= window.from && self.has_job(job),

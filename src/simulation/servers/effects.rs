@@ -159,6 +159,7 @@ impl Core<'_, '_> {
             Output::TakenOver(job) => {
                 if self.faxes.is_alive(job) {
                     self.faxes.get_mut(job).calls.is_adopted = true;
+                    super::takeovers::report_adoption(self, job, server);
                 }
                 self.emit_for_job(job, TraceEvent::Adopted { server, job });
             }
@@ -262,6 +263,12 @@ impl Core<'_, '_> {
             (Node::Terminal(_), Message::Result { job, round, result: CallResult::TimedOut }) => {
                 let result = self.faxes.result_of_expired_fax(job);
                 self.send_control_message(from, to, Message::Result { job, round, result }, medium);
+            }
+            (Node::Server(_), Message::Result { job, result: CallResult::NoLine, .. })
+                if self.faxes.is_alive(job) =>
+            {
+                self.annotate(job, AnnotationKind::Returned(job, from));
+                self.send_control_message(from, to, message, medium);
             }
             // A notice is a request for help.
             (_, Message::Notice { trouble: shortage, job, .. }) => {

@@ -4,6 +4,7 @@
 //!
 //! Session feedback means that the protocol is told how each transfer ended.
 
+use super::takeovers;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{HandoverPurpose, Medium, Message, Node, Output, Request};
 use crate::simulation::Core;
@@ -39,7 +40,11 @@ impl Core<'_, '_> {
             // down. Record that failure as having affected the fax.
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
-        self.record_handover_start(id, Handover { from, to, message, call, arriving: false });
+        let medium = if call.is_some() { Medium::Pstn } else { Medium::Lan };
+        self.record_handover_start(
+            id,
+            Handover { from, to, message, call, medium, arriving: false },
+        );
         if self.context.is_shared_queue(from) {
             self.faxes.mark_fetched(self.context.now, id);
         }
@@ -65,8 +70,7 @@ impl Core<'_, '_> {
     fn record_handover_start(&mut self, id: JobId, handover: Handover) {
         self.faxes.start_handover(id, handover);
         let job = self.faxes.get(id);
-        let Handover { from: requester, to: helper, call, .. } = handover;
-        let medium = if call.is_some() { Medium::Pstn } else { Medium::Lan };
+        let Handover { from: requester, to: helper, medium, .. } = handover;
         if handover.header().purpose != HandoverPurpose::Mirror
             && let (counted, flow, Some((_, cause))) = (job.counted, job.flow, job.help_request)
         {
@@ -138,7 +142,8 @@ impl Core<'_, '_> {
         }
         if header.purpose == HandoverPurpose::Mirror {
             self.emit_if_counted(counted, TraceEvent::Mirrored { from, to, job: id });
-        } else if let Some((requested_at, _)) = help_request {
+        } else if let Some(request @ (requested_at, _)) = help_request {
+            takeovers::report_handover(self, id, [from, to], request, handover.medium);
             self.emit_if_counted(
                 counted,
                 TraceEvent::TakenOver(self.context.now.since(requested_at)),

@@ -21,6 +21,7 @@ pub(crate) mod shared_images;
 pub(crate) mod shared_store;
 pub(crate) mod site;
 pub(crate) mod standby;
+pub(crate) mod takeovers;
 pub(crate) mod timers;
 
 use std::ops::{Index, IndexMut};

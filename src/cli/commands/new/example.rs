@@ -12,7 +12,7 @@ use crate::report::format;
 use crate::scenario::hint;
 
 struct Example {
-    /// The path under `scenarios/`, without the extension.
+    /// The path under `scenarios/`, without the extension. The folder of `patent/` has the older name `seed/`.
     name: &'static str,
     text: &'static str,
     /// The contents of the `.letters` file: the sequence of messages, each written as its
@@ -32,14 +32,20 @@ macro_rules! example {
     ($name:literal) => {
         Example { name: $name, text: include_scenario!($name, ".toml"), letters: None, logs: &[] }
     };
-    ($name:literal, letters) => {
-        Example { letters: Some(include_scenario!($name, ".letters")), ..example!($name) }
+    (patent $name:literal) => {
+        Example {
+            name: concat!("patent/", $name),
+            text: include_scenario!("seed/", $name, ".toml"),
+            letters: Some(include_scenario!("seed/", $name, ".letters")),
+            logs: &[],
+        }
     };
 }
 
-/// The built-in examples, with the six most useful first. Those under `seed/` reproduce cases from the patent.
+/// The built-in examples, with the most useful first.
 const EXAMPLES: &[Example] = &[
     example!("two-data-centres"),
+    example!("three-departments"),
     example!("hospital-2026"),
     example!("office-1993"),
     Example {
@@ -58,14 +64,18 @@ const EXAMPLES: &[Example] = &[
     example!("hardened/drain"),
     example!("hardened/hunt-group"),
     example!("hardened/list-of-servers"),
-    example!("seed/claim-4"),
-    example!("seed/claim-5"),
-    example!("seed/conventional", letters),
-    example!("seed/embodiment-1", letters),
-    example!("seed/embodiment-2", letters),
-    example!("seed/embodiment-3", letters),
-    example!("seed/embodiment-4", letters),
-    example!("seed/embodiment-5", letters),
+    example!(patent "conventional"),
+    example!(patent "embodiment-1"),
+    example!(patent "embodiment-2"),
+    example!(patent "embodiment-3"),
+    example!(patent "embodiment-4"),
+    example!(patent "embodiment-5"),
+    example!(patent "claim-1"),
+    example!(patent "claim-2"),
+    example!(patent "claim-3"),
+    example!(patent "claim-4"),
+    example!(patent "claim-5"),
+    example!(patent "slowdown"),
     example!("services/board"),
     example!("services/broadcast"),
     example!("services/circulation"),
@@ -128,13 +138,20 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     }
     let names: Vec<_> = files.iter().map(|(path, _)| path.display().to_string()).collect();
     let file = format::path_argument(path);
-    screen::print(&format!("Wrote {}. Simulate it with `faxsim run {file}`.\n", names.join(", ")))
+    let chart = example.letters.map(|_| format!(" `faxsim trace {file}` shows its messages."));
+    screen::print(&format!(
+        "Wrote {}. Simulate it with `faxsim run {file}`.{}\n",
+        names.join(", "),
+        chart.unwrap_or_default()
+    ))
 }
 
 /// Finds an example by name, or by its path in the repository.
 fn find(requested: &str) -> Result<&'static Example, Failure> {
     let name = requested.strip_prefix("scenarios/").unwrap_or(requested);
     let name = name.strip_suffix(".toml").unwrap_or(name);
+    let renamed = name.strip_prefix("seed/").map(|rest| format!("patent/{rest}"));
+    let name = renamed.as_deref().unwrap_or(name);
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
         let fallback_hint = || "`faxsim new --list-examples` lists them".to_owned();

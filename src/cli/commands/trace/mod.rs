@@ -229,7 +229,9 @@ pub(super) fn print_trace<P: TraceSource>(
         }
         TraceFormat::Story => story::write(source, job, &mut screen::stream())?,
         TraceFormat::Svg => print_chart(source, job, chart_image::render_svg)?,
-        TraceFormat::Mermaid => print_chart(source, job, sequence_mermaid::write_truncated)?,
+        TraceFormat::Mermaid => print_chart(source, job, |chart, _, omitted| {
+            sequence_mermaid::write_truncated(chart, omitted)
+        })?,
         TraceFormat::Letters => text::write_letters(source, job, &mut screen::stream())?,
         TraceFormat::Json => text::write_json(source, job, &mut screen::stream())?,
     })

@@ -25,6 +25,7 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
         assert!(!title.trim().is_empty(), "{line}");
         let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
+        let name = name.replace("patent/", "seed/");
         // A `.letters` file holds the expected message sequence. Not every example has one.
         for extension in ["toml", "letters"] {
             let original = fs::read(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
@@ -88,4 +89,126 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
         let error = dir.faxsim(&compare_command(6, "resumed")).expect_error(2);
         assert!(error.contains("a different scenario"), "{error}");
     }
+}
+
+/// Returns the number of faxes that a run delivers, and the sum of the times at which it does.
+fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
+    dir.faxsim(&format!("run site.toml --policy {policy} --out {policy}")).expect_success();
+    let jobs = fs::read_to_string(dir.path(&format!("{policy}/jobs.csv"))).unwrap();
+    let rows = jobs.lines().map(|line| line.split(',').collect::<Vec<_>>());
+    let ends: Vec<f64> =
+        rows.filter(|row| row[7] == "delivered").map(|row| row[6].parse().unwrap()).collect();
+    (ends.len(), ends.iter().sum())
+}
+
+#[test]
+fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
+    let [disk, line, modem] = ["disk space", "free line", "modem"];
+    let cases: [(&str, &[(u8, u8, &str)]); 11] = [
+        ("embodiment-1", &[(15, 14, disk)]),
+        ("embodiment-2", &[(15, 14, line)]),
+        ("embodiment-3", &[(15, 14, modem)]),
+        ("embodiment-4", &[(15, 14, "PSTN")]),
+        ("embodiment-5", &[(15, 14, disk), (15, 14, line), (15, 14, modem)]),
+        ("claim-1", &[(15, 14, line)]),
+        ("claim-2", &[(16, 14, disk)]),
+        ("claim-3", &[(16, 14, modem)]),
+        ("claim-4", &[(15, 14, disk), (14, 15, line)]),
+        ("claim-5", &[(15, 14, "PSTN")]),
+        ("slowdown", &[(15, 14, "slow")]),
+    ];
+    for (name, takeovers) in cases {
+        let dir = TestDir::new("");
+        dir.faxsim(&format!("new site.toml --example patent/{name}")).expect_success();
+        let under_older_name = dir.faxsim(&format!("new --example seed/{name}")).expect_success();
+        assert_eq!(under_older_name, fs::read_to_string(dir.path("site.toml")).unwrap());
+        dir.faxsim("test site.toml").expect_success();
+        let [alone, shared] = ["conventional", "patent"].map(|policy| deliveries(&dir, policy));
+        assert!(shared.0 > alone.0 || shared.0 == alone.0 && shared.1 < alone.1 - 60.0, "{name}");
+
+        let text = dir.faxsim("run site.toml").expect_success();
+        assert_eq!(text.matches(" took over ").count(), takeovers.len(), "{text}");
+        for (helper, requester, reason) in takeovers {
+            let (who, whom) =
+                (format!("server{helper} took over 1 "), format!(" fax from server{requester}"));
+            assert!(
+                text.lines().any(|line| line.starts_with(&who)
+                    && line.contains(&whom)
+                    && line.contains(reason)),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn peer_that_is_down_or_returns_the_fax_took_nothing_over() {
+    for (part, is_taken_over) in [("b", false), ("b.line", false), ("c", true)] {
+        let dir = TestDir::new(&format!(
+            "policy = 'static-proxy'\nlength = '10 min'\nservers.a.proxy = 'b'\nservers.b.waiting-room = 0\nservers.c = {{}}\n\
+             clients.pc.server = 'a'\ntraffic = [{{ at = '10 s' }}]\n\
+             faults = [{{ part = 'a.modem', at = '0 s' }}, {{ part = '{part}', at = '0 s' }}]\n"
+        ));
+        let text = dir.faxsim("run office.toml").stdout;
+        assert_eq!(text.contains("b took over"), is_taken_over, "{text}");
+    }
+}
+
+/// Only `a` has a client, so every fax that `b` sends has been taken over.
+#[test]
+fn faxes_taken_over_are_those_that_the_peer_sends() {
+    let cases = [
+        ("patent", "faults = [{ part = 'a.modem', at = '0 s' }]", "modem was down"),
+        ("patent", "faults = [{ part = 'sip', at = '0 s' }]", "lost a trunk"),
+        ("ordered-list", "servers.b.waiting-room = 0", "no free line"),
+        ("hardened", "faults = [{ part = 'a.imaging', at = '0 s' }]", "rendering"),
+        ("hardened", "faults = [{ part = 'a.disk', at = '0 s' }]", "disk had failed"),
+        ("hardened", "drains = [{ server = 'a', at = '90 s', for = '2 h' }]", "drained"),
+        (
+            "hardened",
+            "faults = [{ part = 'a', at = '90 s' }]\nsettings.hardened.copies = 2",
+            "was down",
+        ),
+    ];
+    for (policy, incident, reason) in cases {
+        let dir = TestDir::new(&format!(
+            "policy = '{policy}'\nlength = '3 h'\nservers.a.lines = 1\nservers.b.lines = 2\nclients.pc.server = 'a'\n{incident}\n\
+             trunks.sip = {{ channels = 4, servers = ['a'] }}\ntraffic = [{{ at = '10 s', batch = 15 }}]\n"
+        ));
+        for seed in 1..=3 {
+            let text =
+                dir.faxsim(&format!("run office.toml --seed {seed} --out {seed}")).expect_success();
+            let sentences: Vec<_> =
+                text.lines().filter_map(|line| line.strip_prefix("b took over ")).collect();
+            let taken: u32 = sentences
+                .iter()
+                .map(|sentence| sentence.split(' ').next().unwrap().parse::<u32>().unwrap())
+                .sum();
+            let metrics = fs::read_to_string(dir.path(&format!("{seed}/metrics.csv"))).unwrap();
+            assert!(metrics.contains(&format!("\nb.sent,{taken},")), "{incident}: {text}");
+            assert!(sentences.concat().contains(reason), "{incident}: {text}");
+        }
+    }
+}
+
+#[test]
+fn sequence_chart_numbers_its_faxes_explains_its_lanes_and_fits_a_window() {
+    let dir = TestDir::new("");
+    dir.faxsim("new site.toml --example patent/claim-4").expect_success();
+    dir.faxsim("trace site.toml --report chart").expect_success();
+    let [chart, messages, page] = ["chart.svg", "messages.csv", "index.html"]
+        .map(|name| fs::read_to_string(dir.path(&format!("chart/{name}"))).unwrap());
+    let arrows = chart.split("<g class=\"fax ").skip(1);
+    let numbers = arrows.map(|arrow| arrow.split_once("</text>").unwrap().0.rsplit('>').next());
+    assert!(numbers.eq(messages.lines().skip(1).map(|line| line.split(',').nth(1))));
+    assert_eq!(
+        [">client<", ">fax server<", ">remote fax machine<"]
+            .map(|role| chart.matches(role).count()),
+        [2, 3, 1]
+    );
+    let width = chart.split("width=\"").nth(1).unwrap().split('"').next().unwrap();
+    assert!(width.parse::<u32>().unwrap() <= 1_200);
+    assert!(
+        page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().contains("took over")
+    );
 }

@@ -109,6 +109,14 @@ macro_rules! sequences {
 }
 pub(crate) use sequences;
 
+/// The variants with a congested LAN start from a fax that fits on the first disk, so that they also end
+/// if the transfer to a peer is late or impossible.
+const SHORT_FAX: [&str; 3] = [
+    r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1"]"#,
+    "server14.storage=128 KiB",
+    "server14.low-water=96 KiB",
+];
+
 impl Variant {
     /// Returns the name of the variant's golden file.
     pub(crate) fn file_name(&self) -> String {
@@ -117,7 +125,9 @@ impl Variant {
 
     /// Compares the variant's sequence with its golden file, or rewrites the file when blessing.
     pub(crate) fn check(&self) {
-        let actual = trace_letters(self.scenario, self.set, self.append);
+        let is_congested = ["embodiment-4", "claim-5"].contains(&self.scenario);
+        let set = [if is_congested { &SHORT_FAX[..] } else { &[] }, self.set].concat();
+        let actual = trace_letters(self.scenario, &set, self.append);
         let path = golden_dir().join(self.file_name());
         if env::var_os("FAXSIM_BLESS").is_some() {
             assert!(env::var_os("CI").is_none(), "golden files must not be rewritten under CI");

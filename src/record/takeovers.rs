@@ -1,0 +1,37 @@
+//! The faxes that one server really took over from another. The metric `takeovers` counts the handovers
+//! that started instead, even if they were repeated, interrupted or rejected.
+
+use super::events::Direction;
+use crate::ids::ServerId;
+
+/// The state of the server that gave up a fax.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum TakeoverReason {
+    DiskFull,
+    DiskDown,
+    LinesBusy,
+    LinesDown,
+    TrunkDown,
+    ModemDown,
+    Rendering,
+    HigherCost,
+    Drained,
+    ServerDown,
+    Unreachable,
+}
+
+/// What the takeovers that are counted together have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct TakeoverKind {
+    pub(crate) from: ServerId,
+    pub(crate) to: ServerId,
+    pub(crate) reason: TakeoverReason,
+    pub(crate) is_over_pstn: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TakenFaxes {
+    pub(crate) kind: TakeoverKind,
+    pub(crate) direction: Direction,
+    pub(crate) count: u64,
+}

@@ -1,0 +1,57 @@
+//! Reports who takes over a fax, and why. A protocol knows only which part it lacks, so the reason comes
+//! from the true state of the server.
+
+use crate::ids::{JobId, Part as FailingPart, ServerId};
+use crate::protocol::{Medium, Part};
+use crate::record::events::AnnotationKind;
+use crate::record::takeovers::{TakeoverKind, TakeoverReason};
+use crate::simulation::Core;
+use crate::units::Time;
+
+/// Reports that `to` has got `job` from `from`, which has lacked `shortage` since it was `requested_at`.
+pub(crate) fn report_handover(
+    run: &mut Core<'_, '_>,
+    job: JobId,
+    [from, to]: [ServerId; 2],
+    (requested_at, shortage): (Time, Option<Part>),
+    medium: Medium,
+) {
+    let has_failed = |part| run.outages.was_impaired_since(part, requested_at);
+    let mut trunks = run.context.scenario.trunks_of(from).map(FailingPart::Trunk);
+    let reason = match shortage {
+        _ if run.servers[from].active_drains > 0 => TakeoverReason::Drained,
+        Some(Part::Storage) if has_failed(FailingPart::Storage(from)) => TakeoverReason::DiskDown,
+        Some(Part::Storage) => TakeoverReason::DiskFull,
+        Some(Part::Imaging) => TakeoverReason::Rendering,
+        Some(_) if has_failed(FailingPart::Unit(from)) => TakeoverReason::ModemDown,
+        Some(_) if trunks.any(has_failed) => TakeoverReason::TrunkDown,
+        Some(_) if run.outages.failed_lines(from).is_some() => TakeoverReason::LinesDown,
+        Some(Part::Unit) => TakeoverReason::ModemDown,
+        Some(Part::Line) => TakeoverReason::LinesBusy,
+        None => TakeoverReason::HigherCost,
+    };
+    let kind = TakeoverKind { from, to, reason, is_over_pstn: medium == Medium::Pstn };
+    run.annotate(job, AnnotationKind::TookOver(job, kind));
+}
+
+/// Reports that `to` has made `job` its own, unless it was working on that fax already.
+pub(crate) fn report_adoption(run: &mut Core<'_, '_>, job: JobId, to: ServerId) {
+    let fax = run.faxes.get(job);
+    let from = fax.attribution.server;
+    if from == to {
+        return;
+    }
+    let reason = if run.servers[from].active_drains > 0 {
+        TakeoverReason::Drained
+    } else if !run.servers[from].is_responsive() {
+        TakeoverReason::ServerDown
+    } else if run.outages.was_impaired_since(FailingPart::Storage(from), fax.arrived) {
+        TakeoverReason::DiskDown
+    } else {
+        TakeoverReason::Unreachable
+    };
+    run.annotate(
+        job,
+        AnnotationKind::TookOver(job, TakeoverKind { from, to, reason, is_over_pstn: false }),
+    );
+}
