@@ -144,7 +144,7 @@ fn first_command_fits_one_screen_and_prints_report_path() {
 }
 
 /// The file name of a chart in the report of the README's first command.
-const FIRST_CHART: &str = "01-refused-means.svg";
+const FIRST_CHART: &str = "load-balance.svg";
 
 #[test]
 #[ignore = "makes thousands of runs"]
@@ -153,8 +153,17 @@ fn published_readme_and_tutorial_work_in_one_empty_folder() {
     shell.follow(Path::new("docs/tutorial.md"));
     shell.check_picture("decision/00-proposed.svg", "docs/proposed.svg");
     shell.follow(Path::new("README.md"));
-    shell.check_picture("../routing/01-calls.busy-means.svg", "docs/routing.svg");
+    shell.check_picture("../balance/load-balance.svg", "docs/load-balance.svg");
+    shell.check_picture("../failures/comparison.svg", "docs/failover.svg");
     shell.check_picture("bug.svg", "docs/counterexample.svg");
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
+fn published_study_of_routing_methods() {
+    let mut shell = Shell::in_clone();
+    shell.follow(Path::new("docs/redundancy.md"));
+    shell.check_picture("routing/01-calls.busy-means.svg", "docs/routing.svg");
 }
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
@@ -188,7 +197,7 @@ fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
 #[ignore = "takes minutes"]
 fn every_documented_command_works() {
     // Other tests follow these pages.
-    let skipped = ["sizing.md", "tutorial.md"];
+    let skipped = ["redundancy.md", "sizing.md", "tutorial.md"];
     for entry in fs::read_dir(repository().join("docs")).expect("docs") {
         let page = entry.expect("the directory entry is readable").path();
         if page.extension() == Some("md".as_ref())

@@ -54,7 +54,7 @@ fn published_sequences_of_the_patent() {
     );
 }
 
-/// The README embeds this animation.
+/// `docs/patent.md` embeds this animation.
 #[test]
 #[ignore = "compares a published report"]
 fn published_animation_of_a_takeover() {
