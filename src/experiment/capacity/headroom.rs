@@ -10,7 +10,7 @@ use crate::experiment::sizing::Search;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::Scenario;
+use crate::scenario::{Arrivals, Scenario};
 
 /// The rough share of a call that its pages take. It only decides where a search starts.
 const PAGE_SHARE: f64 = 0.7;
@@ -64,12 +64,13 @@ pub(super) fn find_headroom<E>(
             let new_trial = || Trial::for_cases(situation, case..case + 1, judge, &scale);
             trials.entry(index).or_insert_with(new_trial).evaluate(pass, source, "headroom")
         })?;
-        let missed_at = search.undecided().start.checked_sub(1).map(|index| factors[index]);
+        let applied = |index: usize| applied_factor(input, factors[index], situation.scenario());
+        let missed_at = search.undecided().start.checked_sub(1).map(applied);
         let missed_at = missed_at.or((verdict == TargetVerdict::No).then_some(1.0));
         results.extend(search.answer().map(|index| Headroom {
             input,
             current,
-            met_at: factors[index],
+            met_at: applied(index),
             missed_at,
         }));
     }
@@ -84,6 +85,7 @@ fn current_value(input: PlanningInput, scenario: &Scenario, expected_faxes: f64)
         PlanningInput::Faxes => {
             scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(expected_faxes)
         }
+        _ if is_logged(input, scenario) => None,
         // Scaling by 1 only tests whether a distribution can be scaled.
         PlanningInput::Pages => {
             common_value(documents.map(|it| match (&it.holding_time, &it.count) {
@@ -96,6 +98,29 @@ fn current_value(input: PlanningInput, scenario: &Scenario, expected_faxes: f64)
             scale_distribution(time, 1.0).map(|_| time.mean())
         })),
     }
+}
+
+/// Returns whether a replayed fax takes `input` from its log, and so ignores that of its document.
+fn is_logged(input: PlanningInput, scenario: &Scenario) -> bool {
+    let mut rows = scenario.active_traffic().flat_map(|source| match &source.arrivals {
+        Arrivals::Log(replay) => &replay.rows[..],
+        _ => &[],
+    });
+    rows.any(|row| row.call_time.is_some() || input == PlanningInput::Pages && row.pages.is_some())
+}
+
+/// Returns the factor by which [`scale_input`] really changes `input`, in the document that ends up
+/// shortest. A fax has whole pages, and at least one.
+fn applied_factor(input: PlanningInput, factor: f64, scenario: &Scenario) -> f64 {
+    if input != PlanningInput::Pages {
+        return factor;
+    }
+    let counts = scenario.documents.iter().filter_map(|document| document.spec.count.as_ref());
+    let factors = counts.map(|count| match count {
+        Distribution::Constant(pages) => (pages * factor).round().max(1.0) / pages.round().max(1.0),
+        count => factor.max(1.0 / count.mean().max(1.0)),
+    });
+    factors.reduce(f64::min).unwrap_or(factor)
 }
 
 /// Multiplies `input` in `scenario` by `factor`.

@@ -6,6 +6,7 @@ mod estimates;
 mod formula;
 mod questions;
 mod redials;
+mod replays;
 mod several_trunks;
 mod sizing;
 mod verdicts;
