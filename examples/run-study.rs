@@ -13,8 +13,8 @@ use faxsim::scenario;
 use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
 const POLICIES: [&str; 3] = ["conventional", "patent", "hardened"];
-/// The metrics to compare. `faxsim metrics` lists all of them.
-const METRICS: [&str; 2] = ["delivered", "outgoing.delivery_time.mean"];
+/// The metrics to compare. They are counts, for which a mean of runs is unbiased.
+const METRICS: [&str; 2] = ["delivered", "late"];
 const REPLICATIONS: u32 = 10;
 
 fn main() -> ExitCode {

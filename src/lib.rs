@@ -67,7 +67,8 @@
 //!
 //! [`experiment::study`] runs each variation of a scenario under each policy, and returns one row
 //! per combination with the metrics of every replication. All policies use the same seeds, so they
-//! see the same traffic and faults.
+//! see the same traffic and faults. Its [means](experiment::Sample::mean) suit counts, but understate
+//! blocking probabilities and mean delays.
 //!
 //! ```
 //! use faxsim::experiment::{self, Effort, Source, Variation};
@@ -76,12 +77,12 @@
 //! let source = Source { name: "office.toml", text: faxsim::scenario::template() };
 //! let variations = [Variation { name: "baseline".to_owned(), set: Vec::new() }];
 //! let policies = ["conventional", "hardened"];
-//! let metrics = ["outgoing.delivery_time.mean"];
+//! let metrics = ["late"];
 //! let effort = Effort { replications: 3.try_into()?, threads: 1.try_into()? };
 //!
 //! let rows = experiment::study(source, &variations, &policies, &metrics, effort)?;
-//! let delay = |row: usize| rows[row].samples[0].mean(0.95).expect("faxes were delivered").value;
-//! assert!(delay(1) < delay(0), "load sharing shortens the delay");
+//! let late = |row: usize| rows[row].samples[0].mean(0.95).expect("there are runs").value;
+//! assert!(late(1) < late(0), "with load sharing, fewer faxes are late");
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

@@ -58,6 +58,10 @@ pub struct Sample(pub Vec<Option<f64>>);
 impl Sample {
     /// Returns the mean of the replications that have a value, with its confidence interval at
     /// `level`; `None` if no replication has a value.
+    ///
+    /// Every run counts equally. That is right for counts. For a fraction or a mean per fax or call,
+    /// such as `calls.busy`, it gives busy runs too little weight, and so understates blocking and
+    /// delay. `faxsim compare` pools those instead, as [`findings::Findings::add_weighted`] does.
     pub fn mean(&self, level: f64) -> Option<MeanEstimate> {
         interval::mean(&self.0.iter().copied().flatten().collect::<Vec<_>>(), level)
     }
@@ -76,7 +80,8 @@ pub struct Row {
 }
 
 /// Runs every variation under every policy in `policies` and collects `metrics`. The rows are
-/// ordered by variation, then by policy.
+/// ordered by variation, then by policy. Their [means](Sample::mean) are means of runs, and not
+/// of all faxes or calls.
 pub fn study(
     source: Source<'_>,
     variations: &[Variation],
