@@ -14,9 +14,7 @@ use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, we
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::synonyms::WordKind;
 use crate::record::window::{WindowedMetric, has_window};
-use crate::scenario::{
-    self, Axis, Combine, Constraint, Overrides, Part, Scenario, ScenarioError, hint, unquote,
-};
+use crate::scenario::{Axis, Combine, Constraint, Part, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation;
 use crate::units::{Span, Time};
 
@@ -78,12 +76,18 @@ impl Design {
         baseline: usize,
         metrics: &[&str],
     ) -> Result<Self, StudyError> {
-        Self::of_files(&[("", source)], variations, rules, baseline, metrics)
+        Self::of_files(
+            &[("", ScenarioFile::new(source.name, source.text))],
+            variations,
+            rules,
+            baseline,
+            metrics,
+        )
     }
 
     /// Like [`Self::new`]. If there are several named `files`, each variation names one of them.
     pub(crate) fn of_files(
-        files: &[(&str, Source<'_>)],
+        files: &[(&str, ScenarioFile<'_>)],
         variations: Vec<Variation>,
         rules: &[&str],
         baseline: usize,
@@ -98,12 +102,12 @@ impl Design {
         for (index, variation) in plan.variations.iter().enumerate() {
             let file =
                 files.iter().find(|(name, _)| files.len() > 1 && variation.file() == Some(name));
-            let (name, source) = *file.unwrap_or(&files[0]);
+            let (name, source) = file.unwrap_or(&files[0]);
             let mut by_policy = Vec::new();
             for policy in 0..plan.rules.len() {
                 let mut set = variation.set[usize::from(file.is_some())..].to_vec();
                 set.push(format!("rules={}", plan.policy(index, policy)));
-                let mut scenario = parse_with_overrides(source, set)?;
+                let mut scenario = source.load(set)?.scenario;
                 // A run produces a parameterized metric, such as `within(10 min)`, only if its
                 // scenario lists that metric.
                 scenario.study.metrics = Some(metrics.clone());
@@ -313,15 +317,6 @@ fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
         values.entry(name).or_insert(value);
     }
     metrics.iter().map(|name| *values.get(name)?).collect()
-}
-
-/// Parses the scenario with the `--set` options in `set` applied.
-pub(super) fn parse_with_overrides(
-    source: Source<'_>,
-    set: Vec<String>,
-) -> Result<Scenario, ScenarioError> {
-    let overrides = Overrides { seed: None, set };
-    Ok(scenario::parse(source.name, source.text, &overrides)?.scenario)
 }
 
 /// Runs `scenario` and returns its results, or `None` if `should_continue` cancels the run.

@@ -81,10 +81,11 @@ pub use syntax::overrides::Overrides;
 pub use syntax::parsers::Endpoint;
 pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
+pub(crate) use variants::ScenarioFile;
 
 use crate::image::PageImage;
 use calendar::Clock;
-use logs::cache::LogCache;
+use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
 use sections::page_files::PageSizeTables;
 use sections::root::RootTable;
@@ -115,6 +116,7 @@ pub struct LoadedScenario {
     /// refers to no page files.
     inlined: Option<(String, Table)>,
     page_notes: Vec<String>,
+    logs: SharedLogs,
     /// Notes for the user from reading the replayed logs, such as the places of bad rows.
     pub(crate) log_notes: Vec<String>,
     pub(crate) design: DesignOptions,
@@ -178,7 +180,7 @@ impl LoadedScenario {
     pub fn claim(&self, text: &str) -> Result<MetricClaim, String> {
         let Self { source, root, .. } = self;
         let (expanded, groups) = groups::expand(root);
-        let logs = LogCache::default();
+        let logs = LogCache::new(&self.logs);
         let reader =
             build_reader(source, &expanded, groups, &logs).map_err(|error| error.to_string())?;
         let claim = expect::read_claim(text, &reader)?;
@@ -227,6 +229,14 @@ pub fn parse(
     text: &str,
     overrides: &Overrides,
 ) -> Result<LoadedScenario, ScenarioError> {
+    parse_file(&ScenarioFile::new(name, text), overrides)
+}
+
+fn parse_file(
+    file: &ScenarioFile<'_>,
+    overrides: &Overrides,
+) -> Result<LoadedScenario, ScenarioError> {
+    let ScenarioFile { name, text, .. } = *file;
     let source = ScenarioSource {
         name: name.to_owned(),
         text: text.to_owned(),
@@ -247,7 +257,7 @@ pub fn parse(
     defaults::remove_clients_of_standbys(&mut root);
     // An override may have replaced a whole list of tables.
     names::assign_default_names(&mut root);
-    let logs = LogCache::default();
+    let logs = LogCache::new(&file.logs);
     logs.apply_defaults(&mut root, &source)?;
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
@@ -269,6 +279,7 @@ pub fn parse(
         root,
         inlined,
         page_notes,
+        logs: file.logs.clone(),
         log_notes: logs.notes(),
         design,
         protocol_checks,

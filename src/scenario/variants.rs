@@ -1,18 +1,42 @@
 //! Derives variants of a loaded scenario, so that names on the command line mean exactly what they
 //! would mean in its file.
 
-use super::logs::cache::LogCache;
+use super::logs::cache::{LogCache, SharedLogs};
 use super::sections::root::RootTable;
 use super::syntax::groups;
 use super::syntax::section::Section as _;
 use super::syntax::tree::{Node, Value, quote_string};
-use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, parse};
+use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, parse_file};
+
+/// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
+#[derive(Clone, Debug)]
+pub(crate) struct ScenarioFile<'a> {
+    /// The path, as in [`super::parse`].
+    pub(crate) name: &'a str,
+    pub(super) text: &'a str,
+    pub(super) logs: SharedLogs,
+}
+
+impl<'a> ScenarioFile<'a> {
+    pub(crate) fn new(name: &'a str, text: &'a str) -> Self {
+        Self { name, text, logs: SharedLogs::default() }
+    }
+
+    /// Loads the scenario with the `--set` options in `set`.
+    pub(crate) fn load(&self, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {
+        parse_file(self, &Overrides { seed: None, set })
+    }
+}
 
 impl LoadedScenario {
+    pub(crate) fn file(&self) -> ScenarioFile<'_> {
+        ScenarioFile { name: &self.source.name, text: self.text(), logs: self.logs.clone() }
+    }
+
     /// Loads the scenario again with the further `--set` options in `set`.
     pub(crate) fn with_overrides(&self, set: &[String]) -> Result<Self, ScenarioError> {
         let set = self.source.set_options.iter().chain(set).cloned().collect();
-        parse(&self.source.name, self.text(), &Overrides { seed: None, set })
+        self.file().load(set)
     }
 
     /// Returns a server that `original` lacks and that is on no trunk, although the first of its
@@ -42,9 +66,35 @@ impl LoadedScenario {
         }
         root.set("faults", faults);
         let (expanded, groups) = groups::expand(&root);
-        let logs = LogCache::default();
+        let logs = LogCache::new(&self.logs);
         let reader = build_reader(&self.source, &expanded, groups, &logs)?;
         let faults = RootTable::read(&expanded, &reader)?.faults;
         Ok(faults.iter().skip(self.scenario.faults.len()).map(|fault| fault.part).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn variants_share_the_logs_of_their_file_but_a_new_load_reads_them_again() {
+        let folder = tempfile::tempdir().unwrap();
+        let (path, log) = (folder.path().join("site.toml"), folder.path().join("a.csv"));
+        let text = "servers.fax = {}\ntraffic = [{ name = 'calls', log = 'a.csv' }]";
+        fs::write(&log, "start,direction,duration,pages\n2026-03-02 09:00:00,outbound,60,2\n")
+            .unwrap();
+        let loaded = ScenarioFile::new(path.to_str().unwrap(), text).load(Vec::new()).unwrap();
+        fs::remove_file(log).unwrap();
+
+        let variant = loaded.with_overrides(&["fax.lines=3".to_owned()]).unwrap();
+        assert_eq!(variant.scenario.traffic, loaded.scenario.traffic);
+        assert!(variant.parts_named("fax").is_ok());
+        for other_reading in ["calls.log=b.csv", "calls.date-order=year-first"] {
+            assert!(loaded.with_overrides(&[other_reading.to_owned()]).is_err());
+        }
+        assert!(ScenarioFile::new(path.to_str().unwrap(), text).load(Vec::new()).is_err());
     }
 }

@@ -14,7 +14,6 @@ use tempfile::NamedTempFile;
 use super::StoreError;
 use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
-use crate::experiment::Source;
 use crate::experiment::cases::CaseRules;
 use crate::experiment::design::Design;
 use crate::record::alternatives::Focus;
@@ -427,12 +426,9 @@ impl StudyManifest {
             let loaded = load(&path, &Overrides::default())
                 .ok()
                 .filter(|loaded| fingerprint(loaded, "") == hash)?;
-            copies.push((name, path.display().to_string(), loaded));
+            copies.push((name, loaded));
         }
-        let files: Vec<_> = copies
-            .iter()
-            .map(|(name, path, loaded)| (*name, Source { name: path, text: loaded.text() }))
-            .collect();
+        let files: Vec<_> = copies.iter().map(|(name, loaded)| (*name, loaded.file())).collect();
         let rules: Vec<_> = plan.rules.iter().map(String::as_str).collect();
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let variations = plan.variations.clone();

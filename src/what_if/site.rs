@@ -4,7 +4,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::Source;
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::cases::{CaseError, Requirements};
@@ -97,7 +96,7 @@ impl Site {
         if site.parse_targets(&loaded)?.is_none() {
             return Ok(site);
         }
-        site.add_capacity_controls(&loaded.scenario)?;
+        site.add_capacity_controls(&loaded)?;
         site.add_load_control(&loaded.scenario);
         site.add_outage_control(&loaded.scenario);
         site.add_policy_control(&loaded.scenario);
@@ -132,11 +131,11 @@ impl Site {
     /// Adds the sliders for lines or channels. The first applies to the resource that `--choose`
     /// names, or else to the resource that limits the site's capacity. If there are several trunks,
     /// each has a slider.
-    fn add_capacity_controls(&mut self, scenario: &Scenario) -> Result<(), String> {
-        let source = Source { name: &self.input.name, text: &self.input.text };
+    fn add_capacity_controls(&mut self, loaded: &LoadedScenario) -> Result<(), String> {
+        let scenario = &loaded.scenario;
         let axis = self.input.choose.as_deref().map(Axis::parse).transpose()?;
         let first = match (&axis, &scenario.trunks[..]) {
-            (Some(axis), _) => SizedResource::from_axis(source, &[], axis).ok_or_else(|| {
+            (Some(axis), _) => SizedResource::from_axis(loaded, axis).ok_or_else(|| {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?,
             // If the servers differ in their lines, size the first.

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::cli::{file_name, load};
-use crate::experiment::Source;
 use crate::record::file_changes::FileChanges;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::{LoadedScenario, Overrides};
@@ -13,7 +12,6 @@ use crate::scenario::{LoadedScenario, Overrides};
 pub(in crate::cli) struct ComparedFile {
     /// Differs from those of the other files. It names the file in results, and its copy in a folder.
     pub(in crate::cli) name: String,
-    path: String,
     pub(in crate::cli) loaded: LoadedScenario,
 }
 
@@ -47,13 +45,9 @@ impl ComparedFile {
                     )]);
                 }
             })?;
-            files.push(Self { name, path: path.display().to_string(), loaded });
+            files.push(Self { name, loaded });
         }
         Ok(files)
-    }
-
-    pub(in crate::cli) fn source(&self) -> Source<'_> {
-        Source { name: &self.path, text: self.loaded.text() }
     }
 
     /// Returns the differences from `first` that remain once both have the overrides `set`, and their

@@ -1,11 +1,10 @@
 //! Prints notes and warnings about a scenario's values and image files to standard error.
 
 use std::io::{self, Write};
-use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
 use crate::ordering::CompactSet;
-use crate::scenario::{self, Overrides, Scenario};
+use crate::scenario::{self, LoadedScenario, Scenario};
 
 /// The notes printed so far. A command may load one file many times, with different overrides.
 static PRINTED: Mutex<CompactSet<String>> = Mutex::new(CompactSet::new());
@@ -17,23 +16,17 @@ pub(in crate::cli) fn print(variations: &[&Scenario]) {
     print_new(&variations.iter().filter_map(|it| it.availability_warning()).collect::<Vec<_>>());
 }
 
-/// Like [`print()`], for a command that has loaded `base` from `file` with the overrides `set`, but
-/// runs it only with one of `choices`, which are further overrides. Those may answer a note, for
-/// example by choosing the policy.
-pub(in crate::cli) fn print_for_choices(
-    base: &Scenario,
-    file: &Path,
-    set: &[String],
-    choices: &[Vec<String>],
-) {
+/// Like [`print()`], for a command that runs `loaded` only with one of `choices`, which are further
+/// overrides. Those may answer a note, for example by choosing the policy.
+pub(in crate::cli) fn print_for_choices(loaded: &LoadedScenario, choices: &[Vec<String>]) {
+    let base = &loaded.scenario;
     if scenario::notes(&[base]).is_empty() && scenario::warnings(&[base]).is_empty() {
         return;
     }
     let mut variations = Vec::new();
     for choice in choices.iter().filter(|choice| !choice.is_empty()) {
         // The command itself reports a choice that is invalid.
-        let loaded = scenario::load(file, &Overrides { seed: None, set: [set, choice].concat() });
-        variations.extend(loaded.ok().map(|loaded| loaded.scenario));
+        variations.extend(loaded.with_overrides(choice).ok().map(|variation| variation.scenario));
     }
     if variations.is_empty() { print(&[base]) } else { print(&Vec::from_iter(&variations)) }
 }

@@ -1,11 +1,9 @@
 //! The resource that capacity planning sizes: the channels of trunks, or the lines of servers.
 
-use crate::experiment::Source;
 use crate::experiment::cases::CaseError;
-use crate::experiment::design::parse_with_overrides;
 use crate::experiment::offered::UNLIMITED_LINES;
 use crate::record::capacity::SizedTrunk;
-use crate::scenario::{Axis, Scenario};
+use crate::scenario::{Axis, LoadedScenario, Scenario};
 
 /// A channel count larger than any real trunk's, used to detect which trunk a varied scenario key
 /// belongs to.
@@ -72,10 +70,9 @@ impl SizedResource {
     /// Returns the lines or channels that `axis` (a scenario key with a list of values) varies, if
     /// any. To find them, this loads the scenario with the `--set` options in `set` applied, gives
     /// the key a sentinel value, and looks for where that value appears.
-    pub(crate) fn from_axis(source: Source<'_>, set: &[String], axis: &Axis) -> Option<Self> {
+    pub(crate) fn from_axis(loaded: &LoadedScenario, axis: &Axis) -> Option<Self> {
         let load_with = |capacity: u32| {
-            let set = set.iter().cloned().chain([format!("{}={capacity}", axis.path)]).collect();
-            parse_with_overrides(source, set).ok()
+            Some(loaded.with_overrides(&[format!("{}={capacity}", axis.path)]).ok()?.scenario)
         };
         let (_, key) = axis.path.rsplit_once('.')?;
         if key == "channels" {

@@ -12,7 +12,6 @@ use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
 use super::remedies::{self, Remedy};
 use super::splicing::Replication;
-use crate::experiment::Source;
 use crate::experiment::cases::{CaseError, CaseRules, Outage, times};
 use crate::experiment::criteria::{Criteria, Targets};
 use crate::ordering::CompactMap;
@@ -20,9 +19,7 @@ use crate::record::failover::DOMAIN_KIND;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
-use crate::scenario::{
-    self, LoadedScenario, Overrides, Scenario, ScenarioError, display_policy_name,
-};
+use crate::scenario::{LoadedScenario, Scenario, ScenarioError, ScenarioFile, display_policy_name};
 use crate::simulation::RunStopped;
 use crate::units::Span;
 
@@ -32,7 +29,7 @@ const MIN_SPLICED_FAXES: f64 = 200.0;
 /// The options of an analysis.
 #[derive(Clone, Debug)]
 pub(crate) struct FailoverRequest<'a> {
-    pub(crate) source: Source<'a>,
+    pub(crate) source: ScenarioFile<'a>,
     /// The user's `--set` options.
     pub(crate) set: Vec<String>,
     /// The policies to compare. If empty, the scenario's policy is used.
@@ -48,7 +45,7 @@ pub(crate) struct FailoverRequest<'a> {
 /// The cases of an analysis.
 #[derive(Debug)]
 pub(crate) struct FailoverDesign<'a> {
-    source: Source<'a>,
+    source: ScenarioFile<'a>,
     /// One for each outage time, starting with the busy hour.
     pub(super) measurements: Vec<Measurement>,
     pub(super) failures: Vec<Failure>,
@@ -142,7 +139,7 @@ impl<'a> FailoverDesign<'a> {
         let rules = request.targets.rules;
         let outages = times::for_ranking(scenario, request.at, request.duration, rules)?;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
-        let load = |options: &[&[String]]| parse(request.source, options.concat());
+        let load = |options: &[&[String]]| request.source.load(options.concat());
         let mut common = request.set.clone();
         let sets_length =
             |option: &String| option.split('=').next().map(str::trim) == Some("length");
@@ -204,7 +201,7 @@ impl<'a> FailoverDesign<'a> {
         let remedies = remedies.collect();
 
         Ok(Self {
-            source: request.source,
+            source: request.source.clone(),
             measurements: request.measurements(&baselines[0].scenario, &outages),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
@@ -231,7 +228,7 @@ impl<'a> FailoverDesign<'a> {
     /// Returns the scenario of `case`, or `None` if its remedy conflicts with another key.
     pub(super) fn scenario(&self, case: usize) -> Option<Cow<'_, Scenario>> {
         let Case { set, scenario, .. } = &self.cases[case];
-        let load = || parse(self.source, set.clone()).ok().map(|it| it.scenario);
+        let load = || self.source.load(set.clone()).ok().map(|it| it.scenario);
         match scenario {
             Some(kept) => kept.get_or_init(load).as_ref().map(Cow::Borrowed),
             None => load().map(Cow::Owned),
@@ -395,10 +392,6 @@ impl FailoverRequest<'_> {
 /// Returns the options that let the parts with these `names` fail during `window`, and no others.
 fn fault_options(scenario: &Scenario, window: Window, names: &[String]) -> Vec<String> {
     Outage { names: names.to_vec(), ..Outage::of_nothing(window) }.replacing_options(scenario)
-}
-
-pub(super) fn parse(source: Source<'_>, set: Vec<String>) -> Result<LoadedScenario, ScenarioError> {
-    scenario::parse(source.name, source.text, &Overrides { seed: None, set })
 }
 
 /// Returns the requested failures. `baselines` has one scenario for each policy, and `with_fault`

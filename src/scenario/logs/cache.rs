@@ -4,8 +4,9 @@
 //! (remote fax machines).
 
 use std::cell::RefCell;
+use std::fmt;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::{Value as Json, json};
 
@@ -24,21 +25,47 @@ use crate::units::{Date, Span, Time};
 /// The traffic keys that refer to a log.
 const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
 
-/// The result of loading each log, keyed by its file paths and the `Debug` text of its parsing
-/// options. An inline log uses its own text in place of a path.
-type LoadResults = CompactMap<(Vec<PathBuf>, String), Result<TrafficLog, ScenarioError>>;
+/// The file paths of a log, and the `Debug` text of its parsing options. An inline log uses its own
+/// text in place of a path.
+type LogKey = (Vec<PathBuf>, String);
 
-/// Caches logs, so that each is read only once.
+/// The logs that any variant of one scenario file has read. Clones share them.
+#[derive(Clone, Default)]
+pub(in crate::scenario) struct SharedLogs(Arc<Mutex<CompactMap<LogKey, TrafficLog>>>);
+
+impl fmt::Debug for SharedLogs {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("SharedLogs").finish_non_exhaustive()
+    }
+}
+
+impl SharedLogs {
+    /// An error is not kept, because it names a place in one variant.
+    fn get_or_read(&self, key: LogKey, read: ReadLog<'_>) -> Result<TrafficLog, ScenarioError> {
+        let mut logs = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(log) = logs.get(&key) {
+            return Ok(log.clone());
+        }
+        Ok(logs.entry(key).or_insert(read()?).clone())
+    }
+}
+
+type ReadLog<'f> = &'f mut dyn FnMut() -> Result<TrafficLog, ScenarioError>;
+
+/// The logs of one variant of a scenario, or their errors.
 #[derive(Default)]
-pub(in crate::scenario) struct LogCache(RefCell<LoadResults>);
+pub(in crate::scenario) struct LogCache {
+    used: RefCell<CompactMap<LogKey, Result<TrafficLog, ScenarioError>>>,
+    shared: SharedLogs,
+}
 
 /// A log that a traffic source replays.
 #[derive(Clone)]
 pub(in crate::scenario) enum TrafficLog {
     /// Call detail records from a fax server or telephone system.
-    Calls(Rc<CallLog>),
+    Calls(Arc<CallLog>),
     /// A table of faxes that refers to the scenario's entities by name.
-    Table(Rc<FaxTable>),
+    Table(Arc<FaxTable>),
 }
 
 /// Describes the value of a log key for the schema and the reference: a path relative to the
@@ -66,6 +93,17 @@ impl ValueParser for LogPathParser {
 const EXPECTED_VALUE: &str = "the path of a log, such as HylaFAX's xferfaxlog or a CDR file";
 
 impl LogCache {
+    pub(in crate::scenario) fn new(shared: &SharedLogs) -> Self {
+        Self { used: RefCell::default(), shared: shared.clone() }
+    }
+
+    fn get_or_read(&self, key: &LogKey, read: ReadLog<'_>) -> Result<TrafficLog, ScenarioError> {
+        let mut used = self.used.borrow_mut();
+        used.entry(key.clone())
+            .or_insert_with(|| self.shared.get_or_read(key.clone(), read))
+            .clone()
+    }
+
     /// Returns the log that `traffic` refers to, if any, with the node that names it. Loads the log
     /// on first use.
     pub(in crate::scenario) fn load_for<'t>(
@@ -80,13 +118,10 @@ impl LogCache {
         {
             let name = format!("{}, inline log", source.name);
             let cache_key = (vec![PathBuf::from(rows)], String::new());
-            let read = || {
-                FaxTable::from_inline(&name, rows).map(|table| TrafficLog::Table(Rc::new(table)))
+            let mut read = || {
+                FaxTable::from_inline(&name, rows).map(|table| TrafficLog::Table(Arc::new(table)))
             };
-            return Ok(Some((
-                self.0.borrow_mut().entry(cache_key).or_insert_with(read).clone()?,
-                node,
-            )));
+            return Ok(Some((self.get_or_read(&cache_key, &mut read)?, node)));
         }
         let paths = resolve_paths(node, source).ok_or_else(|| {
             source.error_at(
@@ -109,19 +144,18 @@ impl LogCache {
                 format!("cannot read {subject} ({reason}); expected {EXPECTED_VALUE}"),
             )
         };
-        let mut cache = self.0.borrow_mut();
         let mapping = traffic.get("mapping");
         let key = (
             paths.clone(),
             format!("{options:?} {:?}", mapping.and_then(|node| resolve_paths(node, source))),
         );
-        let log = cache.entry(key).or_insert_with(|| {
+        let log = self.get_or_read(&key, &mut || {
             if let Some(node) = mapping {
                 options.mapping = read_mapping(node, source)?;
             }
             TrafficLog::open(&paths, &options, &read_error)
         });
-        Ok(Some((log.clone()?, node)))
+        Ok(Some((log?, node)))
     }
 
     /// Returns the notes from reading the call logs that have been loaded.
@@ -130,7 +164,7 @@ impl LogCache {
             Ok(TrafficLog::Calls(log)) => log.notes(),
             _ => Vec::new(),
         };
-        self.0.borrow().values().flat_map(notes).collect()
+        self.used.borrow().values().flat_map(notes).collect()
     }
 
     /// Fills in the keys that the scenario omits and its logs can supply: the start and length of
@@ -283,14 +317,14 @@ impl TrafficLog {
         let first_file =
             LogText::open(&paths[0]).map_err(|reason| read_error(&paths[0], &reason))?;
         if first_file.first().is_some_and(|text| FaxTable::has_header(&text.contents())) {
-            return FaxTable::open(paths, read_error).map(|table| Self::Table(Rc::new(table)));
+            return FaxTable::open(paths, read_error).map(|table| Self::Table(Arc::new(table)));
         }
         drop(first_file);
         let log = CallLog::open(paths, options).map_err(|error| match error {
             CallLogError::Unreadable(path, reason) => read_error(&path, &reason),
             error @ CallLogError::Content { .. } => error.into(),
         });
-        log.map(|log| Self::Calls(Rc::new(log)))
+        log.map(|log| Self::Calls(Arc::new(log)))
     }
 
     /// Returns whether the log has a party that the scenario does not define. `kind` selects the

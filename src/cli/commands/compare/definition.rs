@@ -128,7 +128,7 @@ impl Compare {
             ));
         }
         let sources: Vec<_> =
-            files.iter().map(|file| (file.name.as_str(), file.source())).collect();
+            files.iter().map(|file| (file.name.as_str(), file.loaded.file())).collect();
         let to_load = if self.list { validation_sample(&variations) } else { variations.clone() };
         let mut design = Design::of_files(&sources, to_load, &policies, baseline_index, &metrics)
             .map_err(to_failure)?;

@@ -37,7 +37,7 @@ impl Failover {
         let mut designs = Vec::new();
         for (file, options) in files.iter().zip(&options) {
             let loaded = file.loaded.with_overrides(&options.set[self.options.set.len()..])?;
-            let request = options.request(file.source(), &loaded, CaseRules::Current)?;
+            let request = options.request(file.loaded.file(), &loaded, CaseRules::Current)?;
             let mut design = plan_cases(&request, &loaded.scenario, self.first_replications())?;
             design.clear_remedies();
             designs.push(design);
@@ -79,7 +79,7 @@ impl Failover {
         screen::print(&output::render(
             (&findings[last], None),
             Some(&comparison),
-            files[last].source().name,
+            files[last].loaded.file().name,
             format,
             false,
         ))?;

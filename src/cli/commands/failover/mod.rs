@@ -29,7 +29,7 @@ use crate::experiment::cases::{CaseRules, Requirements};
 use crate::experiment::failover::{
     DEFAULT_REPLICATIONS, FailoverDesign, FailoverRequest, analyse, failure_runs,
 };
-use crate::experiment::{Source, year};
+use crate::experiment::year;
 use crate::record::failover::FailoverFindings;
 use crate::record::failover_comparison::FailoverComparison;
 use crate::record::revision::REVISION;
@@ -38,7 +38,7 @@ use crate::record::year::Year;
 use crate::report::origin::Command;
 use crate::report::page::failover::ComparisonView;
 use crate::report::{format, page};
-use crate::scenario::{LoadedScenario, Overrides, Scenario};
+use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioFile};
 use crate::simulation;
 use crate::study_store::fingerprint::fingerprint;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
@@ -192,13 +192,8 @@ impl Failover {
         let files = ComparedFile::load_all(&self.files, &self.options.set)?;
         let policies: Vec<_> =
             self.options.rules.iter().map(|name| vec![format!("rules={name}")]).collect();
-        for (file, path) in files.iter().zip(&self.files) {
-            scenario_notes::print_for_choices(
-                &file.loaded.scenario,
-                path,
-                &self.options.set,
-                &policies,
-            );
+        for file in &files {
+            scenario_notes::print_for_choices(&file.loaded, &policies);
         }
         let findings = match &files[..] {
             [file] => self.analyse_one(file, format, is_merge)?,
@@ -223,7 +218,7 @@ impl Failover {
         format: OutputFormat,
         is_merge: bool,
     ) -> Result<Option<FailoverFindings>, Failure> {
-        let (ComparedFile { name, loaded, .. }, source) = (file, file.source());
+        let (ComparedFile { name, loaded, .. }, source) = (file, file.loaded.file());
         let request =
             self.options.request(source, loaded, self.study.case_rules(self.report.as_deref()))?;
         let design = plan_cases(&request, &loaded.scenario, self.first_replications())?;
@@ -249,7 +244,7 @@ impl Failover {
         let text = output::render(
             (&findings, decision.as_ref()),
             None,
-            source.name,
+            request.source.name,
             format,
             screen::is_brief(self.all),
         );
@@ -406,7 +401,7 @@ impl Failover {
 impl AnalysisOptions {
     fn request<'a>(
         &'a self,
-        source: Source<'a>,
+        source: ScenarioFile<'a>,
         loaded: &LoadedScenario,
         rules: CaseRules,
     ) -> Result<FailoverRequest<'a>, Failure> {

@@ -18,7 +18,6 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::output::what_if::SliderArguments;
 use crate::cli::study::{StudyArguments, check_replications};
 use crate::cli::{file_name, help_footer, load, option_args, runner};
-use crate::experiment::Source;
 use crate::experiment::capacity::candidates::{CandidateError, Candidates};
 use crate::experiment::capacity::designs::MissingPrice;
 use crate::experiment::capacity::resource::SizedResource;
@@ -124,12 +123,7 @@ impl Plan {
         };
         let ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
         let ends = ends_of(&ranges);
-        crate::cli::output::scenario_notes::print_for_choices(
-            &loaded.scenario,
-            &self.file,
-            &self.set,
-            &ends,
-        );
+        crate::cli::output::scenario_notes::print_for_choices(&loaded, &ends);
         if self.is_plain_search() {
             let rules = self.study.case_rules(None);
             let requirements = Requirements { rules, ..self.requirements() };
@@ -140,8 +134,6 @@ impl Plan {
                 search_judge: None,
             });
         }
-        let name = self.file.display().to_string();
-        let source = Source { name: &name, text: loaded.text() };
         // Lines and channels also get formulas, curves and headroom.
         match &ranges[..] {
             _ if self.prices.are_for_equipment() => self.search_designs(&loaded, ranges),
@@ -149,7 +141,7 @@ impl Plan {
                 let resource = SizedResource::from_scenario(&loaded.scenario).map_err(usage)?;
                 self.assess_capacity(&loaded, &resource, None)
             }
-            [axis] => match SizedResource::from_axis(source, &self.set, axis) {
+            [axis] => match SizedResource::from_axis(&loaded, axis) {
                 Some(resource) => self.assess_capacity(&loaded, &resource, Some(axis)),
                 None if self.prices.are_given() => Err(usage(format_args!(
                     "--lost-fax-cost can size only lines or channels, not {}",

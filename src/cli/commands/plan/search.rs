@@ -15,7 +15,6 @@ use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
 use crate::cli::runner::is_interrupted;
 use crate::cli::study::{StudyDir, StudyRunner};
-use crate::experiment::Source;
 use crate::experiment::capacity::bisection::{self, Bisection};
 use crate::experiment::capacity::candidates::{Assessments, Candidates};
 use crate::experiment::capacity::designs::DesignRequest;
@@ -52,9 +51,7 @@ impl Plan {
         let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
         let (scenario, claims) =
             (&loaded.scenario, &candidates.requirements.targets(loaded)?.claims);
-        let name = self.file.display().to_string();
-        let mut study =
-            SearchStudy::new(Source { name: &name, text: loaded.text() }, &self.set, candidates)?;
+        let mut study = SearchStudy::new(&self.set, candidates)?;
         let busy_signals = BusySignalMetrics::new(claims.iter().map(|it| &*it.measure), scenario);
         study.design.request_extra_metrics(busy_signals.metrics());
         let limit = self.search_limit(candidates);
@@ -78,7 +75,7 @@ impl Plan {
         let outages: Vec<_> = situations.iter().filter_map(|(kind, _)| kind.outage()).collect();
         sizing.outage = outages.first().map(|outage| server_outage(scenario, outage));
         let takeovers = executor.takeover_fraction();
-        if let Some(resource) = self.sized_resource(candidates) {
+        if let Some(resource) = sized_resource(candidates) {
             let sized = (&resource, axis.path.as_str());
             sizing.others = comparison::estimates(scenario, sized, claims, takeovers, &mut || {
                 !is_interrupted()
@@ -137,7 +134,7 @@ impl Plan {
     ) -> Result<Json, Failure> {
         let (loaded, limit) = (candidates.loaded, self.search_limit(candidates));
         let mut threads = Executor::new(self.study.jobs);
-        let Some(resource) = self.sized_resource(candidates) else {
+        let Some(resource) = sized_resource(candidates) else {
             let mut plan =
                 DesignRequest { candidates, prices: None, limit }.search(&mut threads)?;
             plan.caveats = warnings.to_vec();
@@ -162,12 +159,6 @@ impl Plan {
             &|source, command, files| page::capacity::html(&plan, source, command, files),
         )?;
         Ok(json::plan::plan_json(REVISION, &plan))
-    }
-
-    fn sized_resource(&self, candidates: Candidates<'_>) -> Option<SizedResource> {
-        let name = self.file.display().to_string();
-        let source = Source { name: &name, text: candidates.loaded.text() };
-        SizedResource::from_axis(source, &self.set, &candidates.axes[0])
     }
 
     /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
@@ -267,11 +258,15 @@ impl Plan {
         }
         candidates.assess(
             point,
-            self.sized_resource(candidates).as_ref(),
+            sized_resource(candidates).as_ref(),
             limit,
             &mut Executor::new(self.study.jobs),
         )
     }
+}
+
+fn sized_resource(candidates: Candidates<'_>) -> Option<SizedResource> {
+    SizedResource::from_axis(candidates.loaded, &candidates.axes[0])
 }
 
 /// Returns the result of a search, without its outage and the estimates of formulas.

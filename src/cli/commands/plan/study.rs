@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::study::{StudyRunner, to_failure};
-use crate::experiment::Source;
 use crate::experiment::capacity::candidates::{CandidateError, Candidates};
 use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::cases::CaseError;
@@ -35,11 +34,7 @@ struct SituationCases {
 
 impl SearchStudy {
     /// `set` holds the user's `--set` options, which `candidates` already has.
-    pub(super) fn new(
-        source: Source<'_>,
-        set: &[String],
-        candidates: Candidates<'_>,
-    ) -> Result<Self, Failure> {
+    pub(super) fn new(set: &[String], candidates: Candidates<'_>) -> Result<Self, Failure> {
         let by_value = variations(candidates.axes, Combine::Cartesian, &[], set).map_err(usage)?;
         let (mut values, mut cases, mut max_checks) = (Vec::new(), Vec::new(), 0);
         let (mut metrics, mut probes) = (Vec::new(), Vec::new());
@@ -57,7 +52,9 @@ impl SearchStudy {
         }
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
         let policies = [candidates.loaded.scenario.rules];
-        let design = Design::new(source, by_value, &policies, 0, &metrics).map_err(to_failure)?;
+        let design =
+            Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)
+                .map_err(to_failure)?;
         let mut design = design.with_cases(cases);
         design.measure_in_windows(&probes);
         Ok(Self { design, values, max_checks })

@@ -23,7 +23,7 @@ use self::actions::Action;
 use self::candidate::{Candidate, Site, Structure};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{Runs, SearchRuns};
-use super::design::{self, FailoverDesign, FailoverRequest};
+use super::design::{FailoverDesign, FailoverRequest};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -57,8 +57,7 @@ pub(crate) fn propose(
 ) -> Result<Proposal, SearchError> {
     let mut findings = findings.clone();
     findings.failures.retain(|failure| !failure.is_pair());
-    let loaded =
-        design::parse(request.source, design.options(design.policies[0].baseline[0]).to_vec())?;
+    let loaded = request.source.load(design.options(design.policies[0].baseline[0]).to_vec())?;
     let policy =
         request.policies.first().map(|policy| format!("rules={}", display_policy_name(policy)));
     let mut proposal = Proposal {

@@ -9,7 +9,7 @@ use crate::experiment::cases::Outage;
 use crate::experiment::criteria::Criteria;
 use crate::experiment::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};
 use crate::experiment::excerpts::ExcerptPlan;
-use crate::experiment::failover::design::{self, FailoverDesign, FailoverRequest};
+use crate::experiment::failover::design::{FailoverDesign, FailoverRequest};
 use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
@@ -226,7 +226,7 @@ impl<'a, 's> Runs<'a, 's> {
         if let Some((_, design)) = self.confirmed.as_ref().filter(|(options, _)| *options == set) {
             return Ok(Rc::clone(design));
         }
-        let loaded = design::parse(self.request.source, set.clone())?;
+        let loaded = self.request.source.load(set.clone())?;
         let request = FailoverRequest { set, ..self.request.clone() };
         let design = Rc::new(FailoverDesign::new(&request, &loaded.scenario)?);
         self.confirmed = Some((request.set, Rc::clone(&design)));
