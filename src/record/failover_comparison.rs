@@ -112,14 +112,33 @@ impl<'a> FailoverComparison<'a> {
         self.alternatives[self.alternatives.len() - 1].findings
     }
 
-    /// Returns the pair to lead with: that whose own side has the fewest undelivered faxes, and then late
-    /// ones, in the failures that all have. If there are several files, it is a pair of files.
+    /// Returns the pair to lead with. Pairs that differ come first, and among them pairs of files. Then
+    /// the fewest undelivered and late faxes decide, in the failures that all alternatives have.
     pub(crate) fn leading_pair(&self) -> usize {
-        let candidates = (0..self.pairs.len())
-            .filter(|&pair| self.file_changes.is_empty() || self.pairs[pair].files.is_some());
-        candidates
-            .min_by_key(|&pair| self.common_harm(pair + 1))
-            .expect("there are two alternatives")
+        let order = |&index: &usize| {
+            let pair = &self.pairs[index];
+            (pair.balances().is_empty(), pair.files.is_none(), self.common_harm(index + 1))
+        };
+        (0..self.pairs.len()).min_by_key(order).expect("there are two alternatives")
+    }
+
+    /// Returns the one of more than two alternatives that is better than each other in some failure, and
+    /// worse in none. All must have the same parts and conditions.
+    pub(crate) fn best(&self) -> Option<&FailoverAlternative<'a>> {
+        let has_same_parts = self.failures.iter().all(|failure| !failure.impacts.contains(&None));
+        if self.pairs.len() < 2 || !has_same_parts || !self.has_same_conditions() {
+            return None;
+        }
+        let best = &self.alternatives
+            [(0..self.alternatives.len()).min_by_key(|&index| self.common_harm(index))?];
+        let mut others = self.alternatives.iter().filter(|other| other.name != best.name);
+        others
+            .all(|other| PairComparison::new([other, best], None).balances() == [Trend::Better])
+            .then_some(best)
+    }
+
+    fn has_same_conditions(&self) -> bool {
+        self.file_changes.iter().all(|changes| changes.conditions().is_empty())
     }
 
     fn common_harm(&self, alternative: usize) -> [u64; 2] {
@@ -137,12 +156,11 @@ impl<'a> FailoverComparison<'a> {
     pub(crate) fn rival_pairs(&self) -> Vec<PairComparison<'a>> {
         let (leader, mut rivals) = (self.leading_pair() + 1, Vec::new());
         let policies = self.last_findings().policies.len();
-        let has_same_conditions =
-            self.file_changes.iter().all(|changes| changes.conditions().is_empty());
         for (index, other) in self.alternatives.iter().enumerate().skip(1) {
             let is_same_file = index / policies == leader / policies;
-            let is_rival_file =
-                index >= policies && index % policies == leader % policies && has_same_conditions;
+            let is_rival_file = index.min(leader) >= policies
+                && index % policies == leader % policies
+                && self.has_same_conditions();
             if index != leader && (is_same_file || is_rival_file) {
                 rivals.push(PairComparison::new([other, &self.alternatives[leader]], None));
             }

@@ -214,7 +214,9 @@ impl Impact {
     /// Returns the [`Self::total`] with its confidence interval.
     pub(crate) fn total_estimate(&self, count: usize) -> MeanEstimate {
         let moments: Moments = self.totals.iter().map(|run| f64::from(run[count])).collect();
-        mean_from_moments(&moments, DEFAULT_CONFIDENCE).expect("there are runs")
+        let estimate = mean_from_moments(&moments, DEFAULT_CONFIDENCE).expect("there are runs");
+        // Another order of summation could round the other way.
+        MeanEstimate { value: self.total(count), ..estimate }
     }
 }
 
@@ -339,6 +341,13 @@ impl<'a> PairComparison<'a> {
         }
         comparison.failures.stable_sort_by_key(FailureChange::trend);
         comparison
+    }
+
+    /// Returns the distinct balances of the clear changes.
+    pub(crate) fn balances(&self) -> Vec<Trend> {
+        let mut balances = vec![Trend::Worse, Trend::Mixed, Trend::Better];
+        balances.retain(|&balance| self.failures.iter().any(|change| change.balance() == balance));
+        balances
     }
 
     pub(crate) fn has_same_times(&self) -> bool {

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 
 use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Sweep};
 use super::conclusion::{Conclusion, FindingsTable};
-use super::metrics::{Better, MetricSpec, ValueKind, population_suffix};
+use super::metrics::{Better, MetricSpec, ValueKind};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::moments::Moments;
@@ -65,7 +65,7 @@ pub(crate) struct Shortfall {
     pub(crate) other: Alternative,
     /// As a fraction of the offered faxes.
     pub(crate) amount: f64,
-    /// The metric in which it leads.
+    /// The metric in which it leads, or else the most severe one.
     pub(crate) metric: usize,
 }
 
@@ -285,16 +285,9 @@ impl Ranker<'_> {
         let shortfall = behind
             .first()
             .map(|gap| gap.metric)
-            .or(self.misleading_tie(metrics))
+            .or(metrics.first().copied())
             .and_then(|metric| self.shortfall(&leaders, &ranked, metric));
         Ranking { group: self.group, leaders, behind, trade_offs, shortfall, from_baseline }
-    }
-
-    /// Returns the first of `metrics`, if a tie in it would suggest that as many faxes get through.
-    fn misleading_tie(&self, metrics: &[usize]) -> Option<usize> {
-        let first = *metrics.first()?;
-        let is_time = !population_suffix(&self.table.plan.metrics[first].name).is_empty();
-        (is_time || self.table.has_default_metrics()).then_some(first)
     }
 
     /// Finds the first of `leaders` that delivers clearly fewer faxes than the member that delivers most.
@@ -332,12 +325,22 @@ impl Ranker<'_> {
         own: Alternative,
         other: Alternative,
     ) -> Option<[Difference; 2]> {
+        let family_size = self.family_size([own, other]);
         let moments =
             self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other]));
-        let [delivered, undelivered] = moments.as_ref()?.last_chunk()?.each_ref().map(|moments| {
-            significance::difference(moments, DEFAULT_CONFIDENCE, self.baseline_pairs)
-        });
+        let [delivered, undelivered] = moments
+            .as_ref()?
+            .last_chunk()?
+            .each_ref()
+            .map(|moments| significance::difference(moments, DEFAULT_CONFIDENCE, family_size));
         Some([delivered?, undelivered?])
+    }
+
+    /// Returns the number of tests that share their error probability with one of `pair`.
+    fn family_size(&self, pair: [Alternative; 2]) -> usize {
+        let pairs =
+            if pair.contains(&self.group.baseline) { self.baseline_pairs } else { self.all_pairs };
+        pairs * self.table.plan.metrics.len()
     }
 
     /// Orders `members` by their means, best first.
@@ -390,13 +393,11 @@ impl Ranker<'_> {
         if other == baseline && self.group.dimension == Dimension::Policy {
             return self.table.get(own.at(metric)).difference;
         }
-        let pairs = if other == baseline { self.baseline_pairs } else { self.all_pairs };
+        let family_size = self.family_size([own, other]);
         match self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other])) {
-            Some(moments) => significance::difference(
-                &moments[metric],
-                DEFAULT_CONFIDENCE,
-                pairs * self.table.plan.metrics.len(),
-            ),
+            Some(moments) => {
+                significance::difference(&moments[metric], DEFAULT_CONFIDENCE, family_size)
+            }
             None => self.unpaired_difference(own, other, metric),
         }
     }

@@ -200,12 +200,12 @@ impl RankedStudy<'_> {
         Shortfall { leader, other, amount, metric }: Shortfall,
     ) -> String {
         let remark = match metrics::population_suffix(&self.table.plan.metrics[metric].name) {
-            "" if self.table.has_default_metrics() => "before the run ends".to_owned(),
-            "" => format!("although it leads in {}", self.title(metric)),
-            _ => "and its times leave them out".to_owned(),
+            "" if self.table.has_default_metrics() => String::new(),
+            "" => format!(", although it ranks first in {}", self.title(metric)),
+            _ => ", and its times leave them out".to_owned(),
         };
         format!(
-            "{} delivers fewer faxes than {}{}, by {} of those offered, {remark}",
+            "{} delivers fewer faxes than {}{}, by {} of those offered{remark}",
             self.name(group, leader),
             self.name(group, other),
             self.condition(group),

@@ -35,7 +35,7 @@ fn describe_kind(TakenFaxes { kind, direction, count }: TakenFaxes, results: &Re
         TakeoverReason::DiskDown => "whose disk had failed",
         TakeoverReason::LinesBusy => "which had no free line or channel",
         TakeoverReason::LinesDown => "which had a line out of service, and no free line",
-        TakeoverReason::TrunkDown => "which had lost a trunk",
+        TakeoverReason::TrunkDown => "which had no working trunk",
         TakeoverReason::ModemDown => "whose modem was down",
         TakeoverReason::Rendering => "whose rendering was slow or down",
         TakeoverReason::HigherCost => "whose calls cost more",

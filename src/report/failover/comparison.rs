@@ -46,7 +46,8 @@ impl<'a> FailoverComparison<'a> {
     }
 
     pub(in crate::report) fn headline(&self) -> String {
-        self.pairs[self.leading_pair()].headline()
+        let best = self.best().map(|best| format!("{} is best. ", best.name));
+        best.unwrap_or_default() + &self.pairs[self.leading_pair()].headline()
     }
 
     /// Returns the verdicts on the pairs that the headline leaves out, and on the targets.
@@ -74,7 +75,7 @@ impl<'a> FailoverComparison<'a> {
         let untried: Vec<_> = untried.cloned().collect::<CompactSet<_>>().into_iter().collect();
         if !untried.is_empty() {
             sentences.push(format!(
-                "Not tried, because a part with the same settings was: {}. --part tries any part.",
+                "Of parts with the same settings, one is tried and all are counted. Use --part to try {}.",
                 list(untried, MAX_LISTED)
             ));
         }

@@ -13,7 +13,7 @@ use crate::report::file_changes::conditions_prefix;
 use crate::report::format::join_with_and;
 
 /// The number of failures that a headline names in one place.
-const MAX_NAMED: usize = 3;
+const MAX_NAMED: usize = 4;
 
 /// Follows a number of faxes, in the order of the [`COUNT_HEADINGS`].
 const COUNT_NOUNS: [&str; 5] =
@@ -86,10 +86,10 @@ impl<'a> PairComparison<'a> {
     /// Names the failure of `change`, with its time if another time gives another result.
     fn name_failure(&self, change: &FailureChange<'_>) -> Option<String> {
         let name = tried_failure(&change.names, &self.designs)?.clone();
-        let depends_on_time = self.failures.iter().any(|other| {
-            other.names == change.names
-                && ![change.balance(), Trend::Unchanged].contains(&other.balance())
-        });
+        let depends_on_time = self
+            .failures
+            .iter()
+            .any(|other| other.names == change.names && other.balance() != change.balance());
         Some(if depends_on_time { name + &self.time_suffix(change) } else { name })
     }
 
@@ -102,10 +102,7 @@ impl<'a> PairComparison<'a> {
         let failures = match names.len() {
             0 if is_normal => return "without a failure".to_owned(),
             0 => return "in its worst failure".to_owned(),
-            1..=MAX_NAMED => {
-                format!("in the failure of {}", join_with_and(&names).replace(" and ", " or "))
-            }
-            count => format!("in {count} failures ({})", list(names, MAX_NAMED)),
+            _ => format!("in the failure of {}", list(names, MAX_NAMED).replace(" and ", " or ")),
         };
         if is_normal { format!("even without a failure, and {failures}") } else { failures }
     }

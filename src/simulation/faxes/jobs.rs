@@ -702,8 +702,14 @@ mod tests {
             to: FacsimileId(0),
             header: Header::of_client(TerminalId(0)),
         };
-        let handover_to =
-            |to| Handover { from: SERVER_A, to, message, call: None, arriving: false };
+        let handover_to = |to| Handover {
+            from: SERVER_A,
+            to,
+            message,
+            call: None,
+            medium: Medium::Lan,
+            arriving: false,
+        };
         for id in [second, first] {
             jobs.start_handover(id, handover_to(SERVER_B));
             jobs.set_submission(id, SubmissionState::ReceivedBy(SERVER_B));

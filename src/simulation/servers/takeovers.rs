@@ -17,14 +17,19 @@ pub(crate) fn report_handover(
     medium: Medium,
 ) {
     let has_failed = |part| run.outages.was_impaired_since(part, requested_at);
-    let mut trunks = run.context.scenario.trunks_of(from).map(FailingPart::Trunk);
+    let mut trunks = run.context.scenario.trunks_of(from).map(FailingPart::Trunk).peekable();
     let reason = match shortage {
-        _ if run.servers[from].active_drains > 0 => TakeoverReason::Drained,
         Some(Part::Storage) if has_failed(FailingPart::Storage(from)) => TakeoverReason::DiskDown,
+        Some(Part::Unit | Part::Line) if has_failed(FailingPart::Unit(from)) => {
+            TakeoverReason::ModemDown
+        }
+        // A server that passes its work on for a drain asks as if it lacked one of these.
+        Some(Part::Storage | Part::Unit) if run.servers[from].active_drains > 0 => {
+            TakeoverReason::Drained
+        }
         Some(Part::Storage) => TakeoverReason::DiskFull,
         Some(Part::Imaging) => TakeoverReason::Rendering,
-        Some(_) if has_failed(FailingPart::Unit(from)) => TakeoverReason::ModemDown,
-        Some(_) if trunks.any(has_failed) => TakeoverReason::TrunkDown,
+        Some(_) if trunks.peek().is_some() && trunks.all(has_failed) => TakeoverReason::TrunkDown,
         Some(_) if run.outages.failed_lines(from).is_some() => TakeoverReason::LinesDown,
         Some(Part::Unit) => TakeoverReason::ModemDown,
         Some(Part::Line) => TakeoverReason::LinesBusy,

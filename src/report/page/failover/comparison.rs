@@ -45,7 +45,7 @@ impl<'a> ComparisonView<'a> {
             section { (self.chart(&charts.backlogs())) }
             section {
                 h2 { "Each failure" }
-                p { "The change is against " (comparison.alternatives[0].name) ". " (prose(&comparison.details().join(" "))) }
+                p { "Unless a row says otherwise, the change is against " (comparison.alternatives[0].name) ". " (prose(&comparison.details().join(" "))) }
                 (table(&comparison.table(usize::MAX), &|_, name| html! { (name) }))
             }
         } }

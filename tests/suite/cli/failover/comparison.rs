@@ -245,3 +245,18 @@ fn charts_for_print_are_split_and_leave_no_stale_parts() {
     dir.faxsim("merge page --report");
     assert!(!dir.path("page/comparison-part2.svg").exists());
 }
+
+#[test]
+fn best_of_three_policies_is_named_in_any_order() {
+    let dir = TestDir::new(DEPARTMENTS);
+    for (policies, has_best) in [
+        ("hardened,conventional,patent", true),
+        ("conventional,patent,hardened", true),
+        ("conventional,hardened/nearest,hardened", false),
+    ] {
+        let text = dir
+            .faxsim(&format!("failover office.toml --policy {policies} --part s1.disk {OPTIONS}"))
+            .stdout;
+        assert_eq!(text.starts_with("hardened is best. "), has_best, "{text}");
+    }
+}

@@ -11,7 +11,7 @@ use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
 const SITE: &str = "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\nclients.pc = {}\nfacsimiles.far.lines = 9\n\
-    targets = ['outgoing.wait.max < 30 s']\n";
+    targets = ['outgoing.spent.line < 30 s']\n";
 
 fn headroom(dir: &TestDir) -> Vec<Json> {
     let plan = dir.faxsim("plan office.toml --replications 20 --json").json();
@@ -52,7 +52,7 @@ fn headroom_of_a_fixed_page_count_is_what_plain_runs_find() {
             let run = dir
                 .faxsim(&format!("run office.toml --set letter.count={scaled:.0} --json"))
                 .json();
-            assert_eq!(run["metrics"]["outgoing.wait.max"].as_f64().unwrap() < 30.0, is_met);
+            assert_eq!(run["metrics"]["outgoing.spent.line"].as_f64().unwrap() < 30.0, is_met);
         }
     }
 }

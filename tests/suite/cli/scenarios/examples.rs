@@ -104,7 +104,7 @@ fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
 #[test]
 fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
     let [disk, line, modem] = ["disk space", "free line", "modem"];
-    let cases: [(&str, &[(u8, u8, &str)]); 11] = [
+    let cases: [(&str, &[_]); 11] = [
         ("embodiment-1", &[(15, 14, disk)]),
         ("embodiment-2", &[(15, 14, line)]),
         ("embodiment-3", &[(15, 14, modem)]),
@@ -159,7 +159,12 @@ fn peer_that_is_down_or_returns_the_fax_took_nothing_over() {
 fn faxes_taken_over_are_those_that_the_peer_sends() {
     let cases = [
         ("patent", "faults = [{ part = 'a.modem', at = '0 s' }]", "modem was down"),
-        ("patent", "faults = [{ part = 'sip', at = '0 s' }]", "lost a trunk"),
+        ("patent", "faults = [{ part = 'sip', at = '0 s' }]", "no working trunk"),
+        (
+            "patent",
+            "trunks.spare.channels = 9\nfaults = [{ part = 'sip', at = '0 s' }]",
+            "no free line",
+        ),
         ("ordered-list", "servers.b.waiting-room = 0", "no free line"),
         ("hardened", "faults = [{ part = 'a.imaging', at = '0 s' }]", "rendering"),
         ("hardened", "faults = [{ part = 'a.disk', at = '0 s' }]", "disk had failed"),

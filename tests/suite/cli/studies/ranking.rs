@@ -47,6 +47,7 @@ fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
     for (metrics, headline) in [
         ("rejected,failed", "new.toml delivers fewer faxes than old.toml"),
         ("late", "new.toml delivers fewer faxes than old.toml"),
+        ("lost", "new.toml delivers fewer faxes than old.toml"),
         ("failed", "old.toml is best"),
         ("delivered", "old.toml is best"),
     ] {
