@@ -20,6 +20,13 @@ pub(crate) enum TakeoverReason {
     Unreachable,
 }
 
+impl TakeoverReason {
+    /// Returns whether nothing was wrong with the server.
+    pub(crate) fn is_routine(self) -> bool {
+        matches!(self, Self::LinesBusy | Self::HigherCost)
+    }
+}
+
 /// What the takeovers that are counted together have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct TakeoverKind {

@@ -102,7 +102,7 @@ impl RankedStudy<'_> {
                 .map(|index| behind.get(index))
             {
                 None if ranking.shortfall.is_some_and(|shortfall| shortfall.leader == member) => {
-                    ("1".to_owned(), "but it delivers fewer faxes".to_owned())
+                    ("1".to_owned(), "leads, but delivers fewer faxes".to_owned())
                 }
                 None if index == 0 => ("1".to_owned(), "best".to_owned()),
                 None => {
@@ -201,7 +201,7 @@ impl RankedStudy<'_> {
     ) -> String {
         let remark = match metrics::population_suffix(&self.table.plan.metrics[metric].name) {
             "" if self.table.has_default_metrics() => String::new(),
-            "" => format!(", although it ranks first in {}", self.title(metric)),
+            "" => format!(", although it is not behind in {}", self.title(metric)),
             _ => ", and its times leave them out".to_owned(),
         };
         format!(
@@ -343,8 +343,11 @@ impl RankedStudy<'_> {
                     "About {runs} replications{each} would be needed to detect a difference in {metric}."
                 )
             }
-            Some(_) => "More replications are unlikely to reveal a difference; a higher load may."
-                .to_owned(),
+            Some((gap, _)) => format!(
+                "The difference in {} is {}. Four times as many replications would halve that margin.",
+                self.title(gap.metric),
+                self.amount(gap)
+            ),
             None => "Any differences in these runs are negligible.".to_owned(),
         };
         vec![headline, advice]
@@ -409,6 +412,13 @@ impl RankedStudy<'_> {
         if !self.table.varies(metric) {
             return format!("{label}: {value} in every run.");
         }
+        let on_average =
+            if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
+        let means: Vec<_> =
+            self.table.for_metric(metric).map(|finding| Some(finding.mean?.value)).collect();
+        if means.len() > 1 && means.iter().all(|mean| *mean == means[0]) {
+            return format!("{label}: {value}{on_average} for every alternative.");
+        }
         let with_variation =
             (plan.variations.len() > 1).then(|| format!("with {}", self.variation_name(variation)));
         let under_policy = (plan.rules.len() > 1 || with_variation.is_none())
@@ -419,8 +429,6 @@ impl RankedStudy<'_> {
             Some(_) => " (the worst mean)",
             None => " (the highest mean)",
         };
-        let on_average =
-            if metrics::is_count(&plan.metrics[metric].name) { " on average" } else { "" };
         format!("{label}: {value}{on_average} {}{extreme}.", qualifiers.join(" "))
     }
 }

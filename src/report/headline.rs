@@ -28,7 +28,7 @@ pub(crate) fn for_run(results: &Results) -> Headline {
     // Explain at most two groups of harmed faxes and one outage.
     let mut sentences = fax_sentences(&results.run.findings.faxes);
     sentences.extend(describe_causes(results, [2, 1]));
-    sentences.extend(takeovers::describe(results));
+    sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     Headline { result: sentences.remove(0), cause: sentences.join(" ") }
 }
 

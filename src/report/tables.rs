@@ -80,7 +80,8 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
         ));
     }
     causes.extend_from_slice(&findings.control_runs);
-    causes.extend(takeovers::describe(results));
+    let max_takeovers = if extent == Extent::All { usize::MAX } else { takeovers::MAX_SENTENCES };
+    causes.extend(takeovers::describe(results, max_takeovers));
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
@@ -106,7 +107,7 @@ fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> Stri
     let mut lines =
         vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(&findings.faxes)))];
     // The causes of harm come first, and may fill the screen.
-    let takeovers = takeovers::describe(results);
+    let takeovers = takeovers::describe(results, takeovers::MAX_SENTENCES);
     let shown = takeovers.iter().take(takeovers::MAX_SENTENCES.saturating_sub(causes.len()));
     lines.extend(causes.iter().chain(shown).map(|sentence| wrap(sentence)));
     lines.push(format!("\n{}\n", wrap(&header.join(", "))));

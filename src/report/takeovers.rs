@@ -8,14 +8,14 @@ use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::Results;
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
 
-/// Of more kinds of takeover, only the most frequent are described.
+/// The sentences on takeovers, unless all are asked for.
 pub(super) const MAX_SENTENCES: usize = 3;
 
-/// Returns a sentence for each kind of takeover.
-pub(super) fn describe(results: &Results) -> Vec<String> {
+/// Returns a sentence for each kind of takeover, but at most `limit`. Routine load sharing comes last.
+pub(super) fn describe(results: &Results, limit: usize) -> Vec<String> {
     let mut kinds = results.run.taken_over.clone();
-    kinds.stable_sort_by_key(|faxes| Reverse(faxes.count));
-    let described = if kinds.len() > MAX_SENTENCES { MAX_SENTENCES - 1 } else { kinds.len() };
+    kinds.stable_sort_by_key(|faxes| (faxes.kind.reason.is_routine(), Reverse(faxes.count)));
+    let described = if kinds.len() > limit { limit - 1 } else { kinds.len() };
     let others: u64 = kinds.drain(described..).map(|faxes| faxes.count).sum();
     let mut sentences: Vec<_> =
         kinds.into_iter().map(|faxes| describe_kind(faxes, results)).collect();
@@ -34,7 +34,7 @@ fn describe_kind(TakenFaxes { kind, direction, count }: TakenFaxes, results: &Re
         TakeoverReason::DiskFull => "which was short of disk space",
         TakeoverReason::DiskDown => "whose disk had failed",
         TakeoverReason::LinesBusy => "which had no free line or channel",
-        TakeoverReason::LinesDown => "which had a line out of service, and no free line",
+        TakeoverReason::LinesDown => "which had no free line after a line failure",
         TakeoverReason::TrunkDown => "which had no working trunk",
         TakeoverReason::ModemDown => "whose modem was down",
         TakeoverReason::Rendering => "whose rendering was slow or down",

@@ -206,7 +206,9 @@ fn claims_name_their_policy_and_leave_out_pairs() {
         "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
     let output =
         dir.faxsim(&format!("{command} --part fax1.storage --policy hardened,conventional"));
-    let lines: Vec<_> = output.stdout.lines().collect();
+    assert!(output.stdout.starts_with("conventional is worse than hardened"), "{}", output.stdout);
+    let lines: Vec<_> =
+        output.stdout.lines().filter(|line| line.starts_with("The targets")).collect();
     assert!(lines[0].starts_with("The targets hold under hardened"), "{}", output.stdout);
     assert!(lines[1].starts_with("The targets are missed under conventional"), "{}", lines[1]);
     assert_eq!(output.code, 1);

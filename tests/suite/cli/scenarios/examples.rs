@@ -197,6 +197,20 @@ fn faxes_taken_over_are_those_that_the_peer_sends() {
 }
 
 #[test]
+fn takeovers_after_a_failure_come_first_and_all_can_be_listed() {
+    let dir = TestDir::new(
+        "policy = 'patent'\nlength = '4 h'\nservers = { a.lines = 1, b.lines = 1, c.lines = 1, d.lines = 1 }\n\
+         clients.pc.server = 'a'\ntraffic = [{ rate = '150 /h' }]\n\
+         faults = [{ part = 'a.modem', at = '1 h', repair-after = '3 min' }]\n",
+    );
+    let [brief, all] =
+        ["run office.toml", "run office.toml --all"].map(|run| dir.faxsim(run).expect_success());
+    let first = brief.lines().find(|line| line.contains(" took over ")).unwrap();
+    assert!(first.contains("modem was down"), "{brief}");
+    assert!(all.matches(" took over ").count() > 3 && !all.contains(" taken over."), "{all}");
+}
+
+#[test]
 fn sequence_chart_numbers_its_faxes_explains_its_lanes_and_fits_a_window() {
     let dir = TestDir::new("");
     dir.faxsim("new site.toml --example patent/claim-4").expect_success();

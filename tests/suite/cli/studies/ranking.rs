@@ -114,3 +114,11 @@ fn page_has_two_charts_of_fairness_only_if_they_differ() {
         assert!(page.contains("jain.line_utilisation-means"));
     }
 }
+
+#[test]
+fn no_alternative_is_the_worst_in_a_tie() {
+    let dir = two_files(&trunk_outage(3, 120), &trunk_outage(3, 120));
+    let text =
+        dir.faxsim("compare old.toml new.toml --metric failed --replications 3").expect_success();
+    assert!(text.contains("Failed faxes: ") && !text.contains("worst"), "{text}");
+}
