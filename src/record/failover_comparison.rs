@@ -46,7 +46,7 @@ impl ComparedFailure<'_> {
 pub(crate) struct FailoverComparison<'a> {
     /// By file, and then by policy.
     pub(crate) alternatives: Vec<FailoverAlternative<'a>>,
-    /// Those of each later file from the first.
+    /// The differences between each later file and the first.
     pub(crate) file_changes: &'a [FileChanges],
     /// One for each alternative but the first. A later file is compared with the first under the same
     /// policy, and a later policy of the first file with its first policy.
@@ -122,8 +122,8 @@ impl<'a> FailoverComparison<'a> {
         (0..self.pairs.len()).min_by_key(order).expect("there are two alternatives")
     }
 
-    /// Returns the one of more than two alternatives that is better than each other in some failure, and
-    /// worse in none. All must have the same parts and conditions.
+    /// Returns the alternative that beats every other in some failure, and is worse in none. There must
+    /// be at least three, with the same parts and conditions.
     pub(crate) fn best(&self) -> Option<&FailoverAlternative<'a>> {
         let has_same_parts = self.failures.iter().all(|failure| !failure.impacts.contains(&None));
         if self.pairs.len() < 2 || !has_same_parts || !self.has_same_conditions() {
@@ -151,7 +151,7 @@ impl<'a> FailoverComparison<'a> {
         faxes.map(|sum| sum.round() as u64)
     }
 
-    /// Compares the own side of the leading pair with the other policies of its file, and with the other
+    /// Compares the second alternative of the leading pair with the other policies of its file, and with the other
     /// later files unless their conditions differ.
     pub(crate) fn rival_pairs(&self) -> Vec<PairComparison<'a>> {
         let (leader, mut rivals) = (self.leading_pair() + 1, Vec::new());

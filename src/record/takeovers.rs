@@ -4,7 +4,7 @@
 use super::events::Direction;
 use crate::ids::ServerId;
 
-/// The state of the server that gave up a fax.
+/// The state of the server from which a fax was taken over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum TakeoverReason {
     DiskFull,
@@ -27,7 +27,7 @@ impl TakeoverReason {
     }
 }
 
-/// What the takeovers that are counted together have in common.
+/// The key by which takeovers are grouped and counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct TakeoverKind {
     pub(crate) from: ServerId,

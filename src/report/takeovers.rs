@@ -8,7 +8,7 @@ use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::Results;
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
 
-/// The sentences on takeovers, unless all are asked for.
+/// The maximum number of sentences on takeovers, without `--all`.
 pub(super) const MAX_SENTENCES: usize = 3;
 
 /// Returns a sentence for each kind of takeover, but at most `limit`. Routine load sharing comes last.

@@ -109,13 +109,13 @@ fn listed_parties(groups: &Table, list: Option<Value>) -> Vec<String> {
     names.iter().flat_map(|name| members(groups, &plain_text(name))).collect()
 }
 
-/// What two clients with the same role have in common.
+/// The rules that pair two clients with the same role, in the order in which they are tried.
 #[derive(Clone, Copy)]
-enum Likeness {
+enum MatchRule {
     NameAndSettings,
     Settings,
     Name,
-    /// Neither has a namesake in the other file, and no other new client has the settings of the first.
+    /// Neither name occurs in the other file, and no other new client has the settings of the first.
     UniqueName,
 }
 
@@ -123,28 +123,30 @@ enum Likeness {
 fn pair_clients(own: &FileTraffic<'_>, first: &FileTraffic<'_>) -> CompactMap<String, String> {
     let (own_roles, first_roles) = (own.roles(), first.roles());
     let (mut unpaired, mut pairs) = (Vec::from_iter(&own.clients), CompactMap::new());
-    for likeness in
-        [Likeness::NameAndSettings, Likeness::Settings, Likeness::Name, Likeness::UniqueName]
+    for rule in
+        [MatchRule::NameAndSettings, MatchRule::Settings, MatchRule::Name, MatchRule::UniqueName]
     {
         for (name, settings) in &first.clients {
             if pairs.contains_key(name) {
                 continue;
             }
-            let has_lookalike = unpaired.iter().any(|(own_name, own_settings)| {
+            let has_renamed_match = unpaired.iter().any(|(own_name, own_settings)| {
                 own_settings == settings && !first.has_client(own_name)
             });
-            let twin = unpaired.iter().position(|(own_name, own_settings)| {
+            let counterpart = unpaired.iter().position(|(own_name, own_settings)| {
                 own_roles.get(&own_name) == first_roles.get(&name)
-                    && match likeness {
-                        Likeness::NameAndSettings => own_name == name && own_settings == settings,
-                        Likeness::Name => own_name == name,
-                        Likeness::Settings => own_settings == settings,
-                        Likeness::UniqueName => {
-                            !first.has_client(own_name) && !own.has_client(name) && !has_lookalike
+                    && match rule {
+                        MatchRule::NameAndSettings => own_name == name && own_settings == settings,
+                        MatchRule::Name => own_name == name,
+                        MatchRule::Settings => own_settings == settings,
+                        MatchRule::UniqueName => {
+                            !first.has_client(own_name)
+                                && !own.has_client(name)
+                                && !has_renamed_match
                         }
                     }
             });
-            pairs.extend(twin.map(|index| (name.clone(), unpaired.remove(index).0.clone())));
+            pairs.extend(counterpart.map(|index| (name.clone(), unpaired.remove(index).0.clone())));
         }
     }
     pairs
@@ -181,22 +183,23 @@ impl<'a> TrafficAlignment<'a> {
     }
 
     fn pair_sources(&mut self) {
-        let (mut unpaired, mut twins) = (Vec::from_iter(&self.first.sources), Vec::new());
+        let (mut unpaired, mut counterparts) = (Vec::from_iter(&self.first.sources), Vec::new());
         for source in &self.own.sources {
             let namesake = unpaired
                 .iter()
-                .position(|other| other.name == source.name && are_twins(source, other));
-            twins.push(namesake.map(|index| unpaired.remove(index)));
+                .position(|other| other.name == source.name && are_equivalent(source, other));
+            counterparts.push(namesake.map(|index| unpaired.remove(index)));
         }
-        for ((position, source), mut twin) in (1..).zip(&self.own.sources).zip(twins) {
-            if twin.is_none()
-                && let Some(index) = unpaired.iter().position(|other| are_twins(source, other))
+        for ((position, source), mut counterpart) in (1..).zip(&self.own.sources).zip(counterparts)
+        {
+            if counterpart.is_none()
+                && let Some(index) = unpaired.iter().position(|other| are_equivalent(source, other))
             {
-                let name = &twin.insert(unpaired.remove(index)).name;
+                let name = &counterpart.insert(unpaired.remove(index)).name;
                 self.renamings.push(format!("traffic.{position}.name=\"{name}\""));
             }
-            let Some(twin) = twin else { continue };
-            for (key, parties) in twin.parties.iter().enumerate() {
+            let Some(counterpart) = counterpart else { continue };
+            for (key, parties) in counterpart.parties.iter().enumerate() {
                 if *parties != source.parties[key] {
                     let list = Value::from(parties.clone());
                     self.reorderings
@@ -212,7 +215,7 @@ impl<'a> TrafficAlignment<'a> {
         }
     }
 
-    /// Returns the overrides that give each source the name of its twin in the first file, and the same
+    /// Returns the overrides that give each source the name of its counterpart in the first file, and the same
     /// order of clients.
     pub(crate) fn overrides(&self) -> Vec<String> {
         [&self.renamings[..], &self.reorderings].concat()
@@ -242,7 +245,7 @@ impl<'a> TrafficAlignment<'a> {
     }
 }
 
-fn are_twins(own: &TrafficSource, other: &TrafficSource) -> bool {
+fn are_equivalent(own: &TrafficSource, other: &TrafficSource) -> bool {
     own.kind == other.kind && (0..CLIENT_KEYS.len()).all(|key| have_same_parties(own, other, key))
 }
 

@@ -33,7 +33,7 @@ pub(in crate::cli) struct FigureOptions {
 }
 
 impl FigureOptions {
-    /// Stages the figure `name` in the further format, if there is one.
+    /// Stages the figure `name` in the format of `--figure-format`, if any.
     pub(in crate::cli) fn stage_conversion(
         self,
         files: &mut ResultFiles<'_>,

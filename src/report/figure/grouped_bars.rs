@@ -1,5 +1,5 @@
 //! Groups of horizontal bars with confidence intervals, in two panels side by side. Each bar has the
-//! marker of its series, so that the series can be told apart in greyscale.
+//! marker of its series, so that the series can be distinguished in greyscale.
 
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};

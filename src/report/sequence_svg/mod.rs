@@ -30,7 +30,7 @@ pub struct SequenceChart<'a> {
     pub bars: &'a [StateBar],
 }
 
-/// What a chart says about its lifelines and messages. Either list may be empty.
+/// The labels of a chart's lifelines and messages. Either list may be empty.
 #[derive(Debug, Default)]
 pub(crate) struct ChartLabels {
     /// The kind of each participant, such as "client".
