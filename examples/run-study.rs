@@ -4,17 +4,15 @@
 //!     cargo run --example run-study
 //!     cargo run --example run-study -- scenarios/office-1993.toml
 
-use std::error::Error;
+use std::env;
 use std::process::ExitCode;
-use std::{env, fs, thread};
 
-use faxsim::experiment::{self, Effort, Sample, Source, Variation};
+use faxsim::analysis::{Analysis, AnalysisError, CompareRequest};
+use faxsim::record::study::Finding;
 use faxsim::scenario;
-use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
 const POLICIES: [&str; 3] = ["conventional", "patent", "hardened"];
-/// The metrics to compare. They are counts, for which a mean of runs is unbiased.
-const METRICS: [&str; 2] = ["delivered", "late"];
+const METRICS: [&str; 2] = ["late", "delivery_time.mean"];
 const REPLICATIONS: u32 = 10;
 
 fn main() -> ExitCode {
@@ -27,36 +25,33 @@ fn main() -> ExitCode {
     }
 }
 
-fn compare_policies() -> Result<(), Box<dyn Error>> {
-    let (name, text) = match env::args().nth(1) {
-        Some(path) => {
-            let text = fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))?;
-            (path, text)
-        }
-        None => ("template".to_owned(), scenario::template().to_owned()),
+fn compare_policies() -> Result<(), AnalysisError> {
+    let site = match env::args().nth(1) {
+        Some(path) => Analysis::load(path, &[])?,
+        None => Analysis::parse("template", scenario::template(), &[])?,
     };
-    let source = Source { name: &name, text: &text };
-    // A variation is a named list of overrides, as for `--set`.
-    let variations = ["load=1", "load=2"].map(|assignment| Variation {
-        name: assignment.to_owned(),
-        set: vec![assignment.to_owned()],
-    });
-    let effort = Effort {
-        replications: REPLICATIONS.try_into()?,
-        threads: thread::available_parallelism()?,
-    };
+    let mut request = CompareRequest::default().vary("load=1,2").replications(REPLICATIONS);
+    for policy in POLICIES {
+        request = request.policy(policy);
+    }
+    for metric in METRICS {
+        request = request.metric(metric);
+    }
 
-    for row in experiment::study(source, &variations, &POLICIES, &METRICS, effort)? {
-        println!("{}, {}", row.variation, row.rules);
-        for (metric, sample) in METRICS.iter().zip(&row.samples) {
-            println!("  {metric:<28} {}", format_mean(sample));
+    let comparison = site.compare(&request)?;
+    for metric in METRICS {
+        println!("{metric}");
+        for policy in POLICIES {
+            for (variation, finding) in comparison.findings(policy, metric).unwrap_or_default() {
+                println!("  {variation}, {policy:<14} {}", format_mean(finding));
+            }
         }
     }
     Ok(())
 }
 
-fn format_mean(sample: &Sample) -> String {
-    let Some(mean) = sample.mean(DEFAULT_CONFIDENCE) else { return "no data".to_owned() };
+fn format_mean(finding: &Finding) -> String {
+    let Some(mean) = finding.mean else { return "no data".to_owned() };
     match mean.interval {
         Some(interval) => format!("{:7.1} ± {:.1}", mean.value, interval.high - mean.value),
         None => format!("{:7.1}", mean.value),

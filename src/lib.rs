@@ -31,8 +31,8 @@
 //!
 //! # Run and observe it
 //!
-//! [`simulation::run`] passes every event to an [`Observer`](simulation::Observer); use `&mut ()`
-//! if you need only the metrics. Its last argument is a progress callback, which returns `false` to
+//! [`analysis::run`] gives the results of a scenario in one call. [`simulation::run`] also passes every
+//! event to an [`Observer`](simulation::Observer). Its last argument is a progress callback, which returns `false` to
 //! cancel the run. The [`Results`](record::Results) hold the metrics as fields, and
 //! [`values`](record::Results::values) lists them by name. A run that exceeds a limit has no
 //! result either, and [`simulation::try_run`] says which of the two happened.
@@ -57,36 +57,40 @@
 //! let run = simulation::run(&loaded.scenario, &mut counter, &mut |_| true);
 //! let jobs = run.expect("not cancelled").results(&loaded.scenario).record.jobs();
 //! assert!(counter.0 > 0);
+//! assert_eq!(faxsim::analysis::run(&loaded.scenario).unwrap().record.jobs().delivered, counter.0);
 //! assert_eq!((jobs.delivered, jobs.lost), (counter.0, 0));
 //! # Ok::<(), scenario::ScenarioError>(())
 //! ```
 //!
 //! Example: `cargo run --example observe-run`.
 //!
-//! # Run a study
+//! # Compare, size and test a site
 //!
-//! [`experiment::study`] runs each variation of a scenario under each policy, and returns one row
-//! per combination with the metrics of every replication. All policies use the same seeds, so they
-//! see the same traffic and faults. Its [means](experiment::Sample::mean) suit counts, but understate
-//! blocking probabilities and mean delays.
+//! An [`Analysis`](analysis::Analysis) answers the requests of `faxsim compare`, `plan` and
+//! `failover`. Each result has the main answer as a value, and all else as the command's JSON.
 //!
 //! ```
-//! use faxsim::experiment::{self, Effort, Source, Variation};
+//! use faxsim::analysis::{Analysis, CompareRequest, FailoverRequest, PlanRequest};
+//! use faxsim::record::sizing::TargetVerdict;
 //!
-//! // In the template scenario, one server's modem fails for 90 minutes.
-//! let source = Source { name: "office.toml", text: faxsim::scenario::template() };
-//! let variations = [Variation { name: "baseline".to_owned(), set: Vec::new() }];
-//! let policies = ["conventional", "hardened"];
-//! let metrics = ["late"];
-//! let effort = Effort { replications: 3.try_into()?, threads: 1.try_into()? };
+//! let text = "length = '2 h'\nservers.fax.lines = 2\ntraffic = [{ from = 'remote', rate = '60 /h' }]";
+//! let site = Analysis::parse("site.toml", text, &["policy=conventional"])?;
 //!
-//! let rows = experiment::study(source, &variations, &policies, &metrics, effort)?;
-//! let late = |row: usize| rows[row].samples[0].mean(0.95).expect("there are runs").value;
-//! assert!(late(1) < late(0), "with load sharing, fewer faxes are late");
-//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! let plan = site.plan(&PlanRequest::default().choose("fax.lines=1..8").replications(20))?;
+//! println!("{:?} lines are enough", plan.minimum());
+//!
+//! let failover = site.failover(&FailoverRequest::default().part("fax").replications(5))?;
+//! assert_eq!(failover.verdict(), Some(TargetVerdict::No), "there is only one server");
+//!
+//! let request = CompareRequest::default().policy("patent").vary("load=1,2").metric("calls.busy");
+//! let comparison = Analysis::parse("site.toml", text, &[])?.compare(&request)?;
+//! for (variation, finding) in comparison.findings("patent", "calls.busy").unwrap_or_default() {
+//!     println!("{variation}: {:?}", finding.mean);
+//! }
+//! # Ok::<(), faxsim::analysis::AnalysisError>(())
 //! ```
 //!
-//! Example: `cargo run --example run-study`.
+//! Examples: `cargo run --example run-study` and `cargo run --example size-site`.
 //!
 //! # Write and check a protocol
 //!
@@ -149,7 +153,7 @@
 //! |---|---|
 //! | [`scenario`] | Load and validate scenarios |
 //! | [`simulation`] | Run one scenario and observe it |
-//! | [`experiment`] | Run studies over variations, policies and replications |
+//! | [`analysis`] | Compare policies, size lines and test failover |
 //! | [`protocol`], [`systems`] | Implement a protocol, and register it under a policy name |
 //! | [`verify`] | Model checking, fuzzing, replay, expectations and golden records |
 //! | `cli` | The `faxsim` command line, to embed in your own program |
@@ -157,7 +161,8 @@
 //! These work with the results and metrics in [`record`], the quantities in [`units`] and the
 //! identifiers in [`ids`]. [`report`] formats results, and [`statistics`] has the estimators.
 //!
-//! The other modules are low-level, and most programs do not need them: [`engine`] (event queue and
+//! The other modules are low-level, and most programs do not need them: [`experiment`] (the values
+//! of single runs in a study), [`engine`] (event queue and
 //! random streams), [`network`] (models of LANs, lines, fax calls and disks), [`station`] (a
 //! protocol node with its server's resources) and [`what_if`] (the back end of the what-if page).
 //!
@@ -171,6 +176,7 @@
 //! | `what-if` | no | The interactive `what-if.html`; implies `cli`, and needs the repository and the `wasm32-unknown-unknown` target |
 //!
 //! Without `cli`, the library also runs where there are no threads or clocks, such as in a browser.
+//! Only an [`Analysis`](analysis::Analysis) needs a clock and a folder for temporary files.
 //!
 //! # Former names
 //!
@@ -185,6 +191,7 @@
     allow(dead_code, unused_imports, reason = "the command line uses what is left")
 )]
 
+pub mod analysis;
 mod call_logs;
 #[cfg(feature = "cli")]
 pub mod cli;
@@ -201,6 +208,7 @@ pub mod network;
 mod ordering;
 pub mod protocol;
 pub mod record;
+mod released;
 pub mod report;
 pub mod scenario;
 mod settings;
@@ -208,7 +216,6 @@ pub mod simulation;
 pub mod station;
 pub mod statistics;
 mod storage;
-#[cfg(feature = "cli")]
 mod study_store;
 pub mod systems;
 #[cfg(feature = "cli")]
@@ -218,7 +225,6 @@ mod tests;
 #[cfg(feature = "cli")]
 mod trace;
 pub mod units;
-#[cfg(feature = "cli")]
 mod user_files;
 pub mod verify;
 pub mod what_if;

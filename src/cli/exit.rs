@@ -5,6 +5,7 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
 use super::output::screen::with_program_name;
+use crate::analysis::AnalysisError;
 use crate::scenario::{ScenarioError, shorten_message};
 use crate::study_store::StoreError;
 
@@ -82,8 +83,8 @@ impl Exit {
 /// A command's error: an exit status and a message for standard error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    exit: Exit,
-    message: String,
+    pub(super) exit: Exit,
+    pub(super) message: String,
 }
 
 /// Returns the failure for an invalid command line.
@@ -184,12 +185,20 @@ impl From<ScenarioError> for Failure {
 
 impl From<StoreError> for Failure {
     fn from(error: StoreError) -> Self {
+        AnalysisError::from(error).into()
+    }
+}
+
+impl From<AnalysisError> for Failure {
+    fn from(error: AnalysisError) -> Self {
         match error {
-            StoreError::Read { path, error } => {
-                Self::new(Exit::Usage, format_args!("cannot read {}: {error}", path.display()))
-            }
-            StoreError::Write { path, error } => Self::writing(&path, &*error),
-            StoreError::Unusable(message) => Self::new(Exit::Usage, message),
+            AnalysisError::Scenario(error) => error.into(),
+            AnalysisError::InvalidRequest(_) | AnalysisError::LimitExceeded(_) => usage(error),
+            AnalysisError::Vacuous(_) => Self::new(Exit::Vacuous, error),
+            AnalysisError::Incomplete(_) => Self::new(Exit::Undecided, error),
+            AnalysisError::Cancelled(status) if status.is_empty() => Self::interrupted(),
+            AnalysisError::Cancelled(status) => Self::interrupted_with(status),
+            AnalysisError::Unwritable(path, error) => Self::writing(&path, error),
         }
     }
 }

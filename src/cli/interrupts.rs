@@ -107,16 +107,6 @@ pub(super) fn is_interrupted() -> bool {
     INTERRUPTED.load(Ordering::Relaxed)
 }
 
-/// Returns the result of a run. If the run exceeded a limit, stops the command with that error.
-pub(super) fn finished<T>(result: Result<T, simulation::RunStopped>) -> Option<T> {
-    result.map_err(|stopped| stopped.into_limit_error().map(stop_at_limit)).ok()
-}
-
-/// Returns whether a run has exceeded a limit.
-pub(super) fn is_past_limit() -> bool {
-    state().limit_error.is_some()
-}
-
 fn stop_at_limit(error: ScenarioError) {
     state().limit_error.get_or_insert(error);
     INTERRUPTED.store(true, Ordering::Relaxed);

@@ -1,8 +1,8 @@
 //! The command-line interface. It connects the library's modules and contains no simulation or
 //! protocol logic of its own.
 //!
-//! `commands` has the subcommands, which share `options` and `output`. They make their runs through
-//! `runner`, or through `study` if the runs are saved.
+//! `commands` has the subcommands, which share `options` and `output`. `compare`, `plan` and
+//! `failover` call [`crate::analysis`] through `study`; the others make their runs through `runner`.
 
 mod commands;
 mod exit;
@@ -25,13 +25,14 @@ use commands::{
     mutants, new, plan, replay, run, schema, test, trace,
 };
 pub use exit::{Exit, Failure};
-use options::arguments::{ScenarioArguments, file_name, load, option_args};
+use options::arguments::{ScenarioArguments, load};
 use options::help::help_footer;
 use options::{help, nodes, policy_option, spelling};
 use output::screen;
 
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
+use crate::report::origin::{file_name, option_args};
 use crate::scenario::shorten_message;
 use crate::systems::{self, Entry};
 

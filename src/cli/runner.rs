@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::num::NonZeroUsize;
 use std::panic;
 use std::sync::Once;
-use std::thread;
 use std::time::{Duration, Instant};
 
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -12,6 +11,7 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::exit::{Exit, Failure};
 use super::interrupts;
 pub(super) use super::interrupts::is_interrupted;
+pub(super) use crate::analysis::store::thread_count;
 use crate::experiment::in_order;
 use crate::external;
 use crate::record::Results;
@@ -25,9 +25,6 @@ use crate::units::Time;
 
 /// Runs shorter than this show no progress bar.
 const PROGRESS_DELAY: Duration = Duration::from_secs(1);
-
-/// More threads would gain nothing, and might fail to start.
-const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
 
 /// Holds an observer's first write error. Filling it stops the run.
 pub(super) type ErrorSlot = RefCell<Option<Failure>>;
@@ -102,12 +99,6 @@ fn drive<T>(
     });
     bar.clear();
     if is_interrupted() { Err(RunError::Interrupted) } else { Ok(finished) }
-}
-
-/// Returns the number of threads to use: `threads` if given, otherwise the number of processors.
-pub(super) fn thread_count(threads: Option<NonZeroUsize>) -> NonZeroUsize {
-    let threads = threads.or_else(|| thread::available_parallelism().ok());
-    threads.unwrap_or(NonZeroUsize::MIN).min(MAX_THREADS)
 }
 
 /// Applies `work` to all `items` in parallel and returns the results in the order of `items`.
@@ -187,7 +178,7 @@ impl CountProgress {
     /// Creates a hidden counter for the runs of a `task` that cannot tell how many it needs.
     pub(super) fn open_ended(task: &str) -> Self {
         let progress = Self::new(0, "");
-        let style = format!("{{spinner}} {task}: {{msg}} ({{pos}} runs, {{elapsed}})");
+        let style = format!("{{spinner}} {task}: {{pos}} {{msg}}, {{elapsed}}");
         progress
             .bar
             .set_style(ProgressStyle::with_template(&style).expect("the template is valid"));

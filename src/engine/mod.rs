@@ -6,6 +6,7 @@
 //! time, then priority, then insertion) and every random number comes from a seeded stream. Drawing
 //! from one stream never affects another.
 
+pub(crate) mod chance;
 mod digest;
 mod distribution;
 mod fast_map;

@@ -103,6 +103,7 @@ impl RandomStream {
 
     #[inline(never)]
     fn start_generator(&mut self) {
+        super::chance::note_draw();
         let generator = self.generator.insert(ChaCha8Rng::from_seed(self.key));
         generator.set_stream(self.item);
         if self.position > 0 {
@@ -130,6 +131,11 @@ impl RandomStream {
     #[inline]
     pub fn below(&mut self, n: u32) -> u32 {
         assert!(n > 0, "cannot choose from an empty range");
+        if n == 1 && self.generator.is_none() {
+            // Nothing is left to chance.
+            self.position = self.position.wrapping_add(2);
+            return 0;
+        }
         let n = u64::from(n);
         let mut product = u128::from(self.next_u64()) * u128::from(n);
         if (product as u64) < n {

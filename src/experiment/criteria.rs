@@ -2,7 +2,6 @@
 //! check is one target in one time window. A probe is a metric that each run measures, possibly
 //! limited to a time window.
 
-use super::cases::CaseRules;
 use super::cases::times;
 use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name};
@@ -26,8 +25,6 @@ pub(crate) struct Targets {
     /// targets, they must also hold during the scenario's scheduled outages and in each peak
     /// hour.
     pub(crate) are_default: bool,
-    /// Decides the windows in which they must hold during an outage.
-    pub(crate) rules: CaseRules,
     /// For the site without a failure in a failure analysis: the times of the outages with which it is
     /// compared. Targets must hold in these and in each peak hour; a user's targets, only there.
     pub(crate) compared_windows: Option<Vec<Window>>,
@@ -114,11 +111,14 @@ pub(crate) struct Criteria {
     days_per_run: Option<f64>,
     /// Whether large batches make some runs far worse than most.
     pub(super) has_random_surges: bool,
-    pub(super) rules: CaseRules,
+    /// Whether runs can be made beyond those that decide a verdict, such as those that test a cause.
+    pub(crate) allows_follow_up_runs: bool,
+    /// Names the denominator of a pooled metric.
+    pub(crate) weight_of: fn(&str) -> Option<String>,
     /// The windows of checks that belong to an outage.
-    outage_windows: Vec<Window>,
+    pub(crate) outage_windows: Vec<Window>,
     /// Whether runs with equally many calls count as repetitions, which need no minimum of calls.
-    may_repeat: bool,
+    pub(crate) may_repeat: bool,
 }
 
 impl Criteria {
@@ -130,9 +130,10 @@ impl Criteria {
             probes: Vec::new(),
             days_per_run: scenario.has_day_variation().then_some(days.max(1.0)),
             has_random_surges: scenario.has_random_surges(),
-            rules: targets.rules,
+            allows_follow_up_runs: true,
+            weight_of: metrics::weight_of,
             outage_windows: Vec::new(),
-            may_repeat: targets.rules != CaseRules::Current || scenario.is_scripted(),
+            may_repeat: scenario.is_scripted(),
         };
         criteria.add_period(scenario, targets, period);
         criteria
@@ -150,7 +151,7 @@ impl Criteria {
             let metric = canonical_name(&claim.measure);
             let all_hours_metric = metrics::without_busy_hour(&metric);
             for &outage in &outages {
-                for window in outage_windows(scenario, all_hours_metric, outage, targets.rules) {
+                for window in outage_windows(scenario, all_hours_metric, outage) {
                     self.outage_windows.push(window);
                     self.add_check(target, all_hours_metric, Some(window));
                 }
@@ -215,8 +216,7 @@ impl Criteria {
         let scope = offered
             .strip_suffix("offered")
             .filter(|scope| ["", "outgoing.", "incoming.", "internal."].contains(scope))?;
-        if claim.unit != "s" || !metrics::is_about_jobs(metric) || self.rules != CaseRules::Current
-        {
+        if claim.unit != "s" || !metrics::is_about_jobs(metric) {
             return None;
         }
         // A fax that nobody can read has no outcome. If half the faxes of a window stay unread, many of
@@ -233,11 +233,7 @@ impl Criteria {
     }
 
     fn ensure_weight_probe(&mut self, metric: &str, window: Option<Window>) -> Option<usize> {
-        let weight = match self.rules {
-            CaseRules::Current => metrics::weight_of(metric),
-            CaseRules::Revision5 | CaseRules::Revision4 => metrics::denominator(metric),
-        };
-        Some(self.ensure_probe(&weight?, window))
+        Some(self.ensure_probe(&(self.weight_of)(metric)?, window))
     }
 
     /// Adds the probes for estimating a `metric` that is no target.
@@ -313,18 +309,12 @@ impl Criteria {
 /// dilute a slow takeover, and the busy hour within the outage and within that day. If the metric
 /// covers only incoming or only outgoing faxes, that direction's busy hour is included as well,
 /// because it may be a different hour. Windows without traffic for the metric are left out.
-fn outage_windows(
-    scenario: &Scenario,
-    metric: &str,
-    outage: Window,
-    rules: CaseRules,
-) -> Vec<Window> {
+fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
     if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
         return vec![outage];
     }
     let direction = metrics::direction(metric);
     let beginnings = [DAY, HOUR].into_iter().filter(|&it| it < outage.length());
-    let beginnings = beginnings.filter(|_| rules != CaseRules::Revision4);
     let beginnings = beginnings.map(|length| Window { until: outage.from + length, ..outage });
     let mut windows = Vec::new();
     for period in std::iter::once(outage).chain(beginnings) {
@@ -356,14 +346,10 @@ fn run_windows<'m>(
     } else if targets.compared_windows.is_none() {
         // Only the faxes of a window are followed to a deadline beyond the end of the run.
         let run = scenario.measured_window();
-        let outlasts_run = targets.rules == CaseRules::Current
-            && metrics::span(metric).is_some_and(|limit| limit * 2 > run.length());
+        let outlasts_run = metrics::span(metric).is_some_and(|limit| limit * 2 > run.length());
         return vec![(metric, outlasts_run.then_some(run))];
     }
-    if targets.rules == CaseRules::Current
-        && !metrics::is_count(metric)
-        && metrics::is_about_jobs(metric)
-    {
+    if !metrics::is_count(metric) && metrics::is_about_jobs(metric) {
         windows = times::peak_hours(scenario, direction);
         if targets.are_default && metric != all_hours_metric && scenario.allows_excerpts() {
             let covered = scenario.busy_hours_of_calls(true);
@@ -371,7 +357,7 @@ fn run_windows<'m>(
         }
     }
     for &window in targets.compared_windows.iter().flatten() {
-        windows.extend(outage_windows(scenario, all_hours_metric, window, targets.rules));
+        windows.extend(outage_windows(scenario, all_hours_metric, window));
     }
     checks.extend(windows.into_iter().map(|window| (all_hours_metric, Some(window))));
     checks

@@ -13,7 +13,7 @@ use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::synonyms::WordKind;
-use crate::record::window::{WindowedMetric, has_window};
+use crate::record::window::WindowedMetric;
 use crate::scenario::{Axis, Combine, Constraint, Part, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation;
 use crate::units::{Span, Time};
@@ -37,10 +37,6 @@ pub struct Design {
     /// After [`Self::with_cases`], one entry for each variation: the index of the original variation
     /// from which it was derived, and its outage. Empty before that call.
     cases: Vec<(usize, Option<cases::Outage>)>,
-    /// The plan's metrics that are measured only in a time window.
-    window_probes: Vec<WindowedMetric>,
-    /// Whether runs follow the faxes of an outage to their end, as those of `plan` do.
-    follows_outages: bool,
 }
 
 /// A variation in which one server fails.
@@ -128,15 +124,7 @@ impl Design {
         }
         let requested_count = metrics.len();
         plan.metrics = metrics;
-        Ok(Self {
-            plan,
-            metric_names,
-            requested_count,
-            scenarios,
-            cases: Vec::new(),
-            window_probes: Vec::new(),
-            follows_outages: false,
-        })
+        Ok(Self { plan, metric_names, requested_count, scenarios, cases: Vec::new() })
     }
 
     /// Requests `metrics` in addition to those of the plan. They are measured but not compared.
@@ -156,12 +144,9 @@ impl Design {
     }
 
     /// Adds a metric to the plan for each probe (a metric with an optional time window) that has a
-    /// window. Each probe must name a metric that the runs produce. In a variation with an
-    /// outage, time-weighted means then cover only the outage.
+    /// window. Each probe must name a metric that the runs produce. The caller measures them.
     pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric]) {
-        let probes: Vec<_> =
-            probes.iter().filter(|probe| probe.window.is_some()).cloned().collect();
-        for probe in &probes {
+        for probe in probes.iter().filter(|probe| probe.window.is_some()) {
             let unit = MetricSpec::find(&probe.metric).map_or("1", |spec| spec.metric.unit);
             self.metric_names.insert(self.plan.metrics.len(), probe.name());
             self.requested_count += 1;
@@ -172,8 +157,6 @@ impl Design {
                 exact: None,
             });
         }
-        self.window_probes = probes;
-        self.follows_outages = self.scenarios.iter().flatten().any(simulation::has_followed_outage);
     }
 
     /// Replaces each variation with one variation for each of its servers, in which that server
@@ -266,24 +249,6 @@ impl Design {
             }
             scenario
         });
-        let window_probes = &self.window_probes;
-        if self.follows_outages || !window_probes.is_empty() {
-            let probe_named = |name: &String| {
-                let window_probe =
-                    window_probes.iter().find(|probe| has_window(name) && probe.name() == *name);
-                window_probe
-                    .cloned()
-                    .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })
-            };
-            let probes: Vec<_> = metrics.iter().map(probe_named).collect();
-            let measure = |scenario| {
-                let window = outage.and_then(|it| it.window(&scenario));
-                simulation::measure_probes(&scenario, &probes, window, &mut (), &mut |_| {
-                    should_continue()
-                })
-            };
-            return simulation::keep_limit_error(scenarios.map(measure).collect());
-        }
         let by_policy: Vec<_> = scenarios
             .map(|scenario| self.run_batches(&scenario, should_continue))
             .collect::<Option<_>>()?;

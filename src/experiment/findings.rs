@@ -6,6 +6,7 @@ use crate::record::metrics::is_fraction;
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::statistics::autocorrelation::SuccessiveDifferences;
 use crate::statistics::estimate::{Observation, PairedSample, PooledSample};
+use crate::statistics::interval::MeanEstimate;
 use crate::statistics::moments::Moments;
 use crate::statistics::significance;
 
@@ -16,6 +17,8 @@ pub struct Findings {
     plan: StudyPlan,
     /// Indexed by variation, then policy, then metric.
     cells: Vec<Cell>,
+    /// For each variation, whether chance cannot change its runs.
+    pub(crate) exact_variations: Vec<bool>,
 }
 
 /// The statistics of one metric of one variation under one policy.
@@ -82,7 +85,11 @@ impl Findings {
     /// Creates empty statistics for `plan`.
     pub fn new(plan: StudyPlan) -> Self {
         let cell_count = plan.variations.len() * plan.rules.len() * plan.metrics.len();
-        Self { plan, cells: vec![Cell::default(); cell_count] }
+        Self {
+            exact_variations: vec![false; plan.variations.len()],
+            plan,
+            cells: vec![Cell::default(); cell_count],
+        }
     }
 
     /// Returns the variations, policies and metrics being compared.
@@ -166,14 +173,18 @@ impl Findings {
         let [variation, policy, metric] = at;
         let cell = &self.cells[(variation * rules.len() + policy) * metrics.len() + metric];
         let comparisons = self.plan.comparisons();
+        let mut mean =
+            cell.pooled.estimate(is_fraction(&metrics[metric].name)).at_confidence(level);
+        let mut difference = cell.difference.difference();
+        if self.exact_variations[variation] {
+            (mean, difference) =
+                (mean.map(MeanEstimate::without_error), difference.without_error());
+        }
         Finding {
             at,
-            mean: cell.pooled.estimate(is_fraction(&metrics[metric].name)).at_confidence(level),
-            difference: (policy != *baseline)
-                .then(|| {
-                    significance::difference(&cell.difference.difference(), level, comparisons)
-                })
-                .flatten(),
+            mean,
+            difference: significance::difference(&difference, level, comparisons)
+                .filter(|_| policy != *baseline),
             correlation: cell.autocorrelation.correlation(&cell.value, level, self.cells.len()),
         }
     }

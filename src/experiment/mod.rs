@@ -10,7 +10,7 @@ pub(crate) mod criteria;
 pub mod design;
 mod error;
 pub(crate) mod evaluation;
-mod excerpts;
+pub(crate) mod excerpts;
 pub(crate) mod failover;
 pub mod findings;
 pub(crate) mod formula;
@@ -81,7 +81,7 @@ pub struct Row {
 
 /// Runs every variation under every policy in `policies` and collects `metrics`. The rows are
 /// ordered by variation, then by policy. Their [means](Sample::mean) are means of runs, and not
-/// of all faxes or calls.
+/// of all faxes or calls, so they understate blocking. [`crate::analysis`] has no such bias.
 pub fn study(
     source: Source<'_>,
     variations: &[Variation],

@@ -3,10 +3,13 @@
 
 use std::ops::AddAssign;
 
+use super::evaluation::{KeyedRun, ShouldContinue};
 use super::theory;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::simulation::RunStopped;
 use crate::simulation::{Observer, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
@@ -90,13 +93,34 @@ pub fn offered(
     Some(per_server)
 }
 
-/// Like [`offered`], but for trunk channels, which are idle during line turnaround.
-#[cfg(feature = "cli")]
-pub(crate) fn offered_to_channels(
-    scenario: &Scenario,
-    should_continue: &mut dyn FnMut() -> bool,
-) -> Option<Vec<OfferedLoad>> {
-    offered(&scenario.without_turnaround(), should_continue)
+/// The pilot runs of [`offered`], as a store keeps them.
+pub(crate) struct PilotRuns<'s>(pub(crate) &'s Scenario);
+
+impl PilotRuns<'_> {
+    pub(crate) fn load_of(stored: [u64; 3]) -> OfferedLoad {
+        let [erlang, calls, pages] = stored.map(f64::from_bits);
+        OfferedLoad { erlang, calls, pages }
+    }
+}
+
+impl KeyedRun for PilotRuns<'_> {
+    type Output = Vec<[u64; 3]>;
+
+    fn case_key(&self) -> String {
+        hash_of(&[&"offered load", &SimulatedSite(self.0)])
+    }
+
+    fn seed(&self) -> u64 {
+        0
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
+        let loads = offered(self.0, should_continue).ok_or_else(RunStopped::latest)?;
+        Ok(loads
+            .iter()
+            .map(|load| [load.erlang, load.calls, load.pages].map(f64::to_bits))
+            .collect())
+    }
 }
 
 /// Returns the total load offered to all servers.

@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use super::evaluation::judge::met_if;
 use super::evaluation::{Judge, RunLimit};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::MetricClaim;
@@ -55,6 +56,37 @@ impl Search {
     /// there in growing steps.
     pub(super) fn expecting(self, expected: Range<usize>) -> Self {
         Self { expected: Some(expected), ..self }
+    }
+
+    /// Finishes the search. `evaluate` judges the candidate at an index, given the search so far.
+    pub(crate) fn run<E>(
+        mut self,
+        evaluate: &mut dyn FnMut(usize, &Self) -> Result<TargetVerdict, E>,
+    ) -> Result<Self, E> {
+        while let Some(index) = self.next() {
+            self.record(index, evaluate(index, &self)?);
+        }
+        Ok(self)
+    }
+
+    /// Returns the least of `sizes` that is enough, or else their end. The search starts at any `guess`.
+    pub(crate) fn least_size<E>(
+        sizes: Range<usize>,
+        guess: Option<usize>,
+        is_enough: &mut dyn FnMut(usize) -> Result<bool, E>,
+    ) -> Result<usize, E> {
+        let search = Self {
+            lower_bound: sizes.start,
+            upper_bound: sizes.end,
+            expected: guess.map(|guess| guess..guess),
+            ..Self::among(sizes.end + 1)
+        };
+        Ok(search.run(&mut |size, _| is_enough(size).map(met_if))?.upper_bound)
+    }
+
+    /// Returns the last index that is known to miss the target.
+    pub(crate) const fn last_miss(&self) -> Option<usize> {
+        self.lower_bound.checked_sub(1)
     }
 
     /// Returns the index to try next, or `None` when the search is finished. The last candidate is

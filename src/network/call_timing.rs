@@ -20,7 +20,7 @@ pub(crate) const ANSWER_TIMEOUT: Span = Span::from_secs(60);
 pub(crate) const GAP_BETWEEN_FAXES: Span = Span::from_millis(2_800);
 
 /// A set of call overheads.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum CallTiming {
     Minimal,
     Hylafax,

@@ -16,7 +16,7 @@ const T38_PACKET: f64 = 0.03;
 const MAX_RETRANSMISSIONS: usize = 20;
 
 /// The way in which a trunk carries fax calls.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Transport {
     /// Analogue lines or ISDN, which have no packets to lose.
     Circuit,
@@ -25,7 +25,7 @@ pub(crate) enum Transport {
 }
 
 /// The audio that a G.711 receiver plays in place of a lost packet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Concealment {
     Repeat,
     Silence,

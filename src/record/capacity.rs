@@ -8,7 +8,6 @@
 
 use super::causes::Cause;
 use super::findings::Component;
-use super::metrics::{self, Better};
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::statistics::interval::MeanEstimate;
@@ -225,6 +224,13 @@ pub(crate) struct Assessment {
 }
 
 impl Assessment {
+    /// Returns whether chance cannot change the result of any target.
+    pub(crate) fn is_exact(&self) -> bool {
+        self.runs == 1
+            && self.targets.iter().filter_map(|result| result.mean).all(MeanEstimate::is_exact)
+            && self.verdict != TargetVerdict::Undecided
+    }
+
     /// Returns whether there is nothing to assess, because none of the traffic that the targets
     /// concern is offered.
     pub(crate) fn is_vacuous(&self) -> bool {
@@ -369,14 +375,6 @@ impl TargetResult {
     pub(crate) const fn rank(&self) -> (bool, u8, f64) {
         (!self.applies, self.verdict.rank(), self.slack)
     }
-}
-
-/// Returns whether `metric` counts harm that a fax can still suffer while it is unfinished.
-pub(crate) fn counts_later_harm(metric: &str) -> bool {
-    metrics::is_count(metric)
-        && metrics::is_about_jobs(metric)
-        && metrics::better(metric) == Some(Better::Less)
-        && !metric.ends_with("in_flight")
 }
 
 /// Replaces each of `results` with its counterpart in `others` if that is worse.

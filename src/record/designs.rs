@@ -16,7 +16,7 @@ pub(crate) struct Equipment {
 }
 
 /// The price of one item of each kind. Items without a price are left out of the cost.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct EquipmentPrices {
     pub(crate) server: Option<f64>,
     pub(crate) line: Option<f64>,

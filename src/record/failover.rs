@@ -30,6 +30,8 @@ pub(crate) struct FailoverFindings {
     pub(crate) replications: u32,
     /// The number of runs in all.
     pub(crate) runs: usize,
+    /// Whether chance can change none of them, so that each case has one.
+    pub(crate) is_exact: bool,
     /// One entry for each policy. Only the first has remedies.
     pub(crate) policies: Vec<PolicyFindings>,
     /// The parts that were not failed alone, because they have redundancy of their own.

@@ -92,6 +92,9 @@ impl<'a> FailureChange<'a> {
             for (old, new) in before.totals.iter().zip(&after.totals) {
                 moments.add(f64::from(new[count] - old[count]));
             }
+            if before.is_exact() && after.is_exact() {
+                moments = moments.without_error();
+            }
             let difference = significance::difference(
                 &moments,
                 DEFAULT_CONFIDENCE,
@@ -200,6 +203,14 @@ fn has_worsened(from: &TargetResult, to: &TargetResult) -> bool {
 }
 
 impl Impact {
+    /// Returns whether chance can change none of the results.
+    fn is_exact(&self) -> bool {
+        let mut means = self.targets.iter().filter_map(|result| result.mean).peekable();
+        means.peek().is_some()
+            && means.all(MeanEstimate::is_exact)
+            && self.totals.iter().all(|run| self.totals[..1].contains(run))
+    }
+
     /// Returns the mean of one of the [`Self::totals`].
     pub(crate) fn total(&self, count: usize) -> f64 {
         self.totals.iter().map(|run| f64::from(run[count])).sum::<f64>() / self.totals.len() as f64

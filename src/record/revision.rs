@@ -13,4 +13,5 @@
 /// | 4 | `69334d15` |
 /// | 5 | `980094f6` |
 /// | 6 | `852759ee` |
-pub const REVISION: u32 = 6;
+/// | 7 | not yet |
+pub const REVISION: u32 = 7;

@@ -45,8 +45,3 @@ impl WindowedMetric {
         format!("{}@{}s-{}s", self.metric, from.as_secs_f64(), until.as_secs_f64())
     }
 }
-
-/// Returns whether `name`, from [`WindowedMetric::name`], is that of a metric with a window.
-pub(crate) fn has_window(name: &str) -> bool {
-    name.contains('@')
-}

@@ -2,6 +2,7 @@
 //! readability; data files get the exact values.
 
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::fmt;
 use std::path::Path;
 use std::sync::OnceLock;
@@ -69,6 +70,19 @@ pub(crate) fn command(subcommand: &str) -> String {
 /// is `seed`, which is unrelated to the random seed. Data files always use `seed`.
 static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);
 
+thread_local! {
+/// Overrides [`USE_PATENT_NAME`] on one thread.
+static PREFERS_PATENT_NAME: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Calls the patent's policy `patent` in the text that `work` writes, as commands do by default.
+pub(crate) fn with_patent_name<T>(work: impl FnOnce() -> T) -> T {
+    let before = PREFERS_PATENT_NAME.replace(true);
+    let result = work();
+    PREFERS_PATENT_NAME.set(before);
+    result
+}
+
 /// Chooses whether text for people calls the patent's policy `patent` or `seed`. The command-line
 /// program passes `false` if the user wrote `seed`.
 pub(crate) fn set_use_patent_name(use_patent_name: bool) {
@@ -78,7 +92,11 @@ pub(crate) fn set_use_patent_name(use_patent_name: bool) {
 /// Returns the display name of a policy. If `name` includes a strategy for selecting peers, as in
 /// `hardened/nearest`, that suffix is kept. Not for CSV, JSON or file names.
 pub(crate) fn policy_name(name: &str) -> Cow<'_, str> {
-    if USE_PATENT_NAME.load(Ordering::Relaxed) { display_policy_name(name) } else { name.into() }
+    if USE_PATENT_NAME.load(Ordering::Relaxed) || PREFERS_PATENT_NAME.get() {
+        display_policy_name(name)
+    } else {
+        name.into()
+    }
 }
 
 /// Formats `path` as a command-line argument, with `./` prepended if it would otherwise look like

@@ -13,6 +13,7 @@ pub(crate) mod diagram;
 pub(crate) mod failover;
 pub mod figure;
 pub(crate) mod file_changes;
+pub(crate) mod file_names;
 pub mod format;
 pub mod github;
 pub(crate) mod headline;

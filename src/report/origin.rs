@@ -4,6 +4,7 @@
 //! produces identical bytes anywhere.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
@@ -74,6 +75,21 @@ impl Command {
         let args = self.words.iter().map(|arg| shell_quote(arg));
         std::iter::once(program_name().to_owned()).chain(args).collect::<Vec<_>>().join(" ")
     }
+}
+
+/// Returns the last component of `path`, prefixed with `./` if it would otherwise be parsed as an
+/// option.
+pub(crate) fn file_name(path: &Path) -> String {
+    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
+    if name.starts_with('-') { format!("./{name}") } else { name }
+}
+
+/// Returns the command-line arguments that pass the option `name` once for each of `values`.
+pub(crate) fn option_args(
+    name: &str,
+    values: impl IntoIterator<Item = impl ToString>,
+) -> impl Iterator<Item = String> {
+    values.into_iter().flat_map(move |value| [name.to_owned(), value.to_string()])
 }
 
 /// Identifies a run by its scenario title, policy and random seed, and by a digest of what happened

@@ -10,7 +10,7 @@ use super::tables::render_table;
 use crate::record::sizing::{
     AnalyticEstimates, POOLED_SUFFIX, ServerOutage, Sizing, SizingTrial, TargetVerdict,
 };
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
 /// thumb.
@@ -65,7 +65,12 @@ fn describe_minimum(sizing: &Sizing) -> String {
     let Sizing {
         target, path, answer: min_sufficient, undecided, misses: max_insufficient, ..
     } = sizing;
-    let confidence = format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0);
+    let mut means = sizing.tried.iter().filter_map(|trial| trial.mean).peekable();
+    let confidence = if means.peek().is_some() && means.all(MeanEstimate::is_exact) {
+        "exact for this traffic".to_owned()
+    } else {
+        format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0)
+    };
     let Some(value) = min_sufficient else {
         return format!(
             "{bold}No value of {path} was shown to meet{bold:#} {target}.\nThis assumes that more is never worse, except where lines compete for channels.\n"

@@ -11,6 +11,7 @@ use super::syntax::parsers::ValueParser;
 use super::syntax::reader::ScenarioReader;
 use super::syntax::tree::{Node, Value};
 use crate::ordering::StableSort as _;
+use crate::scenario::content_hash::has_content;
 use crate::units::{Span, Time};
 
 #[doc(hidden)]
@@ -27,6 +28,8 @@ pub struct WeeklyHours {
     /// neither overlap nor touch.
     windows: Vec<(Span, Span)>,
 }
+
+has_content!(struct WeeklyHours { windows });
 
 impl WeeklyHours {
     /// Returns whether `at` lies within a window.

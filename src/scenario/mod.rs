@@ -24,6 +24,7 @@ pub(crate) mod alignment;
 pub mod calendar;
 mod changes;
 mod checks;
+pub(crate) mod content_hash;
 pub mod hours;
 pub mod limits;
 mod logs;

@@ -29,6 +29,11 @@ impl<'a> ScenarioFile<'a> {
 }
 
 impl LoadedScenario {
+    /// Returns the values of `--set` with which the file was loaded.
+    pub(crate) fn overrides(&self) -> &[String] {
+        &self.source.set_options
+    }
+
     pub(crate) fn file(&self) -> ScenarioFile<'_> {
         ScenarioFile { name: &self.source.name, text: self.text(), logs: self.logs.clone() }
     }

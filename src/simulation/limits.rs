@@ -27,6 +27,11 @@ pub enum RunStopped {
 }
 
 impl RunStopped {
+    /// Returns why this thread's latest run gave `None`.
+    pub(crate) fn latest() -> Self {
+        take_limit_error().map_or(Self::Cancelled, Self::LimitExceeded)
+    }
+
     pub(crate) fn into_limit_error(self) -> Option<ScenarioError> {
         match self {
             Self::Cancelled => None,

@@ -51,7 +51,6 @@ pub use faxes::ledger::Ledger;
 pub(crate) use limits::keep_limit_error;
 pub use limits::{RunStopped, take_limit_error};
 pub use metrics::MetricsCollector;
-pub(crate) use metrics::aftermath::has_followed_outage;
 pub(crate) use metrics::batches::results_in_batches;
 pub use metrics::batches::run_in_batches;
 pub(crate) use metrics::harm::classify_harm;

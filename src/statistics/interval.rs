@@ -40,6 +40,18 @@ pub struct MeanEstimate {
     pub interval: Option<Interval>,
 }
 
+impl MeanEstimate {
+    /// Returns whether this is a single run that chance cannot change. Any other single run has no interval.
+    pub(crate) const fn is_exact(self) -> bool {
+        self.count == 1 && self.interval.is_some()
+    }
+
+    /// Marks the value as exact.
+    pub(crate) const fn without_error(self) -> Self {
+        Self { interval: Some(Interval { low: self.value, high: self.value }), ..self }
+    }
+}
+
 /// Returns the mean of `sample` with its two-sided Student's t interval, or `None` if the sample is
 /// empty.
 pub fn mean(sample: &[f64], confidence: f64) -> Option<MeanEstimate> {

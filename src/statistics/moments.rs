@@ -11,6 +11,13 @@ pub struct Moments {
 }
 
 impl Moments {
+    /// Marks the mean as exact, so that any test finds it significant.
+    pub(crate) fn without_error(self) -> Self {
+        let Some(mean) = self.mean() else { return self };
+        // A smaller mean is the error of rounding.
+        Self::from_summary(1_000, if mean.abs() < 1e-9 { 0.0 } else { mean }, 0.0)
+    }
+
     /// Creates the moments of `count` values with the given mean and sample variance.
     pub(crate) fn from_summary(count: u64, mean: f64, variance: f64) -> Self {
         Self { count, mean, squared_deviations: variance * count.saturating_sub(1) as f64 }

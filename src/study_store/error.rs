@@ -11,7 +11,7 @@ pub(crate) enum StoreError {
     /// A file or folder cannot be read.
     Read { path: PathBuf, error: io::Error },
     /// A file cannot be written.
-    Write { path: PathBuf, error: Box<dyn Error + Send> },
+    Write { path: PathBuf, error: Box<dyn Error + Send + Sync> },
     /// The folder is corrupt, in use, or does not match the request. The message is for the user.
     Unusable(String),
 }
@@ -21,7 +21,7 @@ impl StoreError {
         Self::Read { path: path.to_owned(), error }
     }
 
-    pub(super) fn writing(path: &Path, error: impl Error + Send + 'static) -> Self {
+    pub(crate) fn writing(path: &Path, error: impl Error + Send + Sync + 'static) -> Self {
         Self::Write { path: path.to_owned(), error: Box::new(error) }
     }
 

@@ -43,6 +43,9 @@ const METRICS_PREFIX: &str = "metrics,";
 /// Model revision 5 wrote this after the revision if any metric has a window.
 const WINDOWS_LABEL: &str = "all-counts,";
 
+/// The last value of a row is 1 if chance cannot change its unit. All replications are then copies of one.
+pub(crate) const EXACT_COLUMN: &str = "run:exact";
+
 pub(super) const SIGNATURE: Signature = Signature::Log(is_first_line);
 
 /// A journal file whose header has been read.
@@ -244,6 +247,16 @@ impl Journal {
         self.outcome_at(self.units[&unit])
     }
 
+    pub(crate) fn is_exact(&mut self, unit: WorkUnit) -> Result<bool, StoreError> {
+        let position = self.units[&unit];
+        let has_column = self.files[position.file]
+            .header
+            .metrics
+            .last()
+            .is_some_and(|name| name == EXACT_COLUMN);
+        Ok(has_column && self.read_line_at(position)?.trim_end().ends_with(",1"))
+    }
+
     /// Reads the outcomes of all finished units.
     pub(crate) fn all_outcomes(
         &mut self,
@@ -355,7 +368,10 @@ impl Journal {
     /// Returns the model revision of the runs. Call this only after checking that all files have
     /// the same revision.
     pub(crate) fn revision(&self) -> u32 {
-        self.files().first().map_or(REVISION, |(.., header)| header.revision)
+        self.units
+            .values()
+            .next()
+            .map_or(REVISION, |position| self.files[position.file].header.revision)
     }
 
     pub(crate) const fn is_writable(&self) -> bool {

@@ -14,7 +14,6 @@ use tempfile::NamedTempFile;
 use super::StoreError;
 use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
-use crate::experiment::cases::CaseRules;
 use crate::experiment::design::Design;
 use crate::record::alternatives::Focus;
 use crate::record::file_changes::FileChanges;
@@ -22,6 +21,7 @@ use crate::record::metrics;
 use crate::record::revision::REVISION;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::report::origin::Command;
+#[cfg(feature = "cli")]
 use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides, load};
@@ -42,11 +42,11 @@ pub(crate) struct StudyManifest {
     /// The model revision of the study's first runs; `None` in studies that predate revision
     /// numbers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    revision: Option<u32>,
+    pub(crate) revision: Option<u32>,
     /// The scenario file's name.
     pub(super) scenario: String,
     /// The scenario's title.
-    title: String,
+    pub(crate) title: String,
     /// The BLAKE3 hash of the scenario file and of the rows of its call logs.
     blake3: String,
     /// The names of the policies that the study compares.
@@ -89,6 +89,12 @@ pub(crate) struct StudyManifest {
     /// The hash of the text alone, for each scenario file whose fingerprint also covers logs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     text_hashes: Vec<String>,
+    /// The hash of the replayed calls of each file. Unlike a fingerprint, it covers failed and shared calls.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    log_hashes: Vec<String>,
+    /// The key of the command's [answer](super::answers).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) request: Option<String>,
     #[serde(flatten)]
     other_keys: BTreeMap<String, serde_json::Value>,
 }
@@ -181,6 +187,8 @@ impl StudyManifest {
             file_changes: Vec::new(),
             focus: Focus::default(),
             text_hashes: Vec::from_iter(text_hash(loaded)),
+            log_hashes: Vec::from_iter(loaded.scenario.log_hash()),
+            request: None,
             other_keys: BTreeMap::new(),
         }
     }
@@ -189,6 +197,7 @@ impl StudyManifest {
     pub(crate) fn add_file(&mut self, loaded: &LoadedScenario, changes: FileChanges) {
         self.further_files.push((changes.file.clone(), fingerprint(loaded, "")));
         self.text_hashes.extend(text_hash(loaded));
+        self.log_hashes.extend(loaded.scenario.log_hash());
         self.warnings.extend(changes.traffic_warning());
         self.file_changes.push(changes);
     }
@@ -197,21 +206,6 @@ impl StudyManifest {
     pub(super) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
         let further = self.further_files.iter().map(|(name, hash)| (&**name, &**hash));
         std::iter::once((&*self.scenario, &*self.blake3)).chain(further)
-    }
-
-    /// Marks the study as a failure analysis.
-    pub(crate) fn for_failover(self, entry: FailoverEntry) -> Self {
-        Self { failover: Some(entry), ..self }
-    }
-
-    /// Returns the rules by which the study's cases were chosen.
-    pub(crate) const fn case_rules(&self) -> CaseRules {
-        match self.revision {
-            Some(..=4) => CaseRules::Revision4,
-            // A study that states no revision may have been extended by revision 5.
-            None | Some(5) => CaseRules::Revision5,
-            Some(_) => CaseRules::Current,
-        }
     }
 
     /// Returns the path of the study's copy of its scenario.
@@ -248,7 +242,7 @@ impl StudyManifest {
             || is_unverifiable
     }
 
-    pub(super) fn metric_names(&self) -> Vec<String> {
+    pub(crate) fn metric_names(&self) -> Vec<String> {
         self.metrics.iter().map(|it| it.name.clone()).collect()
     }
 
@@ -273,6 +267,9 @@ impl StudyManifest {
         {
             return Ok(Err("a different scenario"));
         }
+        if existing.revision == self.revision && existing.log_hashes != self.log_hashes {
+            return Ok(Err("different replayed calls"));
+        }
         if let Some(reason) = self.incompatibility(existing) {
             return Ok(Err(reason));
         }
@@ -282,6 +279,11 @@ impl StudyManifest {
         }
         if !headers.is_empty() {
             self.revision = existing.revision;
+            if self.revision != Some(REVISION) {
+                // Earlier releases refuse a manifest with further keys.
+                (self.log_hashes, self.request) =
+                    (existing.log_hashes.clone(), existing.request.clone());
+            }
         }
         self.headerless_metrics =
             Some(journal_metrics).filter(|journal_metrics| *journal_metrics != self.metric_names());
@@ -306,6 +308,7 @@ impl StudyManifest {
 
     /// Returns the provenance shown in the report. `completed` holds the number of finished
     /// replications of each variation, and `revision` is the revision of the simulation model.
+    #[cfg(feature = "cli")]
     pub(crate) fn provenance(
         &self,
         plan: &StudyPlan,
@@ -461,7 +464,7 @@ fn text_hash(loaded: &LoadedScenario) -> Option<String> {
 }
 
 /// Writes a file atomically, replacing any existing one.
-pub(crate) fn write_atomically<E: std::error::Error + Send + 'static>(
+pub(crate) fn write_atomically<E: std::error::Error + Send + Sync + 'static>(
     path: &Path,
     write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
 ) -> Result<(), StoreError> {

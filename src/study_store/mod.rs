@@ -5,10 +5,11 @@
 //! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
 //! - `revisions` checks that all runs come from one revision of the simulation model.
 //! - `run_log` has the runs of a search that cannot list them in advance.
-//! - `results` writes the tables and the report.
+//! - `results` writes the tables and the report, and `answers` keeps what a command has printed.
 //! - `ownership` lists the files that belong to a study.
 //! - `result_files` replaces results, and records their hashes.
 
+pub(crate) mod answers;
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;
@@ -18,6 +19,7 @@ pub(crate) mod ownership;
 pub(crate) mod pooling;
 pub(crate) mod proposed_file;
 pub(crate) mod result_files;
+#[cfg(feature = "cli")]
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod run_log;

@@ -9,11 +9,11 @@ use std::path::Path;
 use super::journal::{self, journal_paths};
 use super::manifest::{MANIFEST_FILE, StudyManifest};
 use super::result_files::{ResultFiles, remove_if_present};
-use super::results::SUMMARY_JSON_FILE;
-use super::{StoreError, proposed_file, run_log};
+use super::{StoreError, answers, proposed_file, run_log};
 use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
-use crate::report::figure::study::{
-    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_names,
+use crate::report::file_names::{
+    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    chart_names, failover_chart_names,
 };
 use crate::report::{diagram, json, page};
 use crate::user_files::{self, hashes, staging};
@@ -21,9 +21,10 @@ use crate::user_files::{self, hashes, staging};
 const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
 
 /// The results that a command writes into a study's folder.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Outputs {
     /// No results, as for a shard.
+    #[default]
     Runs,
     Tables,
     /// The tables, the page and its charts, which may be converted to files with a further extension.
@@ -41,6 +42,7 @@ pub(crate) fn check_results(
     }
     let files = ResultFiles::open(folder)?;
     let mut names = main_tables(manifest);
+    names.extend(files.recorded_names().find(|name| *name == answers::FILE).cloned());
     if let Outputs::Report(converted) = outputs {
         let mut extensions = vec!["svg"];
         extensions.extend(converted);
@@ -103,10 +105,6 @@ pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<()
     let (mut names, mut charts) = (main_tables(manifest), charts(folder, manifest, &files));
     if manifest.failover.is_some() {
         names.push(proposed_file::name_in_report(&manifest.scenario).to_owned());
-        let log = folder.join(run_log::DESIGN_FILE);
-        if user_files::is_replaceable(&log, &[], run_log::SIGNATURE) {
-            remove_if_present(&log)?;
-        }
     } else {
         names.extend([LOAD_FILE, DIFFERENCES_FILE].map(str::to_owned));
         charts.push(diagram::NAME.to_owned());
@@ -115,6 +113,11 @@ pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<()
     names.extend(files.recorded_names().cloned());
     names.push(page::FILE.to_owned());
     files.remove(names)?;
+    for log in [run_log::FILE, run_log::DESIGN_FILE].map(|name| folder.join(name)) {
+        if user_files::is_replaceable(&log, &[], run_log::SIGNATURE) {
+            remove_if_present(&log)?;
+        }
+    }
     journal_paths(folder)?.iter().try_for_each(|path| remove_if_present(path))
 }
 
@@ -135,7 +138,7 @@ fn charts(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> V
     // Not every failure has a chart. Numbers that no report has used are the user's.
     let mut mentions = read_page(folder);
     mentions.extend(files.recorded_names().map(String::as_str));
-    let mut charts = page::failover::chart_names(manifest.variation_count());
+    let mut charts = failover_chart_names(manifest.variation_count());
     charts.retain(|chart| mentions.contains(&format!("{chart}.svg")));
     charts
 }

@@ -1,7 +1,7 @@
 //! Estimates the metrics of a study from its journal.
 
 use super::StoreError;
-use super::journal::Journal;
+use super::journal::{EXACT_COLUMN, Journal};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::findings::{Findings, PairedRuns};
 use crate::record::alternatives::{Alternative, Focus};
@@ -10,9 +10,11 @@ use crate::record::metrics::{self, UNTRIGGERED_FAULTS};
 use crate::record::ranking::RankedStudy;
 use crate::record::study::StudyPlan;
 use crate::scenario::quoted_list;
+use crate::statistics::moments::Moments;
 
 /// The values that every study reads, whatever its metrics.
-const STANDARD_COLUMNS: [&str; 4] = ["delivered", "offered", "undelivered", UNTRIGGERED_FAULTS];
+const STANDARD_COLUMNS: [&str; 5] =
+    ["delivered", "offered", "undelivered", EXACT_COLUMN, UNTRIGGERED_FAULTS];
 
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {
@@ -52,7 +54,9 @@ impl StoredFindings {
             self.runs += 1;
             self.runs_without_fault += usize::from(row[row.len() - 1] > Some(0.0));
         }
+        let is_exact = plan.batches == 1 && values[0][self.columns.len() - 2] == Some(1.0);
         let weights = values.iter_mut().map(|row| row.split_off(plan.metrics.len())).collect();
+        self.findings.exact_variations[unit.variation as usize] = is_exact;
         self.findings.add_weighted(unit.variation as usize, &values, &weights);
         Ok(())
     }
@@ -69,7 +73,14 @@ impl StoredFindings {
         let study = RankedStudy::new(table, focus, &mut |pair| {
             let shared = replications[pair[0].variation].min(replications[pair[1].variation]);
             let runs = self.pair_runs(journal, pair, shared);
-            Some(runs.map_err(|error| failure = Some(error)).ok()?.differences())
+            let differences = runs.map_err(|error| failure = Some(error)).ok()?.differences();
+            let is_exact =
+                pair.iter().all(|member| self.findings.exact_variations[member.variation]);
+            Some(if is_exact {
+                differences.into_iter().map(Moments::without_error).collect()
+            } else {
+                differences
+            })
         });
         failure.map_or(Ok(study), Err)
     }

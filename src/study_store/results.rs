@@ -16,14 +16,13 @@ use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::report::diagram::{self, Diagram};
 use crate::report::figure::Size;
-use crate::report::figure::study::{
-    DIFFERENCES_FILE, LOAD_FILE, RUNS_FILE, RunDetails, SUMMARY_FILE, StudyCharts, shown_members,
+use crate::report::figure::study::{RunDetails, StudyCharts, shown_members};
+use crate::report::file_names::{
+    DIFFERENCES_FILE, LOAD_FILE, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
 };
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
 use crate::user_files::staging::is_read_only;
-
-pub(super) const SUMMARY_JSON_FILE: &str = "summary.json";
 
 /// Whether [`write_tables`] wrote the result files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,6 @@ use crate::experiment::design::WorkUnit;
 use crate::ordering::CompactSet;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
-use crate::record::window::has_window;
 
 /// Values within this relative difference count as equal, because the order of summation can change
 /// the last digits.
@@ -26,13 +25,6 @@ pub(crate) type StoredRun = (WorkUnit, Vec<String>, ReplicationValues);
 
 /// Runs stored units again, and returns their new outcomes in the same order.
 pub(crate) type Rerun<'a, E> = &'a dyn Fn(&[StoredRun]) -> Result<Vec<ReplicationValues>, E>;
-
-/// Returns whether the files of `journal` have different revisions.
-pub(crate) fn has_mixed_revisions(journal: &Journal) -> bool {
-    // Each entry is (index, name, header).
-    let files = journal.files();
-    files.iter().any(|(.., header)| header.revision != files[0].2.revision)
-}
 
 /// Returns an error if the journal mixes revisions, or if `will_add_runs` is set and the journal's
 /// revision is not the current one.
@@ -114,9 +106,7 @@ fn is_reproducible<E: From<StoreError>>(
         let pairs =
             values(&outcome).into_iter().zip(values(stored_outcome)).zip(metrics.iter().cycle());
         // The event count depends on the engine's implementation, not on the model.
-        pairs.filter(|(_, metric)| *metric != "events").all(|(values, metric)| match values {
-            // The file may have the windows of targets that the present search does not measure.
-            (None, _) if has_window(metric) => true,
+        pairs.filter(|(_, metric)| *metric != "events").all(|(values, _)| match values {
             (Some(new), Some(old)) => {
                 (new - old).abs() <= RELATIVE_TOLERANCE * f64::max(new.abs(), old.abs())
             }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::cases::{CaseError, Requirements};
-use crate::experiment::cases::{CaseRules, Outage, times};
+use crate::experiment::cases::{Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
 use crate::ordering::StableSort as _;
@@ -225,8 +225,7 @@ impl Site {
     /// Adds the outage of each server and trunk, at the times that `faxsim plan` tries.
     fn add_outage_control(&mut self, scenario: &Scenario) {
         let duration = Some(OUTAGE_DURATION);
-        let starts =
-            times::for_sizing(scenario, None, duration, CaseRules::Current).unwrap_or_default();
+        let starts = times::for_sizing(scenario, None, duration).unwrap_or_default();
         let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
         let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
         let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];
@@ -397,12 +396,8 @@ impl Site {
         let request = |slider: usize| {
             let (resource, situations) =
                 (self.resources[slider].clone(), vec![(kind.clone(), targets.clone())]);
-            let request = CapacityRequest::new(
-                loaded,
-                resource,
-                situations,
-                RunLimit::new(None, scenario, CaseRules::Current),
-            );
+            let request =
+                CapacityRequest::new(loaded, resource, situations, RunLimit::new(None, scenario));
             Ok((slider, request.map_err(|error| error.to_string())?))
         };
         sliders.into_iter().map(request).collect()

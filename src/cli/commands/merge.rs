@@ -7,25 +7,27 @@ use clap::Args;
 
 use super::compare::OutputFormat;
 use super::failover::Failover;
+use crate::analysis::compare::results::StudyResults;
+use crate::analysis::compare::simulator;
+use crate::analysis::store::RunStore;
+use crate::analysis::store::folder::StudyDir;
+use crate::analysis::store::study::{StudyRuns, check_replications, units_between};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::options::spelling;
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
+use crate::cli::study::answers::{self, AnswerFile};
+use crate::cli::study::console::Console;
 use crate::cli::study::figure_options::FigureArguments;
-use crate::cli::study::{
-    check_replications, check_revisions, output, unit_repeater, units_between,
-};
+use crate::cli::study::output;
 use crate::experiment::design::WorkUnit;
-use crate::record::conclusion::FindingsTable;
 use crate::report::{comparison, format};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::journal::Journal;
+use crate::study_store::journal::read_headers;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::pooling::StoredFindings;
-use crate::study_store::results::ReportContext;
-use crate::study_store::{revisions, run_log};
+use crate::study_store::run_log;
 
 const EXAMPLES: &str = "  faxsim merge study
   faxsim merge study --format csv";
@@ -70,6 +72,12 @@ impl Merge {
             }));
         };
         if let Some(entry) = &manifest.failover {
+            let saved = AnswerFile::of_study(folder, manifest.request.as_ref());
+            if self.format != OutputFormat::Csv
+                && let Some(answer) = saved.of_other_revision(self.report.then_some(folder))
+            {
+                return answers::print(answer, self.format == OutputFormat::Json);
+            }
             if let Some(node) = manifest.missing_node() {
                 let node = format::shell_quote(&node);
                 return Err(refuse(&format!(
@@ -91,22 +99,28 @@ impl Merge {
         let outputs =
             if self.report { output::report_outputs(chart_options) } else { Outputs::Tables };
         ownership::check_results(folder, &manifest, outputs)?;
-        let mut journal = Journal::read(folder, &plan, &manifest.default_journal_metrics())?;
-        // If the journal files (the per-run results) do not all record the same revision of the
-        // simulation model, some runs may have to be repeated to find out which revision wrote
-        // them. The study's design is needed only for that.
-        let design = revisions::has_mixed_revisions(&journal)
-            .then(|| manifest.design(folder, &plan))
-            .flatten();
-        let repeat = design.as_ref().map(unit_repeater);
-        check_revisions(&mut journal, folder, false, repeat.as_ref().map(|it| it as _), None)?;
-        drop(repeat);
-        let revision = journal.revision();
+        let metrics = manifest.default_journal_metrics();
+        // If the journals differ in their model revision, some runs may have to be repeated to find out which wrote them.
+        let is_mixed = read_headers(folder, &metrics)?
+            .windows(2)
+            .any(|pair| pair[0].revision != pair[1].revision);
+        let design = if is_mixed || self.report { manifest.design(folder, &plan) } else { None };
+        let (repeat, store) =
+            (design.as_ref().map(simulator), RunStore::new(None, Box::<Console>::default()));
+        let dir = StudyDir::Persistent(folder.clone(), metrics, None);
+        let mut runs = StudyRuns::open(
+            &store,
+            (dir, None),
+            plan.clone(),
+            &[],
+            repeat.as_ref().map(|repeat| repeat as _),
+        )?;
+        runs.note_revision();
         check_replications(u64::from(manifest.replications) * plan.variations.len() as u64)?;
         let replications = vec![manifest.replications; plan.variations.len()];
         // A unit is one replication of one variation under all policies.
         let units = units_between(&vec![0; plan.variations.len()], &replications);
-        let missing: Vec<_> = units.iter().filter(|unit| !journal.contains(**unit)).collect();
+        let missing = runs.missing(&units);
         if !missing.is_empty() && manifest.is_search() {
             let message = format_args!("{} {HOLDS_SEARCH}", folder.display());
             return Err(Failure::new(Exit::Undecided, message));
@@ -114,29 +128,16 @@ impl Merge {
         if !missing.is_empty() {
             return Err(missing_runs_failure(&missing, units.len()));
         }
-        let mut stored = StoredFindings::new(&plan, &journal);
+        let mut stored = StoredFindings::new(&plan, &runs.journal);
         for unit in units {
-            stored.add(&mut journal, unit)?;
+            stored.add(&mut runs.journal, unit)?;
         }
-        let warnings = [manifest.warnings.clone(), stored.warnings()].concat();
-        scenario_notes::print_new(&warnings);
-        let summaries: Vec<_> = stored.findings.all(DEFAULT_CONFIDENCE).collect();
-        let table = FindingsTable { plan: &plan, findings: &summaries };
-        let study = stored.rank(table, &manifest.focus, &mut journal, &replications)?;
-        output::write_tables(folder, &study, &mut journal, &replications, &warnings)?;
+        let results = StudyResults::new(&manifest, stored, replications, runs.journal.revision());
+        scenario_notes::print_new(&results.warnings);
+        let study = results.rank(&mut runs.journal)?;
+        output::write_tables(&mut runs, &results, &study, &Ok(()))?;
         if self.report {
-            output::write_report(
-                folder,
-                &study,
-                (&mut journal, &replications),
-                &ReportContext {
-                    provenance: manifest.provenance(&plan, &replications, revision),
-                    warnings: &warnings,
-                    changes: &manifest.file_changes,
-                    design: design.or_else(|| manifest.design(folder, &plan)).as_ref(),
-                },
-                chart_options,
-            )?;
+            output::write_report(&mut runs, &results, &study, design.as_ref(), chart_options)?;
         }
         let headline = match self.format {
             OutputFormat::Table if !manifest.is_search() => {
@@ -144,11 +145,13 @@ impl Merge {
             }
             _ => String::new(),
         };
-        screen::print(&(headline + &self.format.render(revision, &study, &warnings)?))
+        screen::print(
+            &(headline + &self.format.render(results.revision, &study, &results.warnings)?),
+        )
     }
 }
 
-fn missing_runs_failure(missing: &[&WorkUnit], total: usize) -> Failure {
+fn missing_runs_failure(missing: &[WorkUnit], total: usize) -> Failure {
     let listed: Vec<_> = missing.iter().take(MAX_MISSING_LISTED).map(ToString::to_string).collect();
     let more_suffix = match missing.len().saturating_sub(MAX_MISSING_LISTED) {
         0 => String::new(),

@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::spelling;
 use crate::cli::output::scenario_notes;
-use crate::report::origin;
+use crate::report::origin::{self, file_name, option_args};
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 use crate::study_store::fingerprint::fingerprint;
 
@@ -56,19 +56,4 @@ pub(in crate::cli) fn load(
         scenario_notes::print_new(loaded.page_notes());
         scenario_notes::print_new(&loaded.log_notes);
     })
-}
-
-/// Returns the last component of `path`, prefixed with `./` if it would otherwise be parsed as an
-/// option.
-pub(in crate::cli) fn file_name(path: &Path) -> String {
-    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-    if name.starts_with('-') { format!("./{name}") } else { name }
-}
-
-/// Returns the command-line arguments that pass the option `name` once for each of `values`.
-pub(in crate::cli) fn option_args(
-    name: &str,
-    values: impl IntoIterator<Item = impl ToString>,
-) -> impl Iterator<Item = String> {
-    values.into_iter().flat_map(move |value| [name.to_owned(), value.to_string()])
 }

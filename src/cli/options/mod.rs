@@ -1,7 +1,6 @@
 //! Arguments and options that several commands share, and their help.
 
 pub(super) mod arguments;
-pub(super) mod compared_files;
 pub(super) mod help;
 pub(super) mod nodes;
 pub(super) mod policy_names;

@@ -7,39 +7,8 @@ use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, Error};
 
 use crate::cli::exit::{Exit, Failure};
-use crate::report::format;
-use crate::scenario::{self, Scenario, hint, quoted_list};
+use crate::scenario;
 use crate::systems;
-
-/// Returns the canonical name of the policy `name`, which the user gave for the command-line
-/// `option`. Fails if `scenario` has no such policy.
-///
-/// A name may have the form `protocol/strategy`. `define_hint` explains how to define a selection
-/// strategy. The error may include it if the protocol is `seed` or `hardened`, where only the
-/// strategy can be at fault.
-pub(in crate::cli) fn resolve(
-    option: &str,
-    name: &str,
-    scenario: &Scenario,
-    define_hint: &str,
-) -> Result<&'static str, Failure> {
-    let known = scenario.rule_names();
-    let canonical = scenario::canonical_policy_name(name);
-    known.iter().find(|policy| **policy == canonical).copied().ok_or_else(|| {
-        let display_names: Vec<_> =
-            known.iter().map(|name| format::policy_name(name).into_owned()).collect();
-        let fallback_hint = || match canonical.split_once('/') {
-            // `seed` is the canonical name of the patent's policy.
-            Some(("seed" | "hardened", _)) => define_hint.to_owned(),
-            _ => format!("choose from {}", quoted_list(&display_names)),
-        };
-        let message = format!(
-            "{option} {name}: there is no such policy; {}",
-            hint(name, &display_names, fallback_hint)
-        );
-        Failure::new(Exit::Usage, scenario::with_node_hint(message, name))
-    })
-}
 
 /// Checks that `name` can be given to a new policy.
 pub(in crate::cli) fn check_new_name(name: &str) -> Result<(), Failure> {

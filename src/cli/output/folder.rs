@@ -17,11 +17,9 @@ use crate::cli::{interrupts, runner};
 use crate::ordering::StableSort as _;
 use crate::report::origin::{self, Command, Origin};
 use crate::study_store::manifest::StudyManifest;
+use crate::user_files::staging::is_ignorable;
 use crate::user_files::staging::{self, TEMP_PREFIX};
 use crate::user_files::{self, Signature, hashes};
-
-/// A directory that even a freshly mounted volume may contain.
-const LOST_AND_FOUND: &str = "lost+found";
 
 /// An output folder whose files are staged until [`Self::publish`] is called.
 pub(in crate::cli) struct StagedFolder<'c> {
@@ -158,12 +156,6 @@ pub(in crate::cli) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
 fn read_origin(folder: &Path) -> Option<Origin> {
     let text = fs::read_to_string(folder.join(origin::FILE)).ok()?;
     Origin::from_json(&text)
-}
-
-/// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
-/// user data.
-pub(in crate::cli) fn is_ignorable(name: &str) -> bool {
-    name.starts_with(TEMP_PREFIX) || name == LOST_AND_FOUND
 }
 
 /// Fails if `destination` contains files that faxsim did not write or, unless `force` is set, the

@@ -1,13 +1,11 @@
 //! The output that commands share: text on the terminal, notes, files and folders.
 
-pub(super) mod busy_signals;
 pub(super) mod call_file;
 pub(super) mod checker_findings;
 pub(super) mod counterexample_files;
 pub(super) mod folder;
 pub(super) mod job_file;
 pub(super) mod output_file;
-pub(super) mod queue_warning;
 pub(super) mod reporting;
 pub(super) mod scenario_notes;
 pub(super) mod screen;

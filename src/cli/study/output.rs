@@ -4,27 +4,44 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use super::answers::AnswerFile;
 use super::figure_format::FigureFormat;
 use super::figure_options::FigureOptions;
+use crate::analysis::compare::results::StudyResults;
+use crate::analysis::store::study::StudyRuns;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
+use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
-use crate::report::figure::study::DIFFERENCES_FILE;
-use crate::study_store::journal::Journal;
+use crate::report::failover::render_warnings;
+use crate::report::file_names::DIFFERENCES_FILE;
 use crate::study_store::ownership::Outputs;
 use crate::study_store::results::{self, ReportContext, WriteStatus};
 
-/// Writes the result tables, with a note if any cannot be. `replications` has the number of each
-/// variation's runs in `journal`.
+/// Writes the result tables and the answer, if the runs have a folder. A table that cannot be written gets a note.
 pub(in crate::cli) fn write_tables(
-    folder: &Path,
-    study: &RankedStudy<'_>,
-    journal: &mut Journal,
-    replications: &[u32],
-    warnings: &[String],
+    runs: &mut StudyRuns<'_>,
+    results: &StudyResults<'_>,
+    ranked: &RankedStudy<'_>,
+    status: &Result<(), Failure>,
 ) -> Result<(), Failure> {
+    let Some(folder) = runs.dir.folder() else { return Ok(()) };
     let _deferral = interrupts::defer_exit();
-    let note = match results::write_tables(folder, study, journal, replications, warnings)? {
+    let written = results::write_tables(
+        folder,
+        ranked,
+        &mut runs.journal,
+        &results.replications,
+        &results.warnings,
+    )?;
+    let render =
+        || [results.to_text(ranked) + &render_warnings(&results.warnings), results.to_json(ranked)];
+    AnswerFile::of_study(folder, results.manifest.request.as_ref()).save(
+        results.revision,
+        &render,
+        status,
+    )?;
+    let note = match written {
         WriteStatus::Written => return Ok(()),
         WriteStatus::ReadOnly => "is read-only; its files are unchanged".to_owned(),
         WriteStatus::WithoutDifferences => {
@@ -42,17 +59,20 @@ pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
     Outputs::Report(options.format.map(FigureFormat::extension))
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG. `runs` holds the journal
-/// of finished runs and the number of replications of each variation.
+/// Writes the report, and each figure in the requested format next to its SVG. `design` is for the diagram.
 pub(in crate::cli) fn write_report(
-    folder: &Path,
-    study: &RankedStudy<'_>,
-    runs: (&mut Journal, &[u32]),
-    context: &ReportContext<'_>,
+    runs: &mut StudyRuns<'_>,
+    results: &StudyResults<'_>,
+    ranked: &RankedStudy<'_>,
+    design: Option<&Design>,
     options: FigureOptions,
 ) -> Result<(), Failure> {
+    let StudyResults { manifest, replications, warnings, revision, .. } = results;
+    let provenance = manifest.provenance(&runs.plan, replications, *revision);
+    let context = ReportContext { provenance, warnings, changes: &manifest.file_changes, design };
+    let (folder, runs) = (runs.dir.path(), (&mut runs.journal, &replications[..]));
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, study, runs, context, options.size, |files, name, svg| {
+    results::write_report(folder, ranked, runs, &context, options.size, |files, name, svg| {
         options.stage_conversion(files, name, svg)
     })
 }

@@ -2,8 +2,24 @@
 //! are given directly or come from a cluster's environment variables.
 
 use std::env;
+use std::path::Path;
 
+use crate::cli::exit::Failure;
+use crate::cli::output::screen;
+use crate::report::format;
 use crate::study_store::shard::Shard;
+
+/// Says that `shard` has saved its `runs` in `folder`.
+pub(in crate::cli) fn print_done(
+    Shard { number, count }: Shard,
+    runs: &str,
+    folder: &Path,
+) -> Result<(), Failure> {
+    let folder = format::path_argument(folder);
+    screen::print(&format!(
+        "shard {number} of {count} is done ({runs}); combine the shards with `faxsim merge {folder}`\n"
+    ))
+}
 
 /// Parses `K/N`, `slurm` or `kubernetes/N`.
 pub(in crate::cli) fn parse(text: &str) -> Result<Shard, String> {

@@ -3,6 +3,7 @@
 
 use super::CapacityRequest;
 use super::tests::{build_request, solve};
+use crate::experiment::evaluation::KeyedRun as _;
 use crate::experiment::evaluation::{Extent, RunLimit};
 use crate::tests::size::{first_if_quick, quick_or_full};
 

@@ -29,11 +29,9 @@ pub(crate) fn search<E: From<CandidateError>>(
     let axis = &candidates.axes[0];
     let mut evaluator = TriedCandidates::new(candidates, limit, source);
     let (largest, ceiling) = (candidates.largest(), evaluator.find_ceiling()?);
-    let mut search = Search::among(ceiling[0] + 1);
-    while let Some(index) = search.next() {
-        let evaluation = evaluator.evaluate(&[index], &describe_progress(&search, axis))?;
-        search.record(index, evaluation.verdict);
-    }
+    let search = Search::among(ceiling[0] + 1).run::<E>(&mut |index, search| {
+        Ok(evaluator.evaluate(&[index], &describe_progress(search, axis))?.verdict)
+    })?;
     let warning = (ceiling != largest).then(|| {
         contention::warning(&candidates.options(&largest)[0], &candidates.options(&ceiling)[0])
     });
@@ -50,13 +48,10 @@ pub(crate) fn search_busy_day<E: From<CandidateError>>(
     source: PlanRuns<'_, E>,
 ) -> Result<Option<BusyDaySizing>, E> {
     let Some(factor) = candidates.loaded.scenario.busy_day_factor() else { return Ok(None) };
-    let mut search = Search::among(count);
-    while let Some(index) = search.next() {
+    let search = Search::among(count).run(&mut |index, _| {
         let situation = candidates.busy_day(&[index], factor)?;
-        let verdict =
-            Trial::new(&situation, situation.judge(limit), &|_| {}).decide(source, "busy day")?;
-        search.record(index, verdict);
-    }
+        Trial::new(&situation, situation.judge(limit), &|_| {}).decide(source, "busy day")
+    })?;
     let value = |index: usize| unquote(&candidates.axes[0].values[index]).to_owned();
     Ok(Some(BusyDaySizing {
         factor,
@@ -64,14 +59,14 @@ pub(crate) fn search_busy_day<E: From<CandidateError>>(
         undecided: search
             .answer()
             .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
-        max_insufficient: search.undecided().start.checked_sub(1).map(value),
+        max_insufficient: search.last_miss().map(value),
     }))
 }
 
 /// Describes the progress of a search, such as "fax.lines = 6 is enough, 4 is not".
 fn describe_progress(search: &Search, axis: &Axis) -> String {
     let value = |index: usize| unquote(&axis.values[index]);
-    let too_small = search.undecided().start.checked_sub(1).map(value);
+    let too_small = search.last_miss().map(value);
     match (search.best_so_far().map(value), too_small) {
         (None, None) => String::new(),
         (None, Some(too_small)) => format!("{} = {too_small} is not enough", axis.path),

@@ -4,10 +4,9 @@
 use super::default_targets_by_direction;
 use super::observer::RunObservation;
 use super::trial::Trial;
-use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::formula::{is_incoming, is_outgoing, traffic_directions};
-use crate::record::capacity::{BlindSpot, Counter, counts_later_harm};
+use crate::record::capacity::{BlindSpot, Counter};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
@@ -23,7 +22,7 @@ const MAX_OUTAGES: usize = 8;
 
 /// The extra measurements (probes) that each run takes to detect blind spots.
 #[derive(Clone, Debug, Default)]
-pub(super) struct BlindSpotProbes {
+pub(crate) struct BlindSpotProbes {
     checks: Vec<BlindSpotCheck>,
 }
 
@@ -45,30 +44,22 @@ impl BlindSpotProbes {
     /// Adds probes to `criteria` for the failures that no target measures. If there is an `outage`,
     /// they cover only that window. Otherwise they cover the scenario's scheduled outages and the
     /// whole run.
-    pub(super) fn new(
+    pub(crate) fn new(
         criteria: &mut Criteria,
         scenario: &Scenario,
         outage: Option<Window>,
-        rules: CaseRules,
     ) -> Self {
         let outages = match outage {
             Some(window) => vec![Some(window)],
             None => scenario.scheduled_outages().into_iter().take(MAX_OUTAGES).map(Some).collect(),
         };
         let whole_run = outage.is_none().then_some(None);
-        let is_counted = |direction| {
-            let claims = &criteria.claims;
-            if rules == CaseRules::Revision4 {
-                // Its stored runs have no probes for the sources that a target leaves out.
-                return claims.iter().any(|it| counts_failures(&it.measure, direction));
-            }
-            covers_all_calls(scenario, claims, direction, counts_failures)
-        };
+        let is_counted =
+            |direction| covers_all_calls(scenario, &criteria.claims, direction, counts_failures);
         let [ignores_calls, ignores_faxes] =
             [Direction::Incoming, Direction::Outgoing].map(|it| !is_counted(it));
         let [has_outgoing, _] = traffic_directions(scenario);
-        let faxes_in_whole_run =
-            whole_run.filter(|_| has_outgoing && rules != CaseRules::Revision4);
+        let faxes_in_whole_run = whole_run.filter(|_| has_outgoing);
 
         let mut checks = Vec::new();
         for window in outages.iter().copied().chain(whole_run).filter(|_| ignores_calls) {
@@ -91,11 +82,6 @@ impl BlindSpotProbes {
                 success,
                 busy_signals: None,
             });
-        }
-        let counts_harm = criteria.claims.iter().any(|it| counts_later_harm(&it.measure));
-        if rules == CaseRules::Revision5 && counts_harm && outage.is_some() {
-            // Its saved runs are found by their probes.
-            criteria.ensure_probe("in_flight", outage);
         }
         Self { checks }
     }

@@ -2,9 +2,9 @@
 //! search only chooses which candidate comes next.
 
 use super::resource::SizedResource;
-use super::trial::{PlanRuns, Situation, Trial};
+use super::trial::{PlanRuns, Situation, SituationBuilder, Trial};
 use super::{assess, contention};
-use crate::experiment::cases::{CaseError, CaseRules, Requirements, changed_design};
+use crate::experiment::cases::{CaseError, changed_design};
 use crate::experiment::evaluation::{Judge, RunLimit};
 use crate::record::capacity::{
     Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
@@ -68,7 +68,9 @@ pub(crate) struct Candidates<'c> {
     pub(crate) loaded: &'c LoadedScenario,
     /// The keys to choose, each with its values from the least to the most capable.
     pub(crate) axes: &'c [Axis],
-    pub(crate) requirements: Requirements<'c>,
+    pub(crate) requirements: &'c dyn SituationBuilder,
+    /// What the only axis sizes, if that is lines or channels.
+    pub(crate) resource: Option<&'c SizedResource>,
     /// See [`Situation::search_judge`].
     pub(crate) search_judge: Option<Judge>,
 }
@@ -94,14 +96,7 @@ impl Candidates<'_> {
     }
 
     pub(crate) fn load(&self, point: &[usize]) -> Result<LoadedScenario, CandidateError> {
-        let loaded = match self.requirements.rules {
-            CaseRules::Current | CaseRules::Revision5 => {
-                changed_design(self.loaded, &self.options(point))
-            }
-            CaseRules::Revision4 => {
-                self.loaded.with_overrides(&self.options(point)).map_err(Into::into)
-            }
-        };
+        let loaded = self.requirements.design(self.loaded, &self.options(point));
         loaded.map_err(|error| self.error_at(point, error))
     }
 
@@ -117,7 +112,7 @@ impl Candidates<'_> {
         point: &[usize],
     ) -> Result<Vec<Situation>, CaseError> {
         let mut situations = Vec::new();
-        for (kind, targets) in self.requirements.situations(loaded)? {
+        for (kind, targets) in self.requirements.kinds(loaded)? {
             let overrides = kind.overrides().unwrap_or_default();
             let mut paths = overrides.iter().filter_map(|it| Some(it.split_once('=')?.0.trim()));
             if let Some(path) = paths.find(|path| self.axes.iter().any(|it| it.path == *path)) {
@@ -125,9 +120,10 @@ impl Candidates<'_> {
             }
             let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
             let own = changed.as_ref().unwrap_or(loaded);
-            let mut situation = Situation::new(kind, own.scenario.clone(), &targets, None)?;
-            if self.requirements.rules != CaseRules::Revision4 {
-                situation.merge_identical_cases(own);
+            let mut situation = self.requirements.build(kind, own, &targets, None)?;
+            situation.resource = self.resource.cloned();
+            if self.resource.is_some() && situations.is_empty() {
+                situation.observe_busy_calls();
             }
             situation.design = self.options(point);
             situation.search_judge = self.search_judge;
@@ -143,24 +139,27 @@ impl Candidates<'_> {
         factor: f64,
     ) -> Result<Situation, CandidateError> {
         let loaded = self.load(point)?;
-        let situation = self.requirements.targets(&loaded).and_then(|targets| {
-            Situation::new(SituationKind::BusyDay(factor), loaded.scenario, &targets, None)
+        let situation = self.requirements.kinds(&loaded).and_then(|kinds| {
+            self.requirements.build(
+                SituationKind::BusyDay(factor),
+                &loaded,
+                &kinds[0].1,
+                self.resource.cloned(),
+            )
         });
         situation.map_err(|cause| self.error_at(point, cause))
     }
 
     /// Assesses the candidate at `point` in every situation, within `limit` for each
-    /// case. `resource` is what the search sizes, if that is lines or channels.
+    /// case.
     pub(crate) fn assess<E: From<CandidateError>>(
         &self,
         point: &[usize],
-        resource: Option<&SizedResource>,
         limit: RunLimit,
         source: PlanRuns<'_, E>,
     ) -> Result<Assessments, E> {
         let mut assessments = Vec::new();
-        for mut situation in self.situations(point)? {
-            situation.resource = resource.cloned();
+        for situation in self.situations(point)? {
             let (assessment, bottleneck) = assess(&situation, limit, &mut *source)?;
             assessments.push((situation.kind, assessment, bottleneck));
         }

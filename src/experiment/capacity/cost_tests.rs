@@ -4,8 +4,7 @@ use std::convert::Infallible;
 
 use super::tests::build_request;
 use super::{CapacityRequest, RunSpec, plan_capacity_reporting};
-use crate::experiment::cases::CaseRules;
-use crate::experiment::evaluation::RunLimit;
+use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
 use crate::record::capacity::CapacityPlan;
 
 /// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to
@@ -13,14 +12,13 @@ use crate::record::capacity::CapacityPlan;
 fn plan_with_cost(text: &str, targets: &[&str]) -> (CapacityPlan, [f64; 2]) {
     let request = build_request(text, targets, &[]);
     let scenario = request.situations[0].scenario();
-    let (limit, faxes_per_run) =
-        (RunLimit::new(None, scenario, CaseRules::Current), scenario.simulated_faxes());
+    let (limit, faxes_per_run) = (RunLimit::new(None, scenario), scenario.simulated_faxes());
     let request = CapacityRequest { limit, wants_headroom: true, ..request };
     let cost = std::cell::Cell::new(0.0);
     let mut source = |_: &str, batch: &[RunSpec<'_>]| {
         let faxes: f64 = batch.iter().map(|run| run.scenario.simulated_faxes()).sum();
         cost.set(cost.get() + faxes / faxes_per_run);
-        Ok::<_, Infallible>(batch.iter().map(|run| run.simulate(&mut || true).unwrap()).collect())
+        Ok::<_, Infallible>(batch.iter().map(|run| run.measure(&mut || true).unwrap()).collect())
     };
     let mut verdict_cost = 0.0;
     let Ok(plan) =

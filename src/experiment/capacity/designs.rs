@@ -1,6 +1,7 @@
 //! Searches the combinations of several scenario values for the designs that meet the targets in
 //! all situations: the minimal ones or, with prices, the cheapest.
 
+use super::bisection::Bisection;
 use super::candidates::{CandidateError, Candidates, Point, TriedCandidates};
 use super::contention;
 use super::frontier::{self, CostFn};
@@ -31,20 +32,53 @@ impl DesignRequest<'_> {
     where
         E: From<CandidateError> + From<MissingPrice>,
     {
-        let Candidates { loaded, axes, .. } = self.candidates;
-
         self.validate::<E>()?;
         let mut evaluator = TriedCandidates::new(self.candidates, self.limit, source);
-        let (largest, ceiling) = (self.candidates.largest(), evaluator.find_ceiling()?);
+        let ceiling = evaluator.find_ceiling()?;
         let found = self.search_up_to(&ceiling, &mut evaluator)?;
         let tried = evaluator.tried.iter().map(|(point, it)| self.describe(point, it.verdict));
         let tried = tried.collect::<Result<_, _>>()?;
+        self.plan_of(&found, tried, &ceiling, source)
+    }
+
+    /// Presents the finished search along a single axis.
+    pub(crate) fn plan_of_bisection<E: From<CandidateError>>(
+        &self,
+        found: &Bisection,
+        source: PlanRuns<'_, E>,
+    ) -> Result<DesignPlan, E> {
+        let sufficient = Vec::from_iter(found.search.answer().map(|index| vec![index]));
+        let undecided = found
+            .search
+            .undecided()
+            .filter(|_| !sufficient.is_empty())
+            .map(|index| vec![index])
+            .collect();
+        let tried =
+            found.tried.iter().map(|(index, result)| self.describe(&[*index], result.verdict));
+        self.plan_of(
+            &frontier::Frontier { sufficient, undecided },
+            tried.collect::<Result<_, _>>()?,
+            &vec![found.count - 1],
+            source,
+        )
+    }
+
+    fn plan_of<E: From<CandidateError>>(
+        &self,
+        found: &frontier::Frontier,
+        tried: Vec<Design>,
+        ceiling: &Point,
+        source: PlanRuns<'_, E>,
+    ) -> Result<DesignPlan, E> {
+        let (Candidates { loaded, axes, .. }, largest) =
+            (self.candidates, self.candidates.largest());
         let assessed = found.sufficient.first().unwrap_or(&largest);
         let mut with_answer = |_: &str, runs: &[super::RunSpec<'_>]| {
             let best = found.sufficient.first().map(|point| self.best_so_far(point));
             source.fetch(best.as_deref().unwrap_or("causes"), runs)
         };
-        let situations = self.candidates.assess(assessed, None, self.limit, &mut with_answer)?;
+        let situations = self.candidates.assess(assessed, self.limit, &mut with_answer)?;
         let describe_all = |points: &[Point], verdict| {
             points.iter().map(|point| self.describe(point, verdict)).collect::<Result<Vec<_>, _>>()
         };
@@ -56,11 +90,10 @@ impl DesignRequest<'_> {
         });
         let scenario = &loaded.scenario;
         let mut caveats = Scenario::warnings_of(&[&self.candidates.load(assessed)?.scenario]);
-        caveats.extend(self.candidates.requirements.rules.caveat());
         caveats.extend(self.candidates.order_warning().filter(|_| found.sufficient.is_empty()));
-        if ceiling != largest {
+        if *ceiling != largest {
             let [largest, ceiling] =
-                [&largest, &ceiling].map(|it| self.candidates.options(it).join(" and "));
+                [&largest, ceiling].map(|it| self.candidates.options(it).join(" and "));
             caveats.push(contention::warning(&largest, &ceiling));
         }
         caveats

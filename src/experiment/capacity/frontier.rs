@@ -7,6 +7,7 @@
 //! ACM Transactions on Database Systems 28, 140-174), with a bound on the cost.
 
 use super::candidates::Point;
+use crate::experiment::sizing::Search;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::sizing::TargetVerdict;
 
@@ -134,16 +135,10 @@ impl<E> GridSearch<'_, E> {
     /// Lowers each index of `point` in turn as far as its verdict `passes`.
     fn descend(&mut self, point: &mut Point, passes: fn(TargetVerdict) -> bool) -> Result<(), E> {
         for axis in 0..point.len() {
-            let (mut low, mut high) = (0_usize, point[axis]);
-            while low < high {
-                point[axis] = low.midpoint(high);
-                if passes(self.verdict(point)?) {
-                    high = point[axis];
-                } else {
-                    low = point[axis] + 1;
-                }
-            }
-            point[axis] = high;
+            point[axis] = Search::least_size(0..point[axis], None, &mut |index| {
+                point[axis] = index;
+                self.verdict(point).map(passes)
+            })?;
         }
         Ok(())
     }
@@ -156,15 +151,10 @@ impl<E> GridSearch<'_, E> {
             && let Some(&(bound, _)) = self.minimal_points()?.get(CHEAPEST_POINTS - 1)
         {
             // Bisect, because each cost requires loading a scenario.
-            let mut affordable = 0_usize;
-            while affordable < open.len() {
-                let middle = affordable.midpoint(open.len());
-                if self.cost_of(&open[middle])? < bound {
-                    affordable = middle + 1;
-                } else {
-                    open.truncate(middle);
-                }
-            }
+            let affordable = Search::least_size(0..open.len(), None, &mut |index| {
+                Ok(self.cost_of(&open[index])? >= bound)
+            })?;
+            open.truncate(affordable);
         }
         Ok(open.pop())
     }

@@ -19,12 +19,12 @@ pub(super) type TestFn<'e, E> = &'e mut dyn FnMut(usize, Pass, &Search) -> Resul
 
 /// Completes `search`, which may hold verdicts already. The first candidate tried is `start`.
 pub(super) fn run<E>(search: &Search, start: usize, evaluate: TestFn<'_, E>) -> Result<Search, E> {
-    let mut run_pass = |pass: Pass, mut search: Search| {
-        while let Some(index) = search.next() {
-            search.record(index, evaluate(index, pass, &search)?);
-        }
-        Ok(search)
-    };
-    let located = run_pass(Pass::Locate, search.clone().expecting(start..start))?;
-    run_pass(Pass::Confirm, search.clone().expecting(located.undecided()))
+    let located = search
+        .clone()
+        .expecting(start..start)
+        .run(&mut |index, search| evaluate(index, Pass::Locate, search))?;
+    search
+        .clone()
+        .expecting(located.undecided())
+        .run(&mut |index, search| evaluate(index, Pass::Confirm, search))
 }

@@ -65,7 +65,7 @@ pub(super) fn find_headroom<E>(
             trials.entry(index).or_insert_with(new_trial).evaluate(pass, source, "headroom")
         })?;
         let applied = |index: usize| applied_factor(input, factors[index], situation.scenario());
-        let missed_at = search.undecided().start.checked_sub(1).map(applied);
+        let missed_at = search.last_miss().map(applied);
         let missed_at = missed_at.or((verdict == TargetVerdict::No).then_some(1.0));
         results.extend(search.answer().map(|index| Headroom {
             input,

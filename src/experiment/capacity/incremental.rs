@@ -14,7 +14,7 @@ use super::planner::MIN_CURVE_RUNS;
 use super::trial::Situation;
 use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
-use crate::experiment::evaluation::Extent;
+use crate::experiment::evaluation::{Extent, KeyedRun as _, Measured};
 use crate::ordering::CompactMap;
 use crate::record::capacity::CapacityPlan;
 use crate::scenario::Scenario;
@@ -38,7 +38,7 @@ pub(crate) struct RunCache {
     /// The criteria for which the runs were measured. They define the meaning and order of each
     /// run's values.
     criteria: Criteria,
-    runs: CompactMap<RunKey, RunObservation>,
+    runs: CompactMap<RunKey, Measured<RunObservation>>,
 }
 
 impl RunCache {
@@ -57,8 +57,8 @@ impl RunCache {
         let Criteria { claims, checks, .. } = &self.criteria;
         let point = |target: usize, capacity: u32| {
             let means = self.criteria.checks_of(target).filter_map(|check| {
-                let runs =
-                    (1..=common_run_count).map(|seed| &self.runs[&(capacity, Extent::Full, seed)]);
+                let runs = (1..=common_run_count)
+                    .map(|seed| &self.runs[&(capacity, Extent::Full, seed)].value);
                 self.criteria.estimate(&checks[check], &runs.collect::<Vec<_>>()).value()
             });
             Some((
@@ -80,7 +80,7 @@ pub(crate) struct IncrementalPlanner {
     current_capacity: u32,
     cache: RunCache,
     /// The runs of the remedy, in the order in which the search asks for them.
-    remedy_runs: Vec<RunObservation>,
+    remedy_runs: Vec<Measured<RunObservation>>,
     /// The runs that the search needs before it can go on.
     awaited: VecDeque<MissingRun>,
     /// The answer, once the search has finished.
@@ -124,11 +124,11 @@ impl IncrementalPlanner {
                 let mut scenario = situation.scenario().clone();
                 self.request.resource.set_capacity(&mut scenario, capacity);
                 let run = situation.run(0, &scenario, extent, seed);
-                self.cache.runs.insert(key, run.simulate(&mut || true)?);
+                self.cache.runs.insert(key, run.measure(&mut || true)?);
             }
             Some(MissingRun::OfRemedy(situation, scenario)) => {
                 let run = RunSpec { situation: &situation, case: 0, scenario: *scenario };
-                self.remedy_runs.push(run.simulate(&mut || true)?);
+                self.remedy_runs.push(run.measure(&mut || true)?);
             }
         }
         Ok(true)

@@ -30,13 +30,12 @@ mod trial;
 
 use std::cell::Cell;
 
-pub(crate) use self::blind_spots::missing_targets;
+pub(crate) use self::blind_spots::{BlindSpotProbes, missing_targets};
 
-pub(crate) use self::observer::{RunObservation, StoredObservation};
+pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
-pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
-use crate::experiment::cases::CaseRules;
-use crate::experiment::evaluation::{RunLimit, RunSource};
+pub(crate) use self::trial::{PlanRuns, RunSpec, Situation, SituationBuilder};
+use crate::experiment::evaluation::{Measured, RunLimit, RunSource};
 use crate::experiment::formula;
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
 use crate::record::events::Direction;
@@ -47,10 +46,9 @@ use trial::Trial;
 
 /// Returns the targets that apply if the user gives none: inbound calls are answered, and the faxes
 /// of both directions arrive in time. Each applies only if the scenario has such traffic.
-pub(crate) fn default_targets(scenario: &Scenario, rules: CaseRules) -> Vec<&'static str> {
+pub(crate) fn default_targets(scenario: &Scenario) -> Vec<&'static str> {
     let [_, has_incoming] = formula::traffic_directions(scenario);
-    let arrival =
-        (has_incoming && rules == CaseRules::Current).then_some("incoming.within(1 h) >= 95 %");
+    let arrival = has_incoming.then_some("incoming.within(1 h) >= 95 %");
     default_targets_by_direction(scenario).map(|(_, target)| target).chain(arrival).collect()
 }
 
@@ -104,7 +102,11 @@ struct WithProgress<'r, E> {
 }
 
 impl<E> RunSource<RunSpec<'_>, RunObservation, E> for WithProgress<'_, E> {
-    fn fetch(&mut self, purpose: &str, runs: &[RunSpec<'_>]) -> Result<Vec<RunObservation>, E> {
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[RunSpec<'_>],
+    ) -> Result<Vec<Measured<RunObservation>>, E> {
         let Some(count) = self.needed.get() else { return self.source.fetch(purpose, runs) };
         self.source.fetch(&format!("{purpose}; {count} {} are needed so far", self.noun), runs)
     }
@@ -168,6 +170,7 @@ pub(crate) mod tests {
     use super::resource::SizedResource;
     use super::*;
     use crate::experiment::cases::Requirements;
+    use crate::experiment::evaluation::KeyedRun as _;
     use crate::scenario::{Overrides, parse};
 
     /// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If
@@ -205,7 +208,7 @@ pub(crate) mod tests {
     /// Plans capacity for `request`, executing all runs on the current thread.
     pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
         let mut source = |_: &str, batch: &[RunSpec<'_>]| {
-            let observations = batch.iter().map(|run| run.simulate(&mut || true).unwrap());
+            let observations = batch.iter().map(|run| run.measure(&mut || true).unwrap());
             Ok::<_, Infallible>(observations.collect())
         };
         plan_capacity(request, &mut source).unwrap()

@@ -10,6 +10,7 @@ use crate::record::capacity::{Counter, Counters};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Annotation, AnnotationKind, Obstacle};
 use crate::record::window::Window;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::{Part, Scenario};
 use crate::simulation::{
     CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
@@ -22,7 +23,8 @@ const HOURS_PER_DAY: usize = 24;
 const HOUR: Span = Span::from_secs(3_600);
 
 /// The observations from one run.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "StoredObservation", into = "StoredObservation")]
 pub(crate) struct RunObservation {
     /// The value of each probe (a metric, possibly limited to a time window), in the order of
     /// `Criteria::probes`.
@@ -47,7 +49,7 @@ impl RunObservation {
 
 /// A [`RunObservation`] in a file. Numbers are stored as their bits, so that they are read exactly.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct StoredObservation {
+struct StoredObservation {
     values: Vec<Option<u64>>,
     /// Earlier releases stored fewer counters.
     counts: Vec<u64>,
@@ -56,26 +58,26 @@ pub(crate) struct StoredObservation {
     longest_line_wait_ns: u64,
 }
 
-impl From<&RunObservation> for StoredObservation {
-    fn from(run: &RunObservation) -> Self {
+impl From<RunObservation> for StoredObservation {
+    fn from(run: RunObservation) -> Self {
         Self {
             values: run.values.iter().map(|value| value.map(f64::to_bits)).collect(),
             counts: run.counts.0.map(f64::to_bits).to_vec(),
-            obstacles: run.obstacles.clone(),
+            obstacles: run.obstacles,
             in_use: run.in_use.iter().map(|hour| hour.map(f64::to_bits)).collect(),
             longest_line_wait_ns: run.longest_line_wait.as_nanos(),
         }
     }
 }
 
-impl From<&StoredObservation> for RunObservation {
-    fn from(run: &StoredObservation) -> Self {
+impl From<StoredObservation> for RunObservation {
+    fn from(run: StoredObservation) -> Self {
         Self {
             values: run.values.iter().map(|value| value.map(f64::from_bits)).collect(),
             counts: Counters(std::array::from_fn(|index| {
                 run.counts.get(index).map_or(0.0, |&bits| f64::from_bits(bits))
             })),
-            obstacles: run.obstacles.clone(),
+            obstacles: run.obstacles,
             in_use: run.in_use.iter().map(|hour| hour.map(f64::from_bits)).collect(),
             longest_line_wait: Span::from_nanos(run.longest_line_wait_ns),
         }
@@ -102,7 +104,7 @@ pub(super) enum Affected {
 /// The settings of an observer: which faxes it counts, which day it records, and when a fax is
 /// late.
 #[derive(Clone, Debug)]
-pub(super) struct ObservationScope {
+pub(crate) struct ObservationScope {
     /// The outage, or the whole measured period if there is none.
     pub(super) window: Window,
     /// The components, such as servers or trunks, that are down during the outage.
@@ -112,6 +114,8 @@ pub(super) struct ObservationScope {
     /// A fax that takes longer than this to reach its destination counts as late.
     pub(super) deadline: Span,
 }
+
+has_content!(struct ObservationScope { window, failed_parts, day_start, deadline });
 
 /// The usage of lines or channels in one hour.
 #[derive(Clone, Copy, Debug, Default)]

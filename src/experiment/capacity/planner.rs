@@ -11,7 +11,6 @@ use super::resource::SizedResource;
 use super::staffing::Staffing;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{contention, effort, remedy};
-use crate::experiment::cases::CaseRules;
 use crate::experiment::formula;
 use crate::experiment::sizing::Search;
 use crate::ordering::CompactMap;
@@ -234,23 +233,27 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let mut search = Search::among(tried.len());
         search.record(position_of(&tried, current), verdict);
         let start = position_of(&tried, self.first_guess(situation, result));
-        let is_saved = situation.criteria.rules != CaseRules::Current;
-        let saved: Vec<_> = (0..tried.len())
-            .filter(|&position| is_saved && self.is_offered(index, tried[position]))
-            .collect();
-        let search = guided_search::run(&search, start, &mut |position, pass, search| {
+        let mut evaluate = |mut position: usize, pass: Pass, search: &Search| {
             let progress = describe_progress(search, pass, &tried, request.resource.noun());
-            // A saved search may have started elsewhere. The nearest of its runs points the same way.
-            let nearest = saved.iter().copied().min_by_key(|saved| saved.abs_diff(position));
-            let position = nearest.filter(|_| pass == Pass::Locate).unwrap_or(position);
+            if pass == Pass::Locate && !self.is_offered(index, tried[position]) {
+                // A saved search may have started elsewhere. The nearest of its runs points the same way.
+                let saved = (0..tried.len()).filter(|&saved| self.is_offered(index, tried[saved]));
+                position = saved.min_by_key(|saved| saved.abs_diff(position)).unwrap_or(position);
+            }
             if tried[position] == current {
                 return Ok(verdict);
             }
             let (trial, source) = self.trial(index, tried[position]);
             trial.evaluate(pass, source, &progress)
-        })?;
+        };
+        let search = match situation.known_answer {
+            Some([low, high]) => search
+                .expecting(position_of(&tried, low)..position_of(&tried, high))
+                .run(&mut |position, search| evaluate(position, Pass::Confirm, search))?,
+            None => guided_search::run(&search, start, &mut evaluate)?,
+        };
         let min_sufficient = search.answer().map(|position| tried[position]);
-        let max_insufficient = search.undecided().start.checked_sub(1).map(|it| tried[it]);
+        let max_insufficient = search.last_miss().map(|it| tried[it]);
         let max_tried = all[all.len() - 1];
         all.retain(|&it| Some(it) > max_insufficient && min_sufficient.is_none_or(|min| it < min));
         Ok(RequiredCapacity { min_sufficient, undecided: all, max_insufficient, max_tried })
@@ -285,15 +288,13 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         else {
             return Ok(None);
         };
-        let mut search = Search::among(ceiling[0] + 1);
-        while let Some(position) = search.next() {
-            search.record(position, evaluate(&[position])?.verdict);
-        }
+        let search = Search::among(ceiling[0] + 1)
+            .run(&mut |position, _| Ok(evaluate(&[position])?.verdict))?;
         all.truncate(ceiling[0] + 1);
         Ok(Some(RequiredCapacity {
             min_sufficient: search.answer().map(|position| all[position]),
             undecided: all[search.undecided()].to_vec(),
-            max_insufficient: search.undecided().start.checked_sub(1).map(|position| all[position]),
+            max_insufficient: search.last_miss().map(|position| all[position]),
             max_tried: all[ceiling[0]],
         }))
     }
@@ -354,8 +355,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             _ => Some(sized.clone()),
         };
         let is_unsolved = result.needed.is_out_of_reach()
-            || result.needed.min_sufficient.is_none()
-                && situation.criteria.rules == CaseRules::Current;
+            || result.needed.min_sufficient.is_none() && situation.criteria.allows_follow_up_runs;
         if let Some(other) = other.filter(|other| is_unsolved && other.noun() != resource.noun()) {
             self.size_together(situation, (resource, max_capacity), &other, &mut remedy)?;
         }
@@ -378,7 +378,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             let next = result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
             remedy.next_bottleneck = next.or_else(|| remedy.next_bottleneck.take());
             if let Some(Bottleneck::SlowTakeover(_, keys)) = &remedy.next_bottleneck
-                && situation.criteria.rules == CaseRules::Current
+                && situation.criteria.allows_follow_up_runs
                 && !keys.contains(&"switchover-time")
             {
                 let faster = situation
@@ -414,7 +414,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         candidates: &[u32],
     ) -> Result<SituationResult, E> {
         let mut situation = situation.clone();
-        situation.resource = Some(resource.clone());
+        (situation.resource, situation.known_answer) = (Some(resource.clone()), None);
         let request = CapacityRequest {
             resource: resource.clone(),
             situations: vec![situation],
@@ -488,7 +488,7 @@ impl SituationResult {
 /// Describes how far a `pass` of the `search` among `capacities` has got.
 fn describe_progress(search: &Search, pass: Pass, capacities: &[u32], noun: &str) -> String {
     let enough = search.best_so_far().filter(|_| pass == Pass::Confirm).map(|it| capacities[it]);
-    match (enough, search.undecided().start.checked_sub(1).map(|it| capacities[it])) {
+    match (enough, search.last_miss().map(|it| capacities[it])) {
         (None, _) => format!("how many {noun} are enough?"),
         (Some(enough), None) => format!("{enough} {noun} are enough"),
         (Some(enough), Some(too_few)) => format!("{enough} {noun} are enough, {too_few} are not"),

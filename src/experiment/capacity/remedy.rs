@@ -5,7 +5,6 @@
 use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
 use super::trial::{PlanRuns, Situation, Trial};
-use crate::experiment::cases::CaseRules;
 use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_STORAGE};
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
@@ -38,8 +37,8 @@ pub(super) fn find_bottleneck<E>(
         !resource.is_some_and(|sized| is_sized_resource(bottleneck, sized, situation.scenario()))
     };
     let first = likely_bottleneck(trial, target).filter(is_other);
-    let (Some((case, check)), CaseRules::Current) =
-        (trial.evaluator.worst_for_target(target), criteria.rules)
+    let (Some((case, check)), true) =
+        (trial.evaluator.worst_for_target(target), criteria.allows_follow_up_runs)
     else {
         return Ok(first);
     };

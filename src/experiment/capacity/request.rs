@@ -2,10 +2,9 @@
 //! as the baseline, growth or an outage), and the limits of the search.
 
 use super::resource::SizedResource;
-use super::trial::{Situation, Trial};
-use crate::experiment::cases::CaseRules;
-use crate::experiment::cases::{CaseError, changed_design, has_rate};
-use crate::experiment::criteria::{Criteria, TargetCheck, Targets};
+use super::trial::{Situation, SituationBuilder, Trial};
+use crate::experiment::cases::{CaseError, Requirements, changed_design, has_rate};
+use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
 use crate::experiment::formula;
 use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
@@ -42,22 +41,26 @@ impl CapacityRequest {
         situations: Vec<(SituationKind, Targets)>,
         limit: RunLimit,
     ) -> Result<Self, CaseError> {
+        Self::with_builder(&Requirements::default(), loaded, resource, situations, limit)
+    }
+
+    pub(crate) fn with_builder(
+        builder: &dyn SituationBuilder,
+        loaded: &LoadedScenario,
+        resource: SizedResource,
+        situations: Vec<(SituationKind, Targets)>,
+        limit: RunLimit,
+    ) -> Result<Self, CaseError> {
         let baseline = &loaded.scenario;
         let build_situation = |(kind, targets): (SituationKind, Targets)| {
             let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
             let own = changed.as_ref().unwrap_or(loaded);
             let resource = resource.for_changed_scenario(baseline, &own.scenario)?;
-            let mut situation =
-                Situation::new(kind, own.scenario.clone(), &targets, Some(resource))?;
-            situation.merge_identical_cases(own);
-            Ok::<_, CaseError>(situation)
+            builder.build(kind, own, &targets, Some(resource))
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;
-        let baseline_situation = &mut situations[0];
-        if let Some(metric) = busy_calls_metric(baseline_situation) {
-            observe_whole_run(&mut baseline_situation.criteria, &metric);
-        }
+        situations[0].observe_busy_calls();
         let (candidates, prices) = (Vec::new(), None);
         Ok(Self {
             resource,
@@ -85,9 +88,9 @@ impl CapacityRequest {
     ) -> CapacityPlan {
         let baseline_situation = &self.situations[0];
         let baseline = baseline_situation.scenario();
-        let call_blocking = busy_calls_metric(baseline_situation).and_then(|metric| {
+        let call_blocking = baseline_situation.busy_calls_metric().and_then(|metric| {
             let mut criteria = baseline_situation.criteria.clone();
-            let check = observe_whole_run(&mut criteria, &metric);
+            let check = criteria.observe(&metric, None);
             Some((metric, criteria.estimate(&check, trial.evaluator.runs(0)).value()?))
         });
         let profile = LoadProfile::of_site(baseline);
@@ -112,7 +115,6 @@ impl CapacityRequest {
             formula::analytic_estimate(baseline, &self.resource, claims, &situations[0])
         });
         let mut caveats = Scenario::warnings_of(&[baseline]);
-        caveats.extend(baseline_situation.criteria.rules.caveat());
         let mut assessments = situations.iter().map(|it| &it.at_current_capacity);
         caveats.extend(assessments.find_map(|it| super::dead_trunk_note(baseline, it)));
         CapacityPlan {
@@ -136,31 +138,5 @@ impl CapacityRequest {
             busy_day_factor: baseline.busy_day_factor(),
             caveats,
         }
-    }
-}
-
-/// Returns the metric for calls that get a busy signal, if a target limits blocked faxes and their
-/// callers redial. Such a target hides busy signals, because a fax that gets through on a redial
-/// does not count as blocked.
-fn busy_calls_metric(situation: &Situation) -> Option<String> {
-    situation
-        .criteria
-        .claims
-        .iter()
-        .find_map(|claim| situation.scenario().busy_signal_metric(&claim.measure))
-}
-
-/// Like [`Criteria::observe`], but the saved runs of earlier models have no weight for this metric.
-fn observe_whole_run(criteria: &mut Criteria, metric: &str) -> TargetCheck {
-    if criteria.rules == CaseRules::Current {
-        return criteria.observe(metric, None);
-    }
-    let value_probe = criteria.ensure_probe(metric, None);
-    TargetCheck {
-        target: 0,
-        value_probe,
-        weight_probe: None,
-        offered_probe: None,
-        loss_probes: None,
     }
 }

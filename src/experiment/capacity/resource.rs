@@ -3,6 +3,7 @@
 use crate::experiment::cases::CaseError;
 use crate::experiment::offered::UNLIMITED_LINES;
 use crate::record::capacity::SizedTrunk;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::{Axis, LoadedScenario, Scenario};
 
 /// A channel count larger than any real trunk's, used to detect which trunk a varied scenario key
@@ -21,6 +22,9 @@ pub(crate) enum SizedResource {
     /// scenario as written is always one of the candidates.
     Trunks(Vec<SizedTrunk>),
 }
+
+has_content!(variants of SizedResource { Channels(trunk), Lines(servers), Trunks(trunks) });
+has_content!(struct SizedTrunk { name, floor });
 
 /// A site with no obvious resource to size. `example` is a value for `--choose`.
 #[derive(Clone, Debug, thiserror::Error)]

@@ -9,16 +9,19 @@ use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::{self, Case, CaseError, CaseRules};
+use crate::experiment::cases::{self, Case, CaseError, Requirements};
 use crate::experiment::criteria::{Criteria, Targets};
-use crate::experiment::evaluation::{CaseRun, Evaluator, Extent, Judge, RunLimit, RunSource};
+use crate::experiment::evaluation::{
+    CaseRun, Evaluator, Extent, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
+};
 use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::record::window::Window;
+use crate::record::window::{Window, WindowedMetric};
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, MetricClaim, Part, Scenario};
 use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
@@ -43,7 +46,7 @@ pub(crate) struct RunSpec<'s> {
 }
 
 impl RunSpec<'_> {
-    fn scope(&self) -> ObservationScope {
+    pub(crate) fn scope(&self) -> ObservationScope {
         let Situation { kind, criteria, cases, day_start, .. } = self.situation;
         let deadlines = criteria.claims.iter().filter_map(delivery_deadline);
         ObservationScope {
@@ -54,37 +57,84 @@ impl RunSpec<'_> {
         }
     }
 
-    pub(crate) fn simulate(
+    /// Simulates the run, and also returns the values of `further` probes.
+    pub(crate) fn simulate_with(
         &self,
-        should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<RunObservation, RunStopped> {
+        further: &[WindowedMetric],
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<(RunObservation, Vec<Option<f64>>), RunStopped> {
         let (Situation { kind, criteria, resource, .. }, scenario) =
             (self.situation, &self.scenario);
         let mut observer = CapacityObserver::new(scenario, resource.as_ref(), self.scope());
-        let values = simulation::measure_probes(
-            scenario,
+        let (probes, outage) =
+            ([&criteria.probes, further].concat(), kind.outage().map(|outage| outage.window));
+        let mut values =
+            simulation::measure_probes(scenario, &probes, outage, &mut observer, &mut |_| {
+                should_continue()
+            })?;
+        let further_values = values.split_off(criteria.probes.len());
+        Ok((observer.finish(scenario.measured_window().until, values), further_values))
+    }
+}
+
+impl KeyedRun for RunSpec<'_> {
+    type Output = RunObservation;
+
+    fn case_key(&self) -> String {
+        let Situation { kind, criteria, resource, .. } = self.situation;
+        hash_of(&[
+            &SimulatedSite(&self.scenario),
             &criteria.probes,
-            kind.outage().map(|outage| outage.window),
-            &mut observer,
-            &mut |_| should_continue(),
-        )?;
-        Ok(observer.finish(scenario.measured_window().until, values))
+            resource,
+            &kind.outage().is_some(),
+            &self.scope(),
+        ])
     }
 
-    /// Returns a text that has everything on which the result of the run depends.
-    pub(crate) fn definition(&self) -> String {
-        let Situation { kind, criteria, resource, .. } = self.situation;
-        let has_outage = kind.outage().is_some();
-        let inputs = (&self.scenario, &criteria.probes, resource, has_outage, self.scope());
-        // The saved runs of model revision 5 are found only with these suffixes.
-        let has_windows = has_outage || criteria.probes.iter().any(|it| it.window.is_some());
-        let under_way = if has_windows { " with the faxes under way" } else { "" };
-        let has_corrected_count = criteria.probes.iter().any(|probe| {
-            ["accepted_with_one_copy", "damaged", "referred"].contains(&&*probe.metric)
-                || probe.metric.ends_with(".calls.dropped")
-        });
-        let counts = if has_corrected_count { " with all counts" } else { "" };
-        format!("{inputs:?}{under_way}{counts}")
+    fn seed(&self) -> u64 {
+        self.scenario.seed
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunObservation, RunStopped> {
+        Ok(self.simulate_with(&[], should_continue)?.0)
+    }
+}
+
+/// Makes the situations in which a design must meet its targets.
+pub(crate) trait SituationBuilder {
+    /// Lists the situations, starting with the baseline.
+    fn kinds(&self, loaded: &LoadedScenario) -> Result<Vec<(SituationKind, Targets)>, CaseError>;
+
+    /// Returns the design that the `--set` options in `set` make of `loaded`.
+    fn design(&self, loaded: &LoadedScenario, set: &[String]) -> Result<LoadedScenario, CaseError> {
+        cases::changed_design(loaded, set)
+    }
+
+    /// `loaded` has the overrides of the situation.
+    fn build(
+        &self,
+        kind: SituationKind,
+        loaded: &LoadedScenario,
+        targets: &Targets,
+        resource: Option<SizedResource>,
+    ) -> Result<Situation, CaseError>;
+}
+
+impl SituationBuilder for Requirements<'_> {
+    fn kinds(&self, loaded: &LoadedScenario) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
+        self.situations(loaded)
+    }
+
+    fn build(
+        &self,
+        kind: SituationKind,
+        loaded: &LoadedScenario,
+        targets: &Targets,
+        resource: Option<SizedResource>,
+    ) -> Result<Situation, CaseError> {
+        let mut situation = Situation::new(kind, loaded.scenario.clone(), targets, resource)?;
+        situation.merge_identical_cases(loaded);
+        Ok(situation)
     }
 }
 
@@ -101,18 +151,20 @@ pub(crate) struct Situation {
     identical_cases: Vec<Case>,
     pub(crate) criteria: Criteria,
     /// The shorter runs that can measure some of the checks, if any can.
-    pub(super) excerpts: Option<ExcerptPlan>,
+    pub(crate) excerpts: Option<ExcerptPlan>,
     /// The lines or channels being sized, if any.
-    pub(super) resource: Option<SizedResource>,
+    pub(crate) resource: Option<SizedResource>,
     /// The start of the day for which hourly usage is reported.
     pub(super) day_start: Time,
     /// Extra measurements that reveal poor service which the targets do not cover.
-    pub(super) blind_spots: BlindSpotProbes,
+    pub(crate) blind_spots: BlindSpotProbes,
     /// The probe for the faults that never happened, if any can fail to.
-    untriggered_probe: Option<usize>,
+    pub(crate) untriggered_probe: Option<usize>,
     /// The judge of a search along one key, if verdicts must be those of that search. Such a search
     /// uses only full runs, which a study can store.
     pub(crate) search_judge: Option<Judge>,
+    /// The least capacity that may be enough and the least that is, if such a search has found them.
+    pub(crate) known_answer: Option<[u32; 2]>,
 }
 
 impl Situation {
@@ -127,10 +179,10 @@ impl Situation {
         }
         let outage = kind.outage().map(|outage| outage.window);
         let mut criteria = Criteria::new(&scenario, targets, cases::period_of(&kind));
-        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage, targets.rules);
-        let untriggered_probe = (targets.rules == CaseRules::Current
-            && scenario.has_triggered_faults())
-        .then(|| criteria.ensure_probe(metrics::UNTRIGGERED_FAULTS, None));
+        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
+        let untriggered_probe = scenario
+            .has_triggered_faults()
+            .then(|| criteria.ensure_probe(metrics::UNTRIGGERED_FAULTS, None));
         // A run produces a parameterized metric, such as `within(10 min)`, only if its scenario
         // lists that metric.
         scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
@@ -147,15 +199,32 @@ impl Situation {
             blind_spots,
             untriggered_probe,
             search_judge: None,
+            known_answer: None,
         })
     }
 
     /// Keeps one of each set of cases that are identical in `loaded`, the scenario of this situation.
-    pub(super) fn merge_identical_cases(&mut self, loaded: &LoadedScenario) {
+    pub(crate) fn merge_identical_cases(&mut self, loaded: &LoadedScenario) {
         if self.resource.as_ref().is_none_or(|it| it.keeps_symmetry(&loaded.scenario)) {
             let cases = std::mem::take(&mut self.cases);
             [self.cases, self.identical_cases] =
                 cases::split_identical(cases, loaded, &self.criteria.claims);
+        }
+    }
+
+    /// Returns the metric for calls that get a busy signal, if a target limits blocked faxes and their
+    /// callers redial. Such a target hides busy signals, because a fax that gets through on a redial
+    /// does not count as blocked.
+    pub(super) fn busy_calls_metric(&self) -> Option<String> {
+        self.criteria
+            .claims
+            .iter()
+            .find_map(|claim| self.scenario().busy_signal_metric(&claim.measure))
+    }
+
+    pub(super) fn observe_busy_calls(&mut self) {
+        if let Some(metric) = self.busy_calls_metric() {
+            self.criteria.observe(&metric, None);
         }
     }
 
@@ -421,7 +490,7 @@ impl<'s> Trial<'s> {
             counts,
             main_wait: None,
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),
-            runs: observations.len() as u32,
+            runs: if evaluator.is_exact(worst_case) { 1 } else { observations.len() as u32 },
         };
         assessment.main_wait = self.main_wait(&assessment);
         assessment
@@ -462,7 +531,11 @@ struct TrialRuns<'t, E> {
 }
 
 impl<E> RunSource<CaseRun, RunObservation, E> for TrialRuns<'_, E> {
-    fn fetch(&mut self, purpose: &str, runs: &[CaseRun]) -> Result<Vec<RunObservation>, E> {
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[CaseRun],
+    ) -> Result<Vec<Measured<RunObservation>>, E> {
         let mut specs = Vec::new();
         for run in runs {
             let (case, scenario) = &self.cases[run.case];

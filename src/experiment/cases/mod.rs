@@ -25,28 +25,6 @@ use crate::scenario::{
 };
 use crate::units::Span;
 
-/// The rules by which cases are chosen. A stored study has runs only for the cases of its time.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum CaseRules {
-    #[default]
-    Current,
-    /// Those of model revision 5. They serve only to judge its saved runs.
-    Revision5,
-    /// The same for revision 4 and before.
-    Revision4,
-}
-
-impl CaseRules {
-    /// Returns the sentence on the questions that saved runs with these rules cannot answer.
-    pub(crate) fn caveat(self) -> Option<String> {
-        let sentence = "The saved runs are from an earlier model. They do not test the default target \
-            `incoming.within(1 h) >= 95 %` or every peak hour, do not follow faxes beyond the end of a \
-            run, and give each run the same weight in mean times. Their routes and clients never leave a \
-            failed LAN or bridge. To simulate again, repeat their command with --force.";
-        (self != Self::Current).then(|| sentence.to_owned())
-    }
-}
-
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
 pub(crate) struct Case {
@@ -67,13 +45,12 @@ pub(crate) fn schedule(
     at: Option<Span>,
     duration: Option<Span>,
     scenario: &Scenario,
-    rules: CaseRules,
 ) -> Result<Vec<OutageSpec>, CaseError> {
     let spec = |at| {
         let window = scenario.outage_window(at, duration).ok_or(CaseError::InWarmUp)?;
         Ok(OutageSpec { part: subject.clone(), at, duration, window, includes_whole_run: false })
     };
-    times::for_sizing(scenario, at, duration, rules)?.into_iter().map(spec).collect()
+    times::for_sizing(scenario, at, duration)?.into_iter().map(spec).collect()
 }
 
 /// Returns the part of a run in which the targets of a situation of this `kind` must hold.

@@ -1,4 +1,4 @@
-//! An outage that an analysis adds to a scenario, in the three forms that its users need.
+//! An outage that an analysis adds to a scenario, in the forms that its users need.
 
 use std::fmt::Write as _;
 
@@ -34,11 +34,6 @@ impl Outage {
     pub(crate) fn of_nothing(window: Window) -> Self {
         let (names, parts) = Default::default();
         Self { names, parts, at: window.from, duration: Some(window.length()) }
-    }
-
-    /// Returns the part of the outage that runs of `scenario` measure.
-    pub(crate) fn window(&self, scenario: &Scenario) -> Option<Window> {
-        scenario.outage_window(self.at, self.duration)
     }
 
     /// Adds the outage to the faults of `scenario`.

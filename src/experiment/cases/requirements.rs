@@ -1,7 +1,7 @@
 //! What a site must achieve: the targets, and the situations in which they must hold.
 
 use super::error::CaseError;
-use super::{CaseRules, schedule, situations};
+use super::{schedule, situations};
 use crate::experiment::capacity::default_targets;
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
@@ -21,7 +21,6 @@ pub(crate) struct Requirements<'r> {
     pub(crate) survives_server: bool,
     /// How long that server is down. `None` is until the end of the run.
     pub(crate) server_downtime: Option<Span>,
-    pub(crate) rules: CaseRules,
 }
 
 impl Requirements<'_> {
@@ -35,7 +34,7 @@ impl Requirements<'_> {
         let given = self.given_targets(&loaded.scenario);
         let are_default = given.is_empty();
         let texts: Vec<_> = if are_default {
-            default_targets(&loaded.scenario, self.rules)
+            default_targets(&loaded.scenario)
         } else {
             given.iter().map(String::as_str).collect()
         };
@@ -45,7 +44,7 @@ impl Requirements<'_> {
         Ok(Targets {
             claims: parse_targets(&texts, loaded)?,
             are_default,
-            rules: self.rules,
+
             compared_windows: None,
             added_defaults: 0,
         })
@@ -67,21 +66,16 @@ impl Requirements<'_> {
             at_other_peaks.extend(situations);
         };
         for text in self.situations {
-            let (kinds, own_targets) =
-                parse_situation(text, loaded, self.rules).map_err(|cause| {
-                    CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
-                })?;
+            let (kinds, own_targets) = parse_situation(text, loaded).map_err(|cause| {
+                CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
+            })?;
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
         }
         if self.survives_server {
             let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
-            let outages = schedule(&subject, None, self.server_downtime, scenario, self.rules)?;
+            let outages = schedule(&subject, None, self.server_downtime, scenario)?;
             let kind = |it| SituationKind::Outage(OutageSpec { includes_whole_run: true, ..it });
             add(outages.into_iter().map(kind).collect(), &targets);
-        }
-        if self.rules == CaseRules::Revision4 {
-            // Its searches had a single situation.
-            return Ok(listed.split_off(listed.len() - 1));
         }
         at_other_peaks.retain(|(kind, targets)| {
             let period = kind.outage().map_or(Period::WholeRun, |it| Period::Outage(it.window));
@@ -96,12 +90,10 @@ impl Requirements<'_> {
 fn parse_situation(
     text: &str,
     loaded: &LoadedScenario,
-    rules: CaseRules,
 ) -> Result<(Vec<SituationKind>, Option<Targets>), CaseError> {
     let (kinds, target_texts) = situations::parse(text, loaded)?;
     let claims = parse_targets(&target_texts, loaded)?;
-    let targets =
-        Targets { claims, are_default: false, rules, compared_windows: None, added_defaults: 0 };
+    let targets = Targets { claims, are_default: false, compared_windows: None, added_defaults: 0 };
     Ok((kinds, Some(targets).filter(|it| !it.claims.is_empty())))
 }
 

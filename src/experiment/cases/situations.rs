@@ -3,7 +3,7 @@
 
 use super::error::CaseError;
 use super::parts::select_parts;
-use super::{CaseRules, schedule};
+use super::schedule;
 use crate::record::capacity::{OutageSpec, SituationKind};
 use crate::scenario::LoadedScenario;
 use crate::units::Span;
@@ -97,7 +97,7 @@ fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<Vec<OutageS
         return Err(CaseError::UnknownSituation);
     }
     let (at, duration) = timing.unwrap_or_default();
-    schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario, CaseRules::Current)
+    schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
 }
 
 /// Parses the words of "at 10:00 for 4 h" into the time of day and the duration. Either may be

@@ -9,7 +9,6 @@
 //! | Default duration | the rest of the run | an hour |
 //! | If it outlasts the run | it is cut off | the run is extended, or the outage refused |
 
-use super::CaseRules;
 use super::error::{CaseError, RunExtent};
 use crate::experiment::busy_hour::busy_hour;
 use crate::record::events::Direction;
@@ -28,20 +27,14 @@ const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
 const ADDED_AFTERMATH: Span = Span::from_secs(4 * 3_600);
 
-/// Returns the duration of an outage if its start depends on it.
-fn long_duration(duration: Option<Span>, rules: CaseRules) -> Option<Span> {
-    duration.filter(|&length| length > HOUR && rules != CaseRules::Revision4)
-}
-
 /// Returns the starts of the outages for which capacity is sized: the time of day `at` on the day of
 /// the busy hour, or else each peak.
 pub(crate) fn for_sizing(
     scenario: &Scenario,
     at: Option<Span>,
     duration: Option<Span>,
-    rules: CaseRules,
 ) -> Result<Vec<Time>, CaseError> {
-    let (hour, long) = (busy_hour(scenario), long_duration(duration, rules));
+    let (hour, long) = (busy_hour(scenario), duration.filter(|&length| length > HOUR));
     let start = if let Some(at) = at {
         let time_of_day =
             scenario.start.after(hour.begin).since_monday().as_nanos() % DAY.as_nanos();
@@ -72,7 +65,6 @@ pub(crate) fn for_ranking(
     scenario: &Scenario,
     at: Option<Moment>,
     duration: Option<Span>,
-    rules: CaseRules,
 ) -> Result<Vec<Window>, CaseError> {
     let run = scenario.measured_window();
     let extent = RunExtent { start: scenario.start, measured: run };
@@ -83,7 +75,7 @@ pub(crate) fn for_ranking(
     let remaining = run.until.since(start);
     let duration = duration.unwrap_or(if at.is_some() { HOUR } else { HOUR.min(remaining) });
     let outage_from = |from| Window { from, until: from + duration };
-    let long = long_duration(Some(duration), rules);
+    let long = (duration > HOUR).then_some(duration);
     let (mut usual, mut worst) = (start, start);
     if at.is_none() {
         let peak = scenario.peak_in_hour(busy_periods(scenario)[0].0);

@@ -3,12 +3,10 @@
 
 use super::judge::{Evidence, Judge};
 use super::run_source::{CaseRun, Extent, RunSource};
-use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::Criteria;
 use crate::experiment::excerpts::CorrectedEstimate;
 use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::sizing::TargetVerdict;
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 /// A check that excerpts can measure gets up to this many of them for each full run.
 const EXCERPTS_PER_RUN: u32 = 10;
@@ -28,6 +26,8 @@ pub(crate) struct Evaluator<'c, R> {
     extent: Extent,
     /// Indexed by case, then by replication.
     runs: Vec<Vec<R>>,
+    /// For each case, whether its runs are copies of one that chance cannot change.
+    exact_cases: Vec<bool>,
     /// Indexed by case, then by check.
     verdicts: Vec<Vec<TargetVerdict>>,
     /// Whether a missed target leaves the others to be decided.
@@ -43,6 +43,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             judge,
             extent: Extent::Full,
             runs: (0..cases).map(|_| Vec::new()).collect(),
+            exact_cases: vec![false; cases],
             verdicts: vec![vec![TargetVerdict::Undecided; criteria.checks.len()]; cases],
             settles_each_target: false,
             excerpts: None,
@@ -58,7 +59,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
 
     /// Lets sampling go on after a miss, for a report that shows the verdict of every target.
     pub(crate) fn settle_each_target(&mut self) {
-        self.settles_each_target = self.criteria.rules == CaseRules::Current;
+        self.settles_each_target = self.criteria.allows_follow_up_runs;
     }
 
     pub(crate) const fn judge(&self) -> Judge {
@@ -68,6 +69,10 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Returns the full runs of `case`.
     pub(crate) fn runs(&self, case: usize) -> &[R] {
         &self.runs[case]
+    }
+
+    pub(crate) fn is_exact(&self, case: usize) -> bool {
+        self.exact_cases[case]
     }
 
     fn cases(&self) -> Vec<usize> {
@@ -92,7 +97,8 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         }
         for batch in missing.chunks(MAX_BATCH) {
             for (run, result) in batch.iter().zip(source.fetch(purpose, batch)?) {
-                self.runs[run.case].push(result);
+                self.exact_cases[run.case] = result.is_exact;
+                self.runs[run.case].push(result.value);
             }
         }
         Ok(())
@@ -188,6 +194,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         Evidence {
             claim: self.criteria.claim(check),
             estimate,
+            is_exact: false,
             outlook: Some(estimate.moments),
             runs: runs.len(),
             full_runs: runs.len(),
@@ -199,6 +206,9 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
 
     /// Combines the full runs with the excerpts, if there are more of those.
     fn evidence(&self, case: usize, check: usize) -> Evidence<'c> {
+        if self.exact_cases[case] {
+            return Evidence { is_exact: true, ..self.evidence_from(check, &self.runs[case][..1]) };
+        }
         let mut evidence = self.evidence_from(check, &self.runs[case]);
         let excerpts = self.excerpts_for(check).map_or(&[][..], |excerpts| &excerpts.runs[case]);
         let check = &self.criteria.checks[check];
@@ -281,10 +291,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                 let (probe, evidence) = (self.criteria.probe_of(check), self.evidence(case, check));
                 result = TargetResult {
                     applies: true,
-                    mean: evidence
-                        .estimate
-                        .at_confidence(DEFAULT_CONFIDENCE)
-                        .filter(|_| !evidence.are_most_undelivered),
+                    mean: evidence.reported_mean(),
                     verdict: self.verdicts[case][check],
                     slack: evidence.slack(),
                     margin: self.judge.margin(&evidence),

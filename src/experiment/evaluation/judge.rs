@@ -6,7 +6,7 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Comparison, MetricClaim};
 use crate::statistics::estimate::Estimate;
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
 
@@ -49,6 +49,8 @@ const ENOUGH_VALUES: f64 = 20.0;
 pub(super) struct Evidence<'c> {
     pub(super) claim: &'c MetricClaim,
     pub(super) estimate: Estimate,
+    /// Whether the estimate is the value of a run that chance cannot change.
+    pub(super) is_exact: bool,
     /// The moments that further full runs are expected to give, unless they may change a lot.
     pub(super) outlook: Option<Moments>,
     /// The number of runs or excerpts behind the estimate, including those without a value.
@@ -64,6 +66,14 @@ pub(super) struct Evidence<'c> {
 }
 
 impl Evidence<'_> {
+    pub(super) fn reported_mean(&self) -> Option<MeanEstimate> {
+        let mean = self
+            .estimate
+            .at_confidence(DEFAULT_CONFIDENCE)
+            .filter(|_| !self.are_most_undelivered)?;
+        Some(if self.is_exact { mean.without_error() } else { mean })
+    }
+
     fn tested_excess(&self) -> Moments {
         excess_with_variance_at_limit(self.claim, &self.estimate.moments)
     }
@@ -168,6 +178,12 @@ impl Judge {
         if evidence.are_most_undelivered {
             return TargetVerdict::No;
         }
+        if let Some(value) = evidence.estimate.value().filter(|_| evidence.is_exact) {
+            // Rounding must not decide whether 19 of 20 are 95 %.
+            let MetricClaim { comparison, limit, .. } = *evidence.claim;
+            let is_at_limit = (value - limit).abs() <= 1e-12 * limit.abs();
+            return met_if(comparison.holds(if is_at_limit { limit } else { value }, limit));
+        }
         let (judge, &Evidence { claim, runs, full_runs, .. }) =
             (self.for_check(evidence), evidence);
         let verdict = if evidence.is_flawless() && runs >= self.least_runs() as usize {
@@ -195,6 +211,10 @@ impl Judge {
 
     /// Returns whether further runs may decide a check that is undecided.
     pub(super) fn wants_runs(self, evidence: &Evidence<'_>) -> bool {
+        if evidence.is_exact {
+            // Any value decides it at the next checkpoint.
+            return evidence.estimate.value().is_some() || evidence.are_most_undelivered;
+        }
         let judge = self.for_check(evidence);
         let is_futile = evidence.outlook.is_some_and(|outlook| {
             judge.is_futile(&excess_with_variance_at_limit(evidence.claim, &outlook), evidence.runs)
@@ -219,6 +239,9 @@ impl Judge {
     /// Returns the distance from the limit within which a verdict stays undecided. There is none if
     /// too few days were sampled to tell.
     pub(super) fn margin(self, evidence: &Evidence<'_>) -> Option<f64> {
+        if evidence.is_exact {
+            return Some(0.0);
+        }
         if evidence.days.is_some_and(|days| days < FINAL_MIN_DAYS) {
             return None;
         }
@@ -308,7 +331,7 @@ pub(crate) fn single_test(claim: &MetricClaim, estimate: &Estimate) -> TargetVer
     if at_low == at_high && !contains_limit { met_if(at_low) } else { TargetVerdict::Undecided }
 }
 
-const fn met_if(condition: bool) -> TargetVerdict {
+pub(crate) const fn met_if(condition: bool) -> TargetVerdict {
     if condition { TargetVerdict::Yes } else { TargetVerdict::No }
 }
 

@@ -15,4 +15,4 @@ mod run_source;
 pub(crate) use self::evaluator::Evaluator;
 pub(crate) use self::judge::Judge;
 pub(crate) use self::run_limit::{RunLimit, has_uneven_runs, is_large_site};
-pub(crate) use self::run_source::{CaseRun, Extent, RunSource};
+pub(crate) use self::run_source::{CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue};

@@ -2,7 +2,6 @@
 //! little, so the budget counts simulated faxes rather than runs.
 
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::CaseRules;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 
@@ -37,10 +36,10 @@ impl RunLimit {
     }
 
     /// Returns the limit for `scenario`, unless the user has `chosen` one.
-    pub(crate) fn new(chosen: Option<u32>, scenario: &Scenario, rules: CaseRules) -> Self {
+    pub(crate) fn new(chosen: Option<u32>, scenario: &Scenario) -> Self {
         let usual = Self::least_runs(scenario);
-        if chosen.is_some() || rules != CaseRules::Current {
-            return Self::fixed(chosen.unwrap_or(usual));
+        if let Some(runs) = chosen {
+            return Self::fixed(runs);
         }
         let affordable = FAX_BUDGET / (scenario.simulated_faxes() + RUN_OVERHEAD);
         Self { usual, most: usual.max(affordable as u32), is_fixed: false }

@@ -1,10 +1,61 @@
 //! The interface through which an analysis gets its runs. Threads, files and progress bars are the
 //! caller's concern.
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::engine::chance;
+use crate::simulation::RunStopped;
+
+/// The result of a run.
+#[derive(Clone, Debug)]
+pub(crate) struct Measured<T> {
+    pub(crate) value: T,
+    /// Whether the run drew no random number. Every seed then gives this value.
+    pub(crate) is_exact: bool,
+}
+
+impl<T> Measured<T> {
+    pub(crate) fn by<E>(simulate: impl FnOnce() -> Result<T, E>) -> Result<Self, E> {
+        let (value, has_drawn) = chance::isolate(simulate);
+        if has_drawn {
+            // An enclosing measurement depends on this one.
+            chance::note_draw();
+        }
+        Ok(Self { value: value?, is_exact: !has_drawn })
+    }
+
+    pub(crate) fn map<U>(self, convert: impl FnOnce(T) -> U) -> Measured<U> {
+        Measured { value: convert(self.value), is_exact: self.is_exact }
+    }
+}
+
+/// Cancels a run by returning `false`.
+pub(crate) type ShouldContinue<'c> = &'c mut dyn FnMut() -> bool;
+
+/// A run that a store can make, keep and find again.
+pub(crate) trait KeyedRun: Sync {
+    type Output: Clone + Serialize + DeserializeOwned + Send;
+
+    /// Returns a hash of everything but the seed on which the output depends.
+    fn case_key(&self) -> String;
+
+    fn seed(&self) -> u64;
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped>;
+
+    fn measure(
+        &self,
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<Measured<Self::Output>, RunStopped> {
+        Measured::by(|| self.simulate(should_continue))
+    }
+}
+
 /// Supplies the `Output` of runs that are described by a `Run`.
 pub(crate) trait RunSource<Run, Output, E> {
     /// Returns the results of `runs` in order. `purpose` is a progress message.
-    fn fetch(&mut self, purpose: &str, runs: &[Run]) -> Result<Vec<Output>, E>;
+    fn fetch(&mut self, purpose: &str, runs: &[Run]) -> Result<Vec<Measured<Output>>, E>;
 
     /// Announces runs that will be fetched a few at a time, so that a source which keeps its results
     /// can make them all in parallel.
@@ -20,9 +71,9 @@ pub(crate) trait RunSource<Run, Output, E> {
 
 impl<Run, Output, E, F> RunSource<Run, Output, E> for F
 where
-    F: FnMut(&str, &[Run]) -> Result<Vec<Output>, E>,
+    F: FnMut(&str, &[Run]) -> Result<Vec<Measured<Output>>, E>,
 {
-    fn fetch(&mut self, purpose: &str, runs: &[Run]) -> Result<Vec<Output>, E> {
+    fn fetch(&mut self, purpose: &str, runs: &[Run]) -> Result<Vec<Measured<Output>>, E> {
         self(purpose, runs)
     }
 }

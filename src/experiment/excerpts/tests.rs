@@ -2,7 +2,6 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::*;
-use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Period, Targets};
 use crate::scenario::{Overrides, parse};
 use crate::simulation::measure_probes;
@@ -28,13 +27,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     );
     let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
     let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
-    let targets = Targets {
-        claims,
-        are_default: true,
-        rules: CaseRules::Current,
-        compared_windows: None,
-        added_defaults: 0,
-    };
+    let targets = Targets { claims, are_default: true, compared_windows: None, added_defaults: 0 };
     let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
     (loaded.scenario, criteria)
 }

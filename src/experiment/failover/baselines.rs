@@ -4,12 +4,13 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::splicing::Baseline;
+use crate::experiment::evaluation::Measured;
 use crate::simulation::RunStopped;
 
 /// A baseline takes about 25 kB. One that is dropped too early only costs a run.
 const CAPACITY: usize = 1_024;
 
-type Slot = Arc<Mutex<Option<Arc<Baseline>>>>;
+type Slot = Arc<Mutex<Option<Arc<Measured<Baseline>>>>>;
 
 /// Baselines by their case and replication, oldest first.
 #[derive(Debug, Default)]
@@ -20,8 +21,8 @@ impl BaselineCache {
     pub(super) fn get(
         &self,
         run: (usize, u32),
-        simulate: impl FnOnce() -> Result<Baseline, RunStopped>,
-    ) -> Result<Arc<Baseline>, RunStopped> {
+        simulate: impl FnOnce() -> Result<Measured<Baseline>, RunStopped>,
+    ) -> Result<Arc<Measured<Baseline>>, RunStopped> {
         let slot = self.slot(run);
         let mut baseline = slot.lock().unwrap_or_else(PoisonError::into_inner);
         match &*baseline {

@@ -12,8 +12,10 @@ use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
 use super::remedies::{self, Remedy};
 use super::splicing::Replication;
-use crate::experiment::cases::{CaseError, CaseRules, Outage, times};
+use crate::engine::chance;
+use crate::experiment::cases::{CaseError, Outage, times};
 use crate::experiment::criteria::{Criteria, Targets};
+use crate::experiment::evaluation::Measured;
 use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
@@ -28,18 +30,31 @@ const MIN_SPLICED_FAXES: f64 = 200.0;
 
 /// The options of an analysis.
 #[derive(Clone, Debug)]
-pub(crate) struct FailoverRequest<'a> {
+pub(crate) struct FailureQuery<'a> {
     pub(crate) source: ScenarioFile<'a>,
     /// The user's `--set` options.
     pub(crate) set: Vec<String>,
     /// The policies to compare. If empty, the scenario's policy is used.
     pub(crate) policies: Vec<&'static str>,
     /// The parts to fail. If empty, all are tried.
-    pub(crate) parts: &'a [String],
+    pub(crate) parts: Vec<String>,
     pub(crate) tries_pairs: bool,
     pub(crate) at: Option<Moment>,
     pub(crate) duration: Option<Span>,
     pub(crate) targets: Targets,
+}
+
+/// The times, failures, remedies and measurements from which the cases are made.
+pub(crate) struct CaseChoice<'c> {
+    pub(crate) outages: Vec<Window>,
+    /// The further hours that a run must cover.
+    pub(crate) peaks: Vec<Window>,
+    /// Whether a failure is tried if the user names none.
+    pub(crate) is_tried: &'c dyn Fn(&Failure, &Scenario) -> bool,
+    pub(crate) remedies: &'c dyn Fn(&LoadedScenario, &Failure) -> Vec<Remedy>,
+    /// Completes the printed options of a remedy.
+    pub(crate) place_new_parts: &'c dyn Fn(Remedy, &LoadedScenario, &Failure) -> Remedy,
+    pub(crate) measurements: &'c dyn Fn(&Scenario, &[Window]) -> Vec<Measurement>,
 }
 
 /// The cases of an analysis.
@@ -51,9 +66,10 @@ pub(crate) struct FailoverDesign<'a> {
     pub(super) failures: Vec<Failure>,
     /// Whether the user chose the parts.
     pub(super) has_chosen_parts: bool,
-    pub(super) rules: CaseRules,
+    /// Whether only the worst failure of each kind gets remedies.
+    pub(crate) remedies_each_kind_once: bool,
     /// Those of the scenario as written, before its run is shortened and its faults are removed.
-    pub(super) caveats: Vec<String>,
+    pub(crate) caveats: Vec<String>,
     pub(super) policies: Vec<PolicyCases>,
     /// For each failure, the remedies under the first policy.
     remedies: Vec<Vec<RemedyCases>>,
@@ -132,12 +148,30 @@ impl CaseList<'_> {
 
 impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
-    pub(crate) fn new(
-        request: &FailoverRequest<'a>,
+    pub(crate) fn new(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
+        let outages = times::for_ranking(scenario, request.at, request.duration)?;
+        // The site without a failure is judged at its peaks, wherever the outage is.
+        let peaks = times::for_ranking(scenario, None, None)?.into_iter();
+        let choice = CaseChoice {
+            outages,
+            peaks: peaks.filter_map(|peak| peak.intersection(scenario.measured_window())).collect(),
+            is_tried: &|failure, scenario| !failure.is_of_redundant_part(scenario),
+            remedies: &remedies::propose,
+            place_new_parts: &|remedy, loaded, failure| {
+                if failure.names.len() == 1 { remedy.in_a_domain(loaded, failure) } else { remedy }
+            },
+            measurements: &|scenario, outages| request.measurements(scenario, outages),
+        };
+        Self::of_choice(request, scenario, &choice)
+    }
+
+    /// Numbers the cases of `choice`.
+    pub(crate) fn of_choice(
+        request: &FailureQuery<'a>,
         scenario: &Scenario,
+        choice: &CaseChoice<'_>,
     ) -> Result<Self, CaseError> {
-        let rules = request.targets.rules;
-        let outages = times::for_ranking(scenario, request.at, request.duration, rules)?;
+        let outages = &choice.outages;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| request.source.load(options.concat());
         let mut common = request.set.clone();
@@ -148,13 +182,7 @@ impl<'a> FailoverDesign<'a> {
             let is_valid = |option: &String| {
                 load(&[&request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
-            let mut windows = outages.clone();
-            if rules == CaseRules::Current {
-                // The site without a failure is judged at its peaks, wherever the outage is.
-                let peaks = times::for_ranking(scenario, None, None, rules)?.into_iter();
-                windows
-                    .extend(peaks.filter_map(|peak| peak.intersection(scenario.measured_window())));
-            }
+            let windows = [&outages[..], &choice.peaks].concat();
             common.extend(times::length_option(scenario, &windows).filter(is_valid));
         }
         let mut policy_options: Vec<_> = (request.policies.iter())
@@ -165,7 +193,7 @@ impl<'a> FailoverDesign<'a> {
         }
         let baselines = policy_options.iter().map(|policy| load(&[&common, policy, &faults(&[])]));
         let baselines: Vec<_> = baselines.collect::<Result<_, _>>()?;
-        let failures = list_failures(request, &baselines, &|name| {
+        let failures = list_failures(request, choice, &baselines, &|name| {
             load(&[&common, &faults(&[name.to_owned()])])
         })?;
         let run = baselines[0].scenario.measured_window();
@@ -188,25 +216,23 @@ impl<'a> FailoverDesign<'a> {
             let [baseline, failed] =
                 [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
             // Stored studies list the options of each case, so only the printed ones get the domains.
-            let mut remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
-            if rules == CaseRules::Current && failure.names.len() == 1 {
-                remedy = remedy.in_a_domain(&baselines[0], failure);
-            }
+            let remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
+            let remedy = (choice.place_new_parts)(remedy, &baselines[0], failure);
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {
-            let proposed = remedies::propose(&baselines[0], failure, rules).into_iter();
+            let proposed = (choice.remedies)(&baselines[0], failure).into_iter();
             proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
         });
         let remedies = remedies.collect();
 
         Ok(Self {
             source: request.source.clone(),
-            measurements: request.measurements(&baselines[0].scenario, &outages),
+            measurements: (choice.measurements)(&baselines[0].scenario, &outages),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
             caveats: scenario.caveats(),
-            rules,
+            remedies_each_kind_once: true,
             policies,
             remedies,
             cases: list.cases,
@@ -315,18 +341,22 @@ impl<'a> FailoverDesign<'a> {
             should_continue,
         };
         let scenario = scenario_of(case);
-        let values = if scenario.simulated_faxes() < MIN_SPLICED_FAXES {
-            runs.run_alone(&scenario, &self.criteria(case).probes)?
-        } else {
-            let baseline = self
-                .baselines
-                .get((unfailed, replication), || runs.run_baseline(&scenario_of(unfailed)))?;
-            if case == unfailed {
-                baseline.values.clone()
+        let values =
+            if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.allows_excerpts() {
+                runs.run_alone(&scenario, &self.criteria(case).probes)?
             } else {
-                runs.run_failure(&scenario, &baseline)?
-            }
-        };
+                let baseline = self.baselines.get((unfailed, replication), || {
+                    Measured::by(|| runs.run_baseline(&scenario_of(unfailed)))
+                })?;
+                if !baseline.is_exact {
+                    chance::note_draw();
+                }
+                if case == unfailed {
+                    baseline.value.values.clone()
+                } else {
+                    runs.run_failure(&scenario, &baseline.value)?
+                }
+            };
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)].copy_from_slice(&values);
         Ok(row)
@@ -353,7 +383,7 @@ impl<'a> FailoverDesign<'a> {
     }
 }
 
-impl FailoverRequest<'_> {
+impl FailureQuery<'_> {
     /// Returns the windows, besides its peaks, in which the site without a failure is judged. With
     /// the default targets and times there are none, so that its verdict is that of `faxsim plan`.
     pub(crate) fn compared_windows(&self, outages: &[Window]) -> Option<Vec<Window>> {
@@ -369,9 +399,7 @@ impl FailoverRequest<'_> {
                 ..self.targets.clone()
             };
             // The runs of the first time cover all peaks.
-            if targets.rules == CaseRules::Current
-                && (time == 0 || targets.compared_windows.is_none())
-            {
+            if time == 0 || targets.compared_windows.is_none() {
                 measurement.judge_normal_operation(scenario, (time == 0).then_some(&targets));
             }
             measurements.push(measurement);
@@ -397,14 +425,15 @@ fn fault_options(scenario: &Scenario, window: Window, names: &[String]) -> Vec<S
 /// Returns the requested failures. `baselines` has one scenario for each policy, and `with_fault`
 /// loads the scenario in which the named part fails.
 fn list_failures(
-    request: &FailoverRequest<'_>,
+    request: &FailureQuery<'_>,
+    choice: &CaseChoice<'_>,
     baselines: &[LoadedScenario],
     with_fault: &dyn Fn(&str) -> Result<LoadedScenario, ScenarioError>,
 ) -> Result<Vec<Failure>, CaseError> {
     let scenario = &baselines[0].scenario;
     let applies = |failure: &Failure| baselines.iter().any(|it| failure.applies_to(&it.scenario));
     let mut singles = Vec::<Failure>::new();
-    for name in request.parts {
+    for name in &request.parts {
         let invalid = |cause| CaseError::InPart { name: name.clone(), cause: Box::new(cause) };
         if !name.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it)) {
             return Err(invalid(CaseError::UnknownPart));
@@ -426,10 +455,7 @@ fn list_failures(
     }
     if request.parts.is_empty() {
         singles = failures::of_every_part(scenario);
-        singles.retain(applies);
-        if request.targets.rules == CaseRules::Current {
-            singles.retain(|failure| !failure.is_of_redundant_part(scenario));
-        }
+        singles.retain(|failure| applies(failure) && (choice.is_tried)(failure, scenario));
         if singles.is_empty() {
             return Err(CaseError::AllRedundant);
         }

@@ -8,11 +8,11 @@ const PAIR: &str = "pair";
 
 /// Parts that fail together.
 #[derive(Clone, Debug)]
-pub(super) struct Failure {
+pub(crate) struct Failure {
     /// One name as in `[[faults]]`, or two for a pair.
     pub(super) names: Vec<String>,
     pub(super) kind: &'static str,
-    pub(super) parts: Vec<Part>,
+    pub(crate) parts: Vec<Part>,
     /// The `names` of the identical failures that this one stands for.
     pub(super) identical: Vec<Vec<String>>,
 }

@@ -2,7 +2,6 @@
 //! of many runs.
 
 use super::harm::{BACKLOG_INTERVALS, FURTHER_COUNTS, HarmTally};
-use crate::experiment::cases::CaseRules;
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;
@@ -28,21 +27,34 @@ const MAX_TRICKLE: f64 = 0.01;
 
 /// The definition of [`RunValues`].
 #[derive(Debug)]
-pub(super) struct Measurement {
+pub(crate) struct Measurement {
     pub(super) criteria: Criteria,
     /// The criteria for the site without a failure, if they differ. Their probes extend those above.
-    normal: Option<Criteria>,
+    pub(super) normal: Option<Criteria>,
     pub(super) outage: Window,
     /// The indices of the probes for outgoing, incoming and any traffic.
     downtime_probes: [usize; 3],
     availability_probe: usize,
     pub(super) backlog_probe: usize,
     recovery_probe: usize,
+    /// The [`FURTHER_COUNTS`], unless the runs lack them.
+    pub(crate) further_counts: &'static [&'static str],
 }
 
 impl Measurement {
     pub(super) fn new(scenario: &Scenario, targets: &Targets, outage: Window) -> Self {
-        let mut criteria = Criteria::new(scenario, targets, Period::Outage(outage));
+        Self::with_criteria(
+            scenario,
+            Criteria::new(scenario, targets, Period::Outage(outage)),
+            outage,
+        )
+    }
+
+    pub(crate) fn with_criteria(
+        scenario: &Scenario,
+        mut criteria: Criteria,
+        outage: Window,
+    ) -> Self {
         let availability_probe = criteria.ensure_probe("availability.weighted", Some(outage));
         let aftermath = Window { from: outage.from, until: scenario.measured_window().until };
         let mut probe = |metric| criteria.ensure_probe(metric, Some(aftermath));
@@ -57,6 +69,7 @@ impl Measurement {
             availability_probe,
             backlog_probe,
             recovery_probe,
+            further_counts: &FURTHER_COUNTS,
         }
     }
 
@@ -81,9 +94,7 @@ impl Measurement {
     }
 
     fn count_names(&self) -> impl Iterator<Item = &'static str> {
-        let further =
-            FURTHER_COUNTS.into_iter().filter(|_| self.criteria.rules == CaseRules::Current);
-        HarmEstimates::NAMES.into_iter().chain(further)
+        HarmEstimates::NAMES.into_iter().chain(self.further_counts.iter().copied())
     }
 
     pub(super) fn value_count(&self) -> usize {
@@ -101,7 +112,7 @@ impl Measurement {
 
     /// Returns the mean of the count at `index` of [`FURTHER_COUNTS`], or 0 if `runs` lack it.
     fn further_count(&self, index: usize, runs: &[RunValues]) -> f64 {
-        if self.criteria.rules != CaseRules::Current {
+        if self.further_counts.is_empty() {
             return 0.0;
         }
         let column = self.probes().len() + HarmEstimates::NAMES.len() + index;

@@ -10,21 +10,20 @@
 
 mod baselines;
 mod design;
-mod failures;
+pub(crate) mod failures;
 mod harm;
 mod measurement;
 pub(crate) mod proposal;
-mod remedies;
+pub(crate) mod remedies;
 mod splicing;
 
 use std::ops::Range;
 
+pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery};
 use self::design::{Cases, PolicyCases, RemedyCases};
-pub(crate) use self::design::{FailoverDesign, FailoverRequest};
-pub(crate) use self::measurement::RunValues;
-use super::cases::CaseRules;
-use super::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};
-use crate::ordering::{CompactMap, StableSort as _};
+pub(crate) use self::measurement::{Measurement, RunValues};
+use super::evaluation::{CaseRun, Evaluator, Judge, Measured, RunLimit, RunSource};
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
@@ -72,6 +71,7 @@ pub(crate) fn analyse<E>(
         has_chosen_parts: design.has_chosen_parts,
         replications: count,
         runs: 0,
+        is_exact: false,
         policies: analysis.findings_by_policy()?,
         caveats: design.caveats.clone(),
 
@@ -85,7 +85,6 @@ pub(crate) fn analyse<E>(
     findings
         .caveats
         .extend(Scenario::input_warnings(&baselines.iter().map(AsRef::as_ref).collect::<Vec<_>>()));
-    findings.caveats.extend(design.rules.caveat());
     if scenario.has_traffic(findings.measured, Some(Direction::Outgoing)) {
         let failures = design.policies[0].failures.iter().zip(&findings.policies[0].failures);
         let harmful = failures.filter(|(_, finding)| finding.impact.is_harmful());
@@ -97,7 +96,10 @@ pub(crate) fn analyse<E>(
     for policy in &mut findings.policies {
         policy.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
     }
-    findings.runs = analysis.run_counts.values().map(|&count| count as usize).sum();
+    findings.is_exact = analysis.exact_cases.len() == analysis.run_counts.len();
+    for (case, &count) in &analysis.run_counts {
+        findings.runs += if analysis.exact_cases.contains(case) { 1 } else { count as usize };
+    }
     Ok(findings)
 }
 
@@ -108,6 +110,8 @@ struct Analysis<'a, 's, E> {
     source: FailoverRuns<'s, E>,
     /// The number of runs of each case so far.
     run_counts: CompactMap<usize, u32>,
+    /// The cases whose runs are copies of one.
+    exact_cases: CompactSet<usize>,
     limit: RunLimit,
 }
 
@@ -117,9 +121,16 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         chosen: Option<u32>,
         source: FailoverRuns<'s, E>,
     ) -> Self {
-        let limit = RunLimit::new(chosen, &design.baseline(), design.rules);
+        let limit = RunLimit::new(chosen, &design.baseline());
         let replications = chosen.unwrap_or(DEFAULT_REPLICATIONS);
-        Self { design, replications, source, run_counts: CompactMap::new(), limit }
+        Self {
+            design,
+            replications,
+            source,
+            run_counts: CompactMap::new(),
+            exact_cases: CompactSet::new(),
+            limit,
+        }
     }
 
     /// Executes all replications of `cases`, which may have duplicates.
@@ -145,16 +156,21 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         case: usize,
         replications: impl Iterator<Item = u32>,
         columns: Range<usize>,
-    ) -> Result<Vec<RunValues>, E> {
+    ) -> Result<Vec<Measured<RunValues>>, E> {
         const PURPOSE: &str = "inconclusive targets";
         let runs: Vec<_> = replications.map(|replication| (case, replication)).collect();
         self.execute(PURPOSE, &runs)?;
         let rows = self.source.fetch(PURPOSE, &runs)?;
-        Ok(rows.into_iter().map(|row| row[columns.clone()].to_vec()).collect())
+        if rows.iter().any(|row| row.is_exact) {
+            self.exact_cases.insert(case);
+        }
+        let select = |values: RunValues| values[columns.clone()].to_vec();
+        Ok(rows.into_iter().map(|row| row.map(select)).collect())
     }
 
     fn runs_of(&mut self, case: usize) -> Result<Vec<RunValues>, E> {
-        self.fetch(case, 1..=self.replications, self.design.columns(case))
+        let runs = self.fetch(case, 1..=self.replications, self.design.columns(case))?;
+        Ok(runs.into_iter().map(|run| run.value).collect())
     }
 
     fn impact_of_case(&mut self, case: usize, baseline: Option<usize>) -> Result<Impact, E> {
@@ -225,7 +241,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             });
         }
         let (_, mut baseline) = self.worst_impact(&cases.baseline, None)?;
-        if design.rules == CaseRules::Current {
+        if design.measurements[0].normal.is_some() {
             let missed =
                 baseline.worst_target().filter(|result| result.verdict == TargetVerdict::No);
             let start = missed.and_then(|result| Some(result.window?.from));
@@ -239,11 +255,10 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         let (criteria, first_column) =
             (self.design.criteria(case), self.design.columns(case).start);
         let (mut count, mut limit) = (self.replications, self.limit);
-        if self.design.rules != CaseRules::Current {
-            // Earlier models gave up to 200 runs to a site of any size.
-            let most = if limit.most == count { count } else { 200 };
-            count += (count + 1..=most).take_while(|&run| self.source.offers(&(case, run))).count()
-                as u32;
+        if !criteria.allows_follow_up_runs && !limit.is_fixed {
+            count += (count + 1..u32::MAX)
+                .take_while(|&run| self.source.offers(&(case, run)))
+                .count() as u32;
             limit = RunLimit::fixed(count);
         }
         let mut source = |_: &str, runs: &[CaseRun]| {
@@ -286,7 +301,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
                 let names: Vec<_> = proposed.map(|it| &it.remedy.description).collect();
                 let is_new = !kinds.contains(&(failure.kind, names.clone()));
                 kinds.push((failure.kind, names));
-                is_new || design.rules == CaseRules::Revision4
+                is_new || !design.remedies_each_kind_once
             };
             chosen.extend(group.into_iter().filter(is_new_kind).take(REMEDIED_FAILURES));
         }

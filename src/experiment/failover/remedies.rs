@@ -2,7 +2,6 @@
 //! options. Runs decide whether they do.
 
 use super::failures::Failure;
-use crate::experiment::cases::CaseRules;
 use crate::experiment::design::path_of;
 use crate::ids::ServerId;
 use crate::record::failover::TWO_COPIES;
@@ -11,27 +10,27 @@ use crate::units::Span;
 
 pub(super) const FAILOVER: &str = "failover=true";
 pub(super) const SERVICE_CHECK: &str = "health-check=service";
-const HARDENED: &str = "rules=hardened";
+pub(crate) const HARDENED: &str = "rules=hardened";
 const SECOND_COPY: &str = "a second copy";
 const ONE_MORE_SERVER: &str = "one more server";
 const WITH_FAILOVER: &str = ", with failover";
-const WITH_HARDENED: &str = ", with the policy hardened";
+pub(crate) const WITH_HARDENED: &str = ", with the policy hardened";
 /// The value to which a longer delay in reacting to a failure is cut.
 const SHORT_DELAY: Span = Span::from_secs(30);
 
 /// A change to the design.
 #[derive(Clone, Debug)]
-pub(super) struct Remedy {
-    pub(super) description: String,
-    pub(super) set: Vec<String>,
+pub(crate) struct Remedy {
+    pub(crate) description: String,
+    pub(crate) set: Vec<String>,
 }
 
 impl Remedy {
-    fn new(description: &str, set: Vec<String>) -> Self {
+    pub(crate) fn new(description: &str, set: Vec<String>) -> Self {
         Self { description: description.to_owned(), set }
     }
 
-    fn failover() -> Self {
+    pub(crate) fn failover() -> Self {
         Self::new("failover", vec![FAILOVER.to_owned()])
     }
 
@@ -86,7 +85,7 @@ impl Remedy {
     }
 
     /// Adds failover if it is off, because the change is of little use without it.
-    fn with_failover(mut self, scenario: &Scenario) -> Self {
+    pub(crate) fn with_failover(mut self, scenario: &Scenario) -> Self {
         if !scenario.failover {
             self.description += WITH_FAILOVER;
             self.set.insert(0, FAILOVER.to_owned());
@@ -96,7 +95,7 @@ impl Remedy {
 }
 
 /// Returns the remedies that can affect `failure`, and that `[design]` permits.
-pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRules) -> Vec<Remedy> {
+pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy> {
     let (scenario, parts) = (&loaded.scenario, &failure.parts);
     let is_failed = |index: &usize| parts.iter().any(|it| it.server() == Some((*index).into()));
     let servers: Vec<_> = (0..scenario.servers.len()).filter(is_failed).collect();
@@ -109,7 +108,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         own_trunks.peek().is_none() || own_trunks.any(|it| !trunks.contains(&it.index()))
     };
     // A new part must not share the failure.
-    let avoided = (rules != CaseRules::Revision4).then_some(failure);
+    let avoided = Some(failure);
     let mut remedies = Vec::new();
     if has_survivors && (0..scenario.servers.len()).any(has_route) {
         remedies.extend(policy_changes(scenario, parts));
@@ -126,7 +125,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         }
     } else if let (Some(&server), false) = (servers.first(), has_survivors) {
         let mut remedy = one_more_server(loaded, server, avoided);
-        if rules != CaseRules::Current || loaded.permits(HARDENED) {
+        if loaded.permits(HARDENED) {
             remedy.description += WITH_HARDENED;
             remedy.set.push(HARDENED.to_owned());
         } else if !scenario.is_hardened() {
@@ -141,7 +140,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         let description = if scenario.trunks.len() == 1 { "a second" } else { "one more" };
         remedies.push(Remedy::new(&format!("{description} trunk"), vec![copy]));
         remedies.extend(more_channels(scenario, &trunks));
-        if can_fail_over && avoided.is_some() {
+        if can_fail_over {
             // A new server may have no working trunk, and a new trunk no working server.
             let mut both = one_more_server(loaded, servers[0], avoided);
             both.description = format!("{} and {description} trunk", both.description);
@@ -156,13 +155,11 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRul
         let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
         remedies.push(Remedy::new("a second bridge", vec![copy]));
     }
-    if rules == CaseRules::Current {
-        remedies.splice(0..0, client_settings(scenario, parts, has_survivors));
-        if servers.iter().any(|&server| !loaded.permits_copy_of(&scenario.servers[server].name)) {
-            remedies.retain(|remedy| !remedy.description.starts_with(ONE_MORE_SERVER));
-        }
-        remedies.retain(|remedy| remedy.set.iter().all(|option| loaded.permits(option)));
+    remedies.splice(0..0, client_settings(scenario, parts, has_survivors));
+    if servers.iter().any(|&server| !loaded.permits_copy_of(&scenario.servers[server].name)) {
+        remedies.retain(|remedy| !remedy.description.starts_with(ONE_MORE_SERVER));
     }
+    remedies.retain(|remedy| remedy.set.iter().all(|option| loaded.permits(option)));
     remedies
 }
 
@@ -207,7 +204,7 @@ pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool 
 }
 
 /// Without a service check, a server with a failed disk keeps its callers and clients.
-fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
+pub(crate) fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
     (0..scenario.servers.len()).any(|index| {
         [Part::Server, Part::Unit].iter().any(|part| failure.parts.contains(&part(index.into())))
             || scenario.has_service_check() && failure.parts.contains(&Part::Storage(index.into()))
@@ -215,7 +212,7 @@ fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.
-fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+pub(crate) fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
     let (mut names, mut set) = (Vec::new(), Vec::new());
     for (index, trunk) in scenario.trunks.iter().enumerate().filter(|it| !failed.contains(&it.0)) {
         if let Some(options) = scenario.redundancy_options(index.into()) {
@@ -229,7 +226,11 @@ fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
 
 /// Returns the changes to standbys and load balancers that move calls away from the failed `servers`
 /// and `trunks` sooner.
-fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) -> Vec<Remedy> {
+pub(crate) fn faster_rerouting(
+    scenario: &Scenario,
+    servers: &[usize],
+    trunks: &[usize],
+) -> Vec<Remedy> {
     let loses_trunk = |server| scenario.trunks_of(server).any(|it| trunks.contains(&it.index()));
     let mut remedies = Vec::new();
     for (name, balancer) in scenario.load_balancers() {
@@ -259,7 +260,7 @@ fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) ->
 }
 
 /// Returns the change to `hardened`, and to a second copy if stored faxes are at risk.
-fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
+pub(crate) fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
     let is_hardened = scenario.is_hardened();
     let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
     let mut remedies = Vec::new();
@@ -277,7 +278,7 @@ fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
 
 /// Divides the lines of the `failed` servers among the others. The failed ones get more lines too
 /// if they stand for identical ones, since any of these may be a survivor.
-fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> Remedy {
+pub(crate) fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> Remedy {
     let servers = &loaded.scenario.servers;
     let lost_lines: u32 = failed.iter().map(|&index| servers[index].lines).sum();
     let extra = lost_lines.div_ceil((servers.len() - failed.len()) as u32);
@@ -299,7 +300,7 @@ fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> R
 }
 
 /// Returns the trunks that only the `failed` servers use.
-fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
+pub(crate) fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
     let is_stranded = |trunk: &usize| {
         let users = scenario.trunks[*trunk].servers.as_ref();
         users.is_some_and(|users| users.iter().all(|it| failed.contains(&it.id().index())))
@@ -308,7 +309,7 @@ fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
 }
 
 /// Divides the channels of the `failed` trunks among the others, if there are any.
-fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+pub(crate) fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
     let trunks = &scenario.trunks;
     let survivors: Vec<_> = (0..trunks.len()).filter(|index| !failed.contains(index)).collect();
     if survivors.is_empty() || failed.is_empty() {
@@ -327,7 +328,11 @@ fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
 /// Adds a server like the one at `index`: to its group, or else as a copy without clients that
 /// joins its hunt groups, trunks, failure domains and peers. It stays out of the domains and LANs
 /// that are down in `avoided`, and gets a trunk that is not.
-fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failure>) -> Remedy {
+pub(crate) fn one_more_server(
+    loaded: &LoadedScenario,
+    index: usize,
+    avoided: Option<&Failure>,
+) -> Remedy {
     let scenario = &loaded.scenario;
     let server = &scenario.servers[index];
     let is_down = |part| avoided.is_some_and(|failure| failure.parts.contains(&part));
@@ -406,7 +411,7 @@ fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failu
 
 /// Returns the option that adds a copy of the entity `original` to `section`, without the keys
 /// `omitted`. The copy is called `name` if that is free.
-fn copy_option(
+pub(crate) fn copy_option(
     loaded: &LoadedScenario,
     section: &str,
     original: &str,

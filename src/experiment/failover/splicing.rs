@@ -299,8 +299,10 @@ mod tests {
                 Outage::new(&loaded.scenario, loaded.parts_named(part).unwrap(), at, duration);
             let mut failed = loaded.scenario.clone();
             outage.add_to(&mut failed);
-            let (window, targets) =
-                (outage.window(&failed), Requirements::default().targets(&loaded).unwrap());
+            let (window, targets) = (
+                failed.outage_window(at, duration),
+                Requirements::default().targets(&loaded).unwrap(),
+            );
             let mut measurement = Measurement::new(&loaded.scenario, &targets, window.unwrap());
             let all = simulation::run(&loaded.scenario, &mut (), &mut |_| true).unwrap();
             for value in all.results(&loaded.scenario).values() {

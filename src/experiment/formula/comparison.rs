@@ -3,7 +3,7 @@
 use super::load::{BusyHourLoad, Sharing, whole_run};
 use super::{apply_formula, has_fixed_times, ignored_effects};
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::offered::{UNLIMITED_LINES, offered, offered_to_channels, sum};
+use crate::experiment::offered::{OfferedLoad, UNLIMITED_LINES, sum};
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX};
 use crate::scenario::{MetricClaim, Scenario};
 
@@ -14,14 +14,14 @@ const MAX_EVEN_RATIO: f64 = 1.1;
 const MAX_SCHEDULED_FRACTION: f64 = 0.02;
 
 /// Returns the estimates for `resource`, whose key is `path`. Pilot runs measure the mean load for
-/// the rules of thumb. Returns `None` if `should_continue` cancels them, or if no server uses
+/// the rules of thumb. Returns `None` if `measure_load` does, or if no server uses
 /// `resource`. `takeover_fraction` is the fraction of faxes that another server takes over.
 pub(crate) fn estimates(
     scenario: &Scenario,
     (resource, path): (&SizedResource, &str),
     claims: &[MetricClaim],
     takeover_fraction: f64,
-    should_continue: &mut dyn FnMut() -> bool,
+    measure_load: &mut dyn FnMut(&Scenario) -> Option<Vec<OfferedLoad>>,
 ) -> Option<AnalyticEstimates> {
     let trunk = if let SizedResource::Channels(trunk) = resource {
         Some(&scenario.trunks[*trunk])
@@ -31,8 +31,9 @@ pub(crate) fn estimates(
     let (sized, others): (Vec<_>, Vec<_>) =
         (0..scenario.servers.len()).partition(|&server| resource.is_used_by(scenario, server));
     let first_server = &scenario.servers[*sized.first()?];
-    let measure_load = if trunk.is_some() { offered_to_channels } else { offered };
-    let server_loads = measure_load(scenario, should_continue)?;
+    // Channels are idle during line turnaround.
+    let of_channels = scenario.without_turnaround();
+    let server_loads = measure_load(if trunk.is_some() { &of_channels } else { scenario })?;
     let sized_loads: Vec<_> = sized.iter().map(|&server| server_loads[server]).collect();
     let (own, total) = (sum(&sized_loads), sum(&server_loads));
     let groups = f64::from(resource.server_count());
@@ -52,11 +53,7 @@ pub(crate) fn estimates(
     let (run, mut measured) = (scenario.measured_window(), None);
     let run_secs = run.length().as_secs_f64();
     if scenario.has_trunk_errors() {
-        let calls = if trunk.is_some() {
-            total
-        } else {
-            sum(&offered_to_channels(scenario, should_continue)?)
-        };
+        let calls = if trunk.is_some() { total } else { sum(&measure_load(&of_channels)?) };
         measured =
             Some((calls.calls * run_secs / whole_run(scenario).faxes, calls.erlang / calls.calls));
     }

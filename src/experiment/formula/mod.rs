@@ -1,7 +1,6 @@
 //! An analytic cross-check of the simulated capacity, from inputs that a reader of the report can
 //! verify: the expected calls in the hour with the most erlangs, and their mean duration.
 
-#[cfg(feature = "cli")]
 pub(crate) mod comparison;
 mod ignored;
 mod load;

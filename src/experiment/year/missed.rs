@@ -4,12 +4,14 @@
 use super::chain::FaultChain;
 use super::outages::{Outage, OutageSampler};
 use crate::engine::{RandomStream, RandomStreams};
-use crate::record::Results;
+use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
 use crate::record::service::is_unrecovered;
 use crate::record::year::{Obstacle, PartShare, YEAR, YearlyMissed};
 use crate::scenario::calendar::{DAY, Moment, WEEK};
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{Arrivals, Fault, FaultSchedule, RateStage, Scenario};
 use crate::simulation::ServiceModel;
+use crate::simulation::{self, RunStopped};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
 use crate::units::{Span, Time};
 
@@ -165,25 +167,50 @@ fn scheduled_faults(
     faults
 }
 
-/// Returns the number of faxes of a run that never arrive.
-fn missed_in(results: &Results) -> f64 {
-    let jobs = results.record.jobs();
-    (jobs.refused + jobs.abandoned + jobs.lost) as f64
+/// A run that counts the faxes which never arrive.
+pub(crate) struct YearRun<'s>(pub(super) &'s Scenario);
+
+impl KeyedRun for YearRun<'_> {
+    /// Their number, and whether the backlog outlasts the run.
+    type Output = (f64, bool);
+
+    fn case_key(&self) -> String {
+        hash_of(&[&"year", &SimulatedSite(self.0)])
+    }
+
+    fn seed(&self) -> u64 {
+        self.0.seed
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
+        let run = simulation::try_run(self.0, &mut (), &mut |_| should_continue())?;
+        let results = run.results(self.0);
+        let jobs = results.record.jobs();
+        Ok((
+            (jobs.refused + jobs.abandoned + jobs.lost) as f64,
+            is_unrecovered(results.run.service.recovery_time),
+        ))
+    }
 }
 
 impl Plan {
     /// Combines the `results` of the runs, and sets the missed faxes in each process's entry of
     /// `shares`.
-    pub(super) fn estimate(&self, results: &[Results], shares: &mut [PartShare]) -> YearlyMissed {
+    pub(super) fn estimate(
+        &self,
+        results: &[Measured<(f64, bool)>],
+        shares: &mut [PartShare],
+    ) -> YearlyMissed {
         let count = self.outages.len() as f64;
         let (mut estimates, mut unrecovered) = (Vec::new(), 0);
         for (outage, pair) in self.outages.iter().zip(results.chunks(2)) {
-            let estimate = outage.weight * (missed_in(&pair[1]) - missed_in(&pair[0]));
+            let ((usual, _), (missed, has_backlog)) = (pair[0].value, pair[1].value);
+            let estimate = outage.weight * (missed - usual);
             for failure in &outage.failures {
                 let share = failure.guessed_harm / outage.guessed_harm();
                 shares[failure.process].missed += estimate * share / count;
             }
-            unrecovered += usize::from(is_unrecovered(pair[1].run.service.recovery_time));
+            unrecovered += usize::from(has_backlog);
             estimates.push(estimate);
         }
         let mean = interval::mean(&estimates, DEFAULT_CONFIDENCE).expect("there are outages");

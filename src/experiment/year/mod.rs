@@ -12,19 +12,19 @@ mod outages;
 mod takeovers;
 
 use self::chain::FaultChain;
+use self::missed::YearRun;
+use super::evaluation::RunSource;
 use crate::ordering::StableSort as _;
-use crate::record::Results;
 use crate::record::year::{PartShare, Year};
 use crate::scenario::calendar::WEEK;
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
 use crate::units::Span;
 
-/// Runs each scenario once, and returns the results in the same order.
-pub(crate) type Executor<'e, E> = &'e mut dyn FnMut(&[Scenario]) -> Result<Vec<Results>, E>;
+type YearRuns<'r, E> = &'r mut dyn for<'s> RunSource<YearRun<'s>, (f64, bool), E>;
 
 /// Returns the average year of `scenario`, or `None` if none of its parts fails at random.
-pub(crate) fn analyse<E>(scenario: &Scenario, execute: Executor<E>) -> Result<Option<Year>, E> {
+pub(crate) fn analyse<E>(scenario: &Scenario, source: YearRuns<'_, E>) -> Result<Option<Year>, E> {
     let finite_traffic = missed::check_traffic_repeats(scenario).err();
     // The mix of the traffic is that of a whole week, however short the run is.
     let length = if finite_traffic.is_some() { scenario.length } else { WEEK };
@@ -46,7 +46,10 @@ pub(crate) fn analyse<E>(scenario: &Scenario, execute: Executor<E>) -> Result<Op
         (Some(obstacle), _) => Err(obstacle),
         (None, Err(obstacle)) => Err(obstacle.clone()),
         (None, Ok(states)) => match missed::plan(&week, &chain, &model, states.all_up()) {
-            Ok(plan) => Ok(plan.estimate(&execute(&plan.runs)?, &mut shares)),
+            Ok(plan) => {
+                let runs: Vec<_> = plan.runs.iter().map(YearRun).collect();
+                Ok(plan.estimate(&source.fetch("a year", &runs)?, &mut shares))
+            }
             Err(obstacle) => Err(obstacle),
         },
     };

@@ -41,7 +41,7 @@ pub(super) const DISCONNECT: Span =
     Span::from_millis(AFTER_PAGES_MS - PARTIAL_PAGE_MS - CONFIRMATION_MS);
 
 /// A bit rate of V.34's primary channel, which carries the page data.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct V34Rate {
     /// V.34's rates are the multiples of 2,400 bit/s up to 33,600.
     multiple: u8,

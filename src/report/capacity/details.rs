@@ -75,6 +75,9 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         }));
     }
     notes.extend(long_call_note(plan, situation));
+    if situation.kind == SituationKind::Baseline && assessment.is_exact() {
+        notes.push("Chance plays no part in this run, so its result is exact, but only for this very traffic.".to_owned());
+    }
     notes.extend(assessment.targets.iter().filter_map(|result| {
         sampling_error_note(result, assessment.runs, plan.busy_day_factor.is_some())
     }));

@@ -102,11 +102,18 @@ impl<'a> FailoverComparison<'a> {
         });
         format!(
             "{} part is down {}, and a fax is late after {}. Faxes are totals, including those that suffer without the failure: \
-             means of {} paired runs, with 95 % confidence intervals.",
+             {}.",
             if is_uniform { "Each" } else { "In the last file, each" },
             windows.join(" or "),
             short_span(findings.late_after.as_secs_f64()),
-            findings.replications
+            if self.alternatives.iter().all(|other| other.findings.is_exact) {
+                super::EXACT_VALUES.to_owned()
+            } else {
+                format!(
+                    "means of {} paired runs, with 95 % confidence intervals",
+                    findings.replications
+                )
+            }
         )
     }
 

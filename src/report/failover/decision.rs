@@ -98,9 +98,16 @@ pub(in crate::report) fn assumptions(
         (
             "Evidence",
             format!(
-                "The tables have means of at least {} simulated runs, with 95 % confidence. Load sharing \
+                "The tables have {}. Load sharing \
                  between fax servers has not been compared with a real system.",
-                findings.replications
+                if findings.is_exact {
+                    super::EXACT_VALUES.to_owned()
+                } else {
+                    format!(
+                        "means of at least {} simulated runs, with 95 % confidence",
+                        findings.replications
+                    )
+                }
             ),
         ),
     ]

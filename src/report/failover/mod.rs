@@ -28,6 +28,8 @@ use crate::record::failover::{
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 
+const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
+
 /// Longer lists of names end in "and N more".
 pub(super) const MAX_LISTED: usize = 8;
 
@@ -293,9 +295,13 @@ pub(super) fn method(findings: &FailoverFindings) -> String {
     };
     format!(
         "Each part is down {}{reason}. Counts are additional faxes, compared with the same traffic \
-         without the failure: means of {} runs, ± 95 % confidence.",
+         without the failure: {}.",
         join_with_and(&windows.collect::<Vec<_>>()),
-        findings.replications
+        if findings.is_exact {
+            EXACT_VALUES.to_owned()
+        } else {
+            format!("means of {} runs, ± 95 % confidence", findings.replications)
+        }
     )
 }
 

@@ -8,9 +8,7 @@ use crate::record::failover::Impact;
 use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
 use crate::report::chart::axis::{ValueAxis, time_unit_for};
 use crate::report::failover::csv;
-
-pub(crate) const OUTCOMES_NAME: &str = "comparison";
-pub(crate) const BACKLOG_NAME: &str = "comparison-backlog";
+use crate::report::file_names::{BACKLOG_NAME, OUTCOMES_NAME};
 
 /// The most failures that each chart shows. There can be thousands of pairs.
 const MAX_OUTCOMES: usize = 60;

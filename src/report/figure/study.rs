@@ -15,17 +15,13 @@ use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::REFERENCE_STYLE;
 use crate::report::conclusion::{decisive_gap, without_file_key};
 use crate::report::failover::tables::number;
+use crate::report::file_names::{
+    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
+};
 use crate::report::format::{capitalise, per_run_note};
 use crate::report::metric_labels::{DisplayUnit, direction_hint, metric_heading};
 use crate::report::page::load_balance;
 use crate::statistics::interval::Interval;
-
-pub(crate) const RUNS_FILE: &str = "runs.csv";
-pub(crate) const SUMMARY_FILE: &str = "summary.csv";
-pub(crate) const DIFFERENCES_FILE: &str = "differences.csv";
-pub(crate) const LOAD_FILE: &str = "load-balance.csv";
-/// Follows a chart's name, with a number, in the file names of its further parts.
-pub(crate) const PART_SUFFIX: &str = "-part";
 
 /// The most conditions, and the most alternatives in each, that a chart shows.
 pub(in crate::report) const MAX_SHOWN: usize = 12;
@@ -50,22 +46,6 @@ impl Chart {
             values: data_file,
         })
     }
-}
-
-fn chart_name(metric_index: usize, metric: &str, kind: &str) -> String {
-    format!("{:02}-{metric}-{kind}", metric_index + 1)
-}
-
-/// Returns the names of all charts that a study of `metrics` may have, without the extension.
-pub(crate) fn chart_names(metrics: &[String]) -> Vec<String> {
-    let mut names = vec![load_balance::NAME.to_owned()];
-    for (index, metric) in metrics.iter().enumerate() {
-        names.extend(
-            ["means", "differences", "variation-differences", "runs"]
-                .map(|kind| chart_name(index, metric, kind)),
-        );
-    }
-    names
 }
 
 /// Returns the alternatives to show, in the study's order: the baseline, the best and the worst.

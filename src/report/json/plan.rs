@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{estimator_name, interval_json, pretty_print, round_portably, with_warnings};
+use super::{estimator_name, interval_json, round_portably, with_warnings};
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, BusyDaySizing, CapacityPlan, CostAnalysis, Counter,
     FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
@@ -128,16 +128,16 @@ pub(crate) fn search_json(
     finish(findings, busy_day, warnings)
 }
 
-/// Formats a `search`. If it has a `page`, the result has the fields of both.
-pub(crate) fn render_search(search: &Json, page: Option<Json>) -> String {
-    let (Some(Json::Object(mut fields)), Json::Object(own)) = (page, search) else {
-        return pretty_print(search);
+/// Returns the fields of a `search` and of its `page`, if it has one.
+pub(crate) fn with_page(search: Json, page: Option<Json>) -> Json {
+    let (Some(Json::Object(mut fields)), Json::Object(own)) = (page, &search) else {
+        return search;
     };
     fields.remove("warnings");
     for (key, value) in own {
         fields.entry(key).or_insert_with(|| value.clone());
     }
-    pretty_print(&fields.into())
+    fields.into()
 }
 
 /// Renders the search among the designs of several `--choose` options.

@@ -85,9 +85,13 @@ pub(crate) fn html(
                 p.pale {
                     "Produced from " a download=(source.name) href=(data_url(source.text)) { (source.name) }
                     @if let Some(blake3) = &command.blake3 { " (" (blake3.get(..8).unwrap_or_default()) ")" }
-                    " with faxsim " (command.version) ". Each result in the first table is the mean of at least "
-                    (plan.situations.iter().map(|situation| situation.at_current_capacity.runs).min().unwrap_or(0)) " simulated runs; verdicts have "
-                    (DEFAULT_CONFIDENCE * 100.0) " % confidence."
+                    " with faxsim " (command.version) ". "
+                    @if let Some(runs) = sampled_runs(plan) {
+                        "Each result in the first table is the mean of at least " (runs) " simulated runs; verdicts have "
+                        (DEFAULT_CONFIDENCE * 100.0) " % confidence."
+                    } @else {
+                        "Each result in the first table is that of one run, which chance cannot change."
+                    }
                 }
             }
         }
@@ -97,6 +101,12 @@ pub(crate) fn html(
     let current = plan.current;
     let scope = capacity_scope(plan);
     render_page_with_head(&format!("Are {current} {resource}{scope} enough? {title}"), &head, &body)
+}
+
+/// Returns the fewest runs behind a result that is not exact.
+fn sampled_runs(plan: &CapacityPlan) -> Option<u32> {
+    let assessments = plan.situations.iter().map(|situation| &situation.at_current_capacity);
+    assessments.filter(|assessment| !assessment.is_exact()).map(|assessment| assessment.runs).min()
 }
 
 /// Renders the first of `sentences` as the headline, and the others below it.

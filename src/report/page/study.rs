@@ -10,11 +10,9 @@ use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::conclusion::RANKING_HEADINGS;
 use crate::report::diagram::Diagram;
-use crate::report::figure::study::{
-    Chart, DIFFERENCES_FILE, MAX_SHOWN, PART_SUFFIX, RUNS_FILE, RunDetails, SUMMARY_FILE,
-    StudyCharts, shown_members,
-};
+use crate::report::figure::study::{Chart, MAX_SHOWN, RunDetails, StudyCharts, shown_members};
 use crate::report::figure::{Figure, Size};
+use crate::report::file_names::{DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::{direction_hint, metric_heading};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;

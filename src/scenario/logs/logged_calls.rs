@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use crate::ordering::CompactMap;
 use crate::protocol::CallResult;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::traffic::Traffic;
 use crate::units::Span;
@@ -29,6 +30,8 @@ pub(in crate::scenario) struct ReplayDetails {
     /// Whether outgoing faxes are offered at their first call, for lack of submission times.
     pub(in crate::scenario) lacks_submissions: bool,
 }
+
+has_content!(struct ReplayDetails { calls, lacks_submissions });
 
 /// The calls of one replayed fax.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -23,6 +23,7 @@ use crate::ordering::CompactMap;
 use crate::record::window::Window;
 use crate::scenario::checks::caveats::FitWarnings;
 use crate::scenario::checks::notes::Notes;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::logs::logged_calls::ReplayDetails;
 use crate::scenario::logs::replay;
 use crate::scenario::syntax::error::ScenarioError;
@@ -90,6 +91,11 @@ pub(crate) struct Extensions {
     /// Not a key: the warnings about replayed logs that can be read in two ways.
     pub(in crate::scenario) log_warnings: Vec<String>,
 }
+
+has_content!(struct Extensions {
+    replays, server_behaviour, server_v34, facsimile_v34, remote_behaviour, trunk_v34, trunk_quality,
+    call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover
+} ignoring fit_warnings, notes, targets, assumed_redundant, log_warnings);
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
 /// they are set, so that a scenario without them keeps the key that release 0.1.1 gave it.

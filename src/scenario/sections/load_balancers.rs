@@ -6,6 +6,7 @@ use super::redundancy::CheckDepth;
 use super::root::Scenario;
 use crate::ids::{ServerId, TerminalId};
 use crate::ordering::CompactMap;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice, integer, list, quantity};
@@ -55,6 +56,10 @@ pub(crate) enum Routing {
     Random,
 }
 
+has_content!(variants of Routing {
+    Ordered, RoundRobin, Weighted, WeightedRandom, LeastBusy, Random
+});
+
 impl Routing {
     pub(crate) const NAMES: [(&'static str, Self); 6] = [
         ("ordered", Self::Ordered),
@@ -93,6 +98,8 @@ pub(in crate::scenario) struct LoadBalancers {
     /// one-based position in its `other-numbers`.
     by_number: CompactMap<(String, usize), usize>,
 }
+
+has_content!(struct LoadBalancers { all, by_number });
 
 impl LoadBalancers {
     pub(in crate::scenario) fn read(

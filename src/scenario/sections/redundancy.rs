@@ -4,6 +4,7 @@
 use super::faults::{ComponentParser, Part};
 use super::root::Scenario;
 use crate::ids::ServerId;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{choice, list, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
@@ -54,6 +55,8 @@ pub(crate) enum CheckDepth {
     Process,
     Service,
 }
+
+has_content!(variants of CheckDepth { Process, Service });
 
 impl CheckDepth {
     const NAMES: [(&'static str, Self); 2] =

@@ -7,6 +7,7 @@ use super::root::Scenario;
 use crate::ids::{FacsimileId, ServerId};
 use crate::network::call_timing::CallTiming;
 use crate::network::facsimile::Modem;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice_of, integer, probability, quantity};
@@ -87,6 +88,8 @@ pub(crate) enum CrashRecovery {
     Hylafax,
 }
 
+has_content!(variants of CrashRecovery { Resume, Restart, Hylafax });
+
 impl CrashRecovery {
     const ALL: [Self; 3] = [Self::Resume, Self::Restart, Self::Hylafax];
 }
@@ -107,6 +110,8 @@ pub(crate) enum Profile {
     None,
     Hylafax,
 }
+
+has_content!(variants of Profile { None, Hylafax });
 
 /// The keys and TOML values of HylaFAX 6.0.7 with iaxmodem 1.2.0, from the calibration runs of
 /// `docs/accuracy.md`. The names in capitals are HylaFAX's settings and functions.
@@ -200,7 +205,6 @@ impl ServerBehaviour {
     };
 
     /// Whether the server's own keys, rather than a profile, ask for batching or held numbers.
-    #[cfg(feature = "cli")]
     pub(crate) fn groups_by_number_without_profile(&self) -> bool {
         self.profile == Profile::None && (self.faxes_per_call > 1 || self.hold_number_during_retry)
     }
@@ -221,7 +225,6 @@ impl Scenario {
     }
 
     /// Returns a copy of the scenario in which turnaround keeps no line busy.
-    #[cfg(feature = "cli")]
     pub(crate) fn without_turnaround(&self) -> Self {
         let mut scenario = self.clone();
         for behaviour in scenario.settings.extensions.server_behaviour.values_mut() {

@@ -3,6 +3,7 @@
 use super::extensions::named_tables;
 use super::root::Scenario;
 use crate::ids::ServerId;
+use crate::scenario::content_hash::has_content;
 use crate::scenario::peers::PeerTopology;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
@@ -36,6 +37,8 @@ pub(crate) struct Standby {
     pub(crate) primaries: Vec<ServerId>,
     pub(crate) switchover_time: Span,
 }
+
+has_content!(struct Standby { primaries, switchover_time });
 
 impl Scenario {
     /// Returns the role of `server` if it is a standby.

@@ -16,18 +16,20 @@ pub(crate) const POLICY_KEYS: [&str; 3] = ["policy", "rules", "baseline"];
 /// matters, because it determines the server IDs. Invalid TOML is equivalent to nothing, not even to
 /// itself.
 pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
-    let normalised = |text: &str| {
-        let mut table = parse_in_older_words(text)?;
-        table.retain(|key, _| key != "title");
-        for_each_policy(&mut table, &mut |name| *name = canonical_policy_name(name).into_owned());
-        if let Some(Value::Table(settings)) = table.get_mut("settings") {
-            let renamed =
-                |(name, value): (String, _)| (canonical_policy_name(&name).into_owned(), value);
-            *settings = std::mem::take(settings).into_iter().map(renamed).collect();
-        }
-        Some(table.to_string())
-    };
     normalised(left).is_some_and(|left| Some(left) == normalised(right))
+}
+
+/// Returns a text that equivalent files have in common.
+pub(crate) fn normalised(text: &str) -> Option<String> {
+    let mut table = parse_in_older_words(text)?;
+    table.retain(|key, _| key != "title");
+    for_each_policy(&mut table, &mut |name| *name = canonical_policy_name(name).into_owned());
+    if let Some(Value::Table(settings)) = table.get_mut("settings") {
+        let renamed =
+            |(name, value): (String, _)| (canonical_policy_name(&name).into_owned(), value);
+        *settings = std::mem::take(settings).into_iter().map(renamed).collect();
+    }
+    Some(table.to_string())
 }
 
 fn parse_in_older_words(text: &str) -> Option<Table> {

@@ -217,6 +217,18 @@ macro_rules! section {
             $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
         }
 
+        // With `for<'any>`, a section whose fields lack the trait lacks it too, and is no error.
+        impl $crate::scenario::content_hash::HasContent for $name
+        where
+            $(for<'any> $type: $crate::scenario::content_hash::HasContent,)*
+        {
+            #[allow(unused_variables, reason = "a section may have no keys")]
+            fn write_to(&self, out: &mut $crate::scenario::content_hash::Content) {
+                $(self.$field.write_to(out);)*
+                $($(self.$extra.write_to(out);)*)?
+            }
+        }
+
         impl $crate::scenario::syntax::section::Section for $name {
             type Output = $crate::scenario::syntax::section::section!(@output $($output)?);
 

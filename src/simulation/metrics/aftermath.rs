@@ -28,11 +28,6 @@ const TAKEOVER_TIME: Span = Span::from_secs(3_600);
 
 const MIN_STEP: Span = Span::from_secs(60);
 
-/// Returns whether `scenario` schedules an outage, whose faxes are then followed.
-pub(crate) fn has_followed_outage(scenario: &Scenario) -> bool {
-    !repair_times(scenario).is_empty()
-}
-
 /// Returns the end of each scheduled outage that begins in the run, or `None` if it has no repair.
 fn repair_times(scenario: &Scenario) -> Vec<Option<Time>> {
     let (end, mut repairs) = (Time::ZERO + scenario.length, Vec::new());

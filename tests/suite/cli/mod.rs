@@ -5,6 +5,7 @@
 //! vacuous (nothing to evaluate), 5 inconclusive, 6 output could not be written, and 130
 //! interrupted.
 
+mod analysis;
 mod checking;
 mod failover;
 mod output;

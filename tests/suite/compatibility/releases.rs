@@ -287,6 +287,71 @@ fn searches_of_852759ee_keep_their_runs_and_their_proposal() {
 }
 
 #[test]
+fn saved_runs_are_found_whatever_the_wording_and_place_of_a_note() {
+    for (release, revision) in [("980094f6", 5), ("852759ee", 6)] {
+        let files = ReleaseFiles::new(release);
+        for path in ["no-policy.toml", "./no-policy.toml"] {
+            let printed = files.faxsim(&format!("plan {path} --replications 10 --target outgoing.delivery_time.mean<=2min --also 20\u{a0}%\u{a0}more --out no-policy"), 0);
+            assert!(
+                printed
+                    .contains(&format!("results are from the runs of model revision {revision}")),
+                "{printed}"
+            );
+        }
+    }
+}
+
+#[test]
+fn released_search_answers_from_its_runs_or_starts_again_and_its_folder_stays() {
+    let files = ReleaseFiles::new("852759ee");
+    let contents = |folder: &str| {
+        let paths = fs::read_dir(files.path(folder)).unwrap().map(|entry| entry.unwrap().path());
+        paths.map(|path| fs::read(path).unwrap()).collect::<std::collections::BTreeSet<_>>()
+    };
+    for (options, folder, runs) in [
+        ("--choose fax.lines=1..3", "plan", "plan/journal-0-of-1.csv"),
+        (
+            "--choose fax.lines=1..3 --choose sip.channels=1..4",
+            "designs",
+            "designs/plan-runs.jsonl",
+        ),
+    ] {
+        let command = format!(
+            "plan busy.toml --replications 10 --target outgoing.delivery_time.mean<=2min {options} --out {folder} --json"
+        );
+        assert!(files.faxsim(&command, 0).contains("\"revision\": 6"));
+        let first_runs: String = files.read(runs).split_inclusive('\n').take(3).collect();
+        fs::write(files.path(runs), first_runs).unwrap();
+        let (before, printed) = (contents(folder), files.faxsim(&command, 0));
+        assert!(
+            printed.contains("starts again")
+                && printed.contains(&format!("\"revision\": {REVISION}")),
+            "{printed}"
+        );
+        assert!(contents(folder) == before, "{folder} has changed");
+    }
+}
+
+#[test]
+fn saved_proposal_and_its_page_stay() {
+    let files = ReleaseFiles::new("852759ee");
+    let saved = || {
+        (files.read("decision/index.html"), files.json("decision/failover.json")["proposal"].take())
+    };
+    let before = saved();
+    let printed = files.faxsim(
+        "failover busy.toml --for 1\u{a0}h --replications 2 --report decision --propose copy.toml",
+        1,
+    );
+    assert!(printed.contains(before.1["changes"][0]["description"].as_str().unwrap()), "{printed}");
+    assert_eq!(files.read("copy.toml"), files.read("decision/proposed.toml"));
+    for command in ["merge decision", "merge decision --report"] {
+        files.faxsim(command, 1);
+    }
+    assert!(saved() == before);
+}
+
+#[test]
 fn comparison_of_two_files_is_merged_to_the_same_results() {
     let files = ReleaseFiles::new("852759ee");
     let tables =

@@ -12,7 +12,7 @@ use crate::support::repository;
 const UTILITIES: &str = "ordering";
 
 /// Each top-level module with the lower modules that it may use, from the lowest layer up.
-const LAYERS: [(&str, &[&str]); 28] = [
+const LAYERS: [(&str, &[&str]); 30] = [
     (UTILITIES, &[]),
     ("units", &[]),
     ("ids", &[]),
@@ -88,7 +88,36 @@ const LAYERS: [(&str, &[&str]); 28] = [
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
     (
         "study_store",
-        &["units", "ids", "user_files", "systems", "record", "scenario", "experiment", "report"],
+        &[
+            "units",
+            "ids",
+            "user_files",
+            "systems",
+            "statistics",
+            "record",
+            "scenario",
+            "experiment",
+            "report",
+        ],
+    ),
+    // It must never simulate.
+    ("released", &["units", "record", "scenario", "experiment", "report", "study_store"]),
+    (
+        "analysis",
+        &[
+            "units",
+            "user_files",
+            "protocol",
+            "systems",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "report",
+            "study_store",
+            "released",
+        ],
     ),
     (
         "trace",
@@ -144,6 +173,8 @@ const LAYERS: [(&str, &[&str]); 28] = [
             "test_runner",
             "what_if",
             "user_files",
+            "released",
+            "analysis",
         ],
     ),
     ("main", &["cli"]),

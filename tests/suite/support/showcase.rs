@@ -39,7 +39,8 @@ fn published_files(folder: &Path) -> Files {
     {
         let entry = entry.expect("the directory entry is readable");
         let name = entry.file_name().to_string_lossy().into_owned();
-        if !name.starts_with("journal-") && name != "design-runs.jsonl" {
+        if !name.starts_with("journal-") && !["design-runs.jsonl", "answers.json"].contains(&&*name)
+        {
             files.insert(name, fs::read(entry.path()).expect("the file is readable"));
         }
     }

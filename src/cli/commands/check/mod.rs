@@ -14,8 +14,9 @@ use serde_json::json;
 
 use self::findings::Findings;
 use super::mutants;
+use crate::analysis::policies::resolve;
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::options::policy_names::{PolicyNameParser, resolve};
+use crate::cli::options::policy_names::PolicyNameParser;
 use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::{checker_findings, screen};
 use crate::cli::{file_name, help_footer, option_args, runner};

@@ -1,51 +1,36 @@
 //! `faxsim failover`: fails each part in turn, ranks the failures, and proposes changes.
 
-mod comparison;
-mod decision;
 mod output;
 mod proposed_files;
-mod runs;
-mod search_runs;
 
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
-use self::runs::RunStore;
+use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
-use super::plan::parse_span;
+use crate::analysis::failover::CaseOptions;
+use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
-use crate::cli::options::compared_files::ComparedFile;
-use crate::cli::options::policy_names;
-use crate::cli::output::scenario_notes;
-use crate::cli::output::screen;
+use crate::cli::output::{scenario_notes, screen};
+use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::report_location;
-use crate::cli::study::{StudyArguments, StudyDir, check_replications, shard};
-use crate::cli::{help_footer, load, option_args, runner};
-use crate::experiment::cases::{CaseRules, Requirements};
-use crate::experiment::failover::{
-    DEFAULT_REPLICATIONS, FailoverDesign, FailoverRequest, analyse, failure_runs,
-};
-use crate::experiment::year;
+use crate::cli::study::{StudyArguments, shard};
+use crate::cli::{help_footer, load};
 use crate::record::failover::FailoverFindings;
-use crate::record::failover_comparison::FailoverComparison;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
-use crate::record::year::Year;
+use crate::released::SavedProposal;
 use crate::report::origin::Command;
-use crate::report::page::failover::ComparisonView;
-use crate::report::{format, page};
-use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioFile};
-use crate::simulation;
-use crate::study_store::fingerprint::fingerprint;
+use crate::report::page;
+use crate::scenario::Overrides;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;
 use crate::study_store::shard::Shard;
-use crate::units::Span;
+use crate::user_files::staging::is_read_only;
 
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
   faxsim failover office.toml --propose better.toml
@@ -99,7 +84,7 @@ pub(in crate::cli) struct Failover {
 }
 
 /// The options that determine the results of single runs. A study's folder stores them.
-#[derive(Clone, Debug, Args, Serialize, Deserialize)]
+#[derive(Clone, Debug, Args, Deserialize)]
 struct AnalysisOptions {
     /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for its duration, and
     /// any other peak of traffic
@@ -185,21 +170,114 @@ impl Failover {
 
     /// If `is_merge` is set, the runs that shards make must exist already.
     fn execute(&self, format: OutputFormat, is_merge: bool) -> Result<(), Failure> {
-        runner::listen_for_interrupts()?;
         if self.propose.is_some() && self.files.len() > 1 {
             return Err(usage("--propose changes one scenario; name only that file"));
         }
-        let files = ComparedFile::load_all(&self.files, &self.options.set)?;
-        let policies: Vec<_> =
-            self.options.rules.iter().map(|name| vec![format!("rules={name}")]).collect();
-        for file in &files {
-            scenario_notes::print_for_choices(&file.loaded, &policies);
+        let storage = self.study.storage(self.report.as_ref(), Outputs::Report(None), self.shard);
+        let analysis = self.study.analysis(&self.files, &self.options.set, storage)?;
+        let mut request = self.request(is_merge);
+        let command = request.command_line(&analysis.files);
+        let folder = analysis.storage.folder.as_deref();
+        let has_proposal =
+            |file: &PathBuf| file.exists() && folder.and_then(SavedProposal::read).is_some();
+        if !is_merge
+            && self.propose.as_ref().is_none_or(has_proposal)
+            && let Some(answer) =
+                AnswerFile::of(&analysis, &command).of_other_revision(self.report.as_deref())
+        {
+            return answers::print(answer, self.json);
         }
-        let findings = match &files[..] {
-            [file] => self.analyse_one(file, format, is_merge)?,
-            files => self.compare(files, format, is_merge)?,
-        };
-        let Some(findings) = findings else { return Ok(()) };
+        let mut studies = analysis.failure_studies(&request)?;
+        if let (Some(shard), Some(folder)) = (self.shard, folder) {
+            let count = studies.iter_mut().map(|study| study.run_shard(&request)).sum::<Result<
+                usize,
+                _,
+            >>(
+            )?;
+            return shard::print_done(shard, &format!("{count} runs"), folder);
+        }
+        let is_current = studies[0].runs.journal.revision() == REVISION;
+        let saved = folder.filter(|_| !is_current).and_then(SavedProposal::read);
+        if !is_current && saved.is_none() && self.propose.is_some() {
+            return Err(usage(
+                "the folder has runs of another model revision; for a proposal, simulate again with --force",
+            ));
+        }
+        let files = self.proposed_files(&analysis.files[0].name, is_current)?;
+        request.proposed_file = files.first().map(|file| file.path.display().to_string());
+        let result = analysis.judge_failures(&request, studies)?;
+        for file in &files {
+            if let Some(proposal) = result.decision.as_ref().map(|decision| &decision.proposal) {
+                file.write(analysis.site(), &proposal.set, proposal.outcome.is_some())?;
+            } else if let Some(saved) = &saved {
+                file.write(analysis.site(), &saved.overrides(), saved.is_confirmed())?;
+            }
+        }
+        self.present(&analysis, &command, (result, saved.as_ref()), format)
+    }
+
+    fn request(&self, is_merge: bool) -> FailoverRequest {
+        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } =
+            self.options.clone();
+        FailoverRequest {
+            options: CaseOptions { at, duration, parts, pairs, rules, targets, set },
+            replications: self.replications,
+            proposed_file: None,
+            wants_page: self.report.is_some(),
+            is_merge,
+        }
+    }
+
+    /// Returns the files that get the proposal. `name` is that of the scenario. The report of another model revision keeps its own.
+    fn proposed_files(&self, name: &str, is_current: bool) -> Result<Vec<ProposedFile>, Failure> {
+        let report = self
+            .report
+            .iter()
+            .filter(|folder| is_current && self.files.len() == 1 && !is_read_only(folder));
+        let paths = self
+            .propose
+            .iter()
+            .cloned()
+            .chain(report.map(|folder| folder.join(name_in_report(name))));
+        paths.map(|path| ProposedFile::new(path, &self.files[0])).collect()
+    }
+
+    /// Prints `result`, and writes it to the folder.
+    fn present(
+        &self,
+        analysis: &Analysis,
+        command: &Command,
+        (mut result, saved): (analysis::Failover, Option<&SavedProposal>),
+        format: OutputFormat,
+    ) -> Result<(), Failure> {
+        let shown = saved.filter(|_| self.propose.is_some() || self.report.is_some());
+        let text = output::render(&result, shown, format, screen::is_brief(self.all));
+        let (finished, status) =
+            (analysis.check_finished(&result), check_targets(result.findings()));
+        // The files of a folder refer to the copies beside them.
+        result.file.clone_from(&analysis.files[analysis.files.len() - 1].name);
+        if let Some(decision) = result.decision.as_mut().filter(|_| self.report.is_some()) {
+            name_in_report(&result.file).clone_into(&mut decision.file);
+        }
+        let mut folder = analysis.storage.folder.as_deref();
+        if let Some(folder) = folder.take_if(|folder| is_read_only(folder)) {
+            scenario_notes::print_new(&[format!(
+                "{} is read-only; its files are unchanged",
+                folder.display()
+            )]);
+        }
+        if let Some(folder) = folder {
+            output::write_data(folder, &result, saved)?;
+        }
+        screen::print(&text)?;
+        if let Some(folder) = folder.and(self.report.as_ref())
+            && (saved.is_none() || !folder.join(page::FILE).exists())
+        {
+            output::write_page(folder, analysis, &result, command, self.figures.resolve()?)?;
+        }
+        finished?;
+        let render = || [output::text(&result, result.findings(), false), result.render_json()];
+        AnswerFile::of(analysis, command).save(result.findings().revision, &render, &status)?;
         if let Some(folder) = &self.report {
             if format == OutputFormat::Table {
                 screen::print(&format!("\n{}", report_location(folder)))?;
@@ -208,270 +286,8 @@ impl Failover {
                 screen::open(&folder.join(page::FILE))?;
             }
         }
-        check_targets(&findings)
+        status
     }
-
-    /// Analyses and reports a single file. A shard has no findings.
-    fn analyse_one(
-        &self,
-        file: &ComparedFile,
-        format: OutputFormat,
-        is_merge: bool,
-    ) -> Result<Option<FailoverFindings>, Failure> {
-        let (ComparedFile { name, loaded, .. }, source) = (file, file.loaded.file());
-        let request =
-            self.options.request(source, loaded, self.study.case_rules(self.report.as_deref()))?;
-        let design = plan_cases(&request, &loaded.scenario, self.first_replications())?;
-        let command = self.command_line(&self.options, std::slice::from_ref(file));
-        let manifest = self.manifest(file, &design, &command, Vec::new())?;
-        let dir =
-            self.study.open_dir(self.report.as_deref(), manifest, &[loaded], self.outputs())?;
-        if let Some(shard) = self.shard {
-            return self.run_shard(shard, &[(&design, &dir)]).map(|()| None);
-        }
-        let proposed_files = self.proposed_files(name, request.targets.rules)?;
-        let mut findings = self.findings(&design, &dir, is_merge)?;
-        findings.year = self.average_year(&loaded.scenario, findings.main().policy)?;
-        let mut decision = None;
-        if !proposed_files.is_empty() && findings.revision == REVISION {
-            decision = Some(self.decide(
-                (&request, &design),
-                (loaded, &findings),
-                &dir,
-                &proposed_files,
-            )?);
-        }
-        let text = output::render(
-            (&findings, decision.as_ref()),
-            None,
-            request.source.name,
-            format,
-            screen::is_brief(self.all),
-        );
-        if let Some(decision) = decision.as_mut().filter(|_| self.report.is_some()) {
-            name_in_report(name).clone_into(&mut decision.file);
-        }
-        let is_written = output::write_data(&dir, (&findings, decision.as_ref()), None, name)?;
-        screen::print(&text)?;
-        if let Some(folder) = self.report.as_ref().filter(|_| is_written) {
-            let changed = loaded
-                .with_overrides(decision.as_ref().map_or(&[], |decision| &decision.proposal.set))?;
-            let sites = [&design.baseline(), &changed.scenario];
-            let options = self.figures.resolve()?;
-            let policies = FailoverComparison::of(std::slice::from_ref(&findings), &[]);
-            let view =
-                policies.as_ref().map(|policies| ComparisonView::new(policies, options.size));
-            let files = page::failover::files(
-                &findings,
-                decision.as_ref(),
-                view.as_ref(),
-                sites,
-                name,
-                &command,
-            );
-            output::write_page(folder, files, view.as_ref(), options)?;
-        }
-        if runner::is_interrupted() {
-            return Err(Failure::interrupted_with(match &dir {
-                StudyDir::Persistent(folder, ..) => format!(
-                    "the runs are saved in {}; run the same command to resume",
-                    folder.display()
-                ),
-                StudyDir::Temporary(_) => {
-                    "no runs were saved; use --out to make a search resumable".to_owned()
-                }
-            }));
-        }
-        Ok(Some(findings))
-    }
-
-    const fn outputs(&self) -> Outputs {
-        match (self.shard, &self.report) {
-            (Some(_), _) => Outputs::Runs,
-            (None, None) => Outputs::Tables,
-            (None, Some(_)) => Outputs::Report(None),
-        }
-    }
-
-    /// Returns the number of runs that every failure gets.
-    fn first_replications(&self) -> u32 {
-        self.replications.unwrap_or(DEFAULT_REPLICATIONS)
-    }
-
-    fn manifest(
-        &self,
-        file: &ComparedFile,
-        design: &FailoverDesign<'_>,
-        command: &Command,
-        earlier_files: Vec<String>,
-    ) -> Result<StudyManifest, Failure> {
-        let (plan, replications) = (design.study_plan(), self.first_replications());
-        check_replications(u64::from(replications) * plan.variations.len() as u64)?;
-        let options = serde_json::to_value(&self.options).expect("the options are serializable");
-        let manifest = StudyManifest::new(
-            file.name.as_ref(),
-            &file.loaded,
-            &plan,
-            replications,
-            None,
-            command,
-        );
-        Ok(manifest.for_failover(FailoverEntry {
-            options,
-            replications: self.replications,
-            earlier_files,
-        }))
-    }
-
-    /// Runs a shard of each of `studies`. The folder of the last holds the others.
-    fn run_shard(
-        &self,
-        shard: Shard,
-        studies: &[(&FailoverDesign<'_>, &StudyDir)],
-    ) -> Result<(), Failure> {
-        let mut count = 0;
-        for (design, dir) in studies {
-            let runs = (0_u64..).zip(failure_runs(design, self.first_replications()));
-            let own: Vec<_> =
-                runs.filter_map(|(index, run)| shard.contains(index).then_some(run)).collect();
-            RunStore::new(design, &design.study_plan(), dir, Some(shard), self.study.jobs)?
-                .run_missing("failures", &own)?;
-            count += own.len();
-        }
-        screen::print(&format!(
-            "shard {} of {} is done ({count} runs); combine the shards with `{} {}`\n",
-            shard.number,
-            shard.count,
-            format::command("merge"),
-            format::path_argument(studies[studies.len() - 1].1.path())
-        ))
-    }
-
-    fn findings(
-        &self,
-        design: &FailoverDesign<'_>,
-        dir: &StudyDir,
-        is_merge: bool,
-    ) -> Result<FailoverFindings, Failure> {
-        let plan = design.study_plan();
-        let mut store = RunStore::new(design, &plan, dir, None, self.study.jobs)?;
-        if is_merge {
-            store.require(&failure_runs(design, self.first_replications()))?;
-        }
-        let findings = analyse(design, self.replications, &mut store)?;
-        Ok(FailoverFindings { revision: store.revision(), ..findings })
-    }
-
-    /// Estimates a year of the scenario's own random failures under the policy `rules`.
-    fn average_year(
-        &self,
-        scenario: &Scenario,
-        rules: &'static str,
-    ) -> Result<Option<Year>, Failure> {
-        year::analyse(&Scenario { rules, ..scenario.clone() }, &mut |runs| {
-            runner::run_parallel(runs, self.study.jobs, "runs (a year)", |run, progress| {
-                Some(simulation::run(run, &mut (), progress)?.results(run))
-            })
-        })
-    }
-
-    /// Returns the command line with only the options that define the results.
-    fn command_line(&self, options: &AnalysisOptions, files: &[ComparedFile]) -> Command {
-        let words = std::iter::once("failover".to_owned())
-            .chain(files.iter().map(|file| file.name.clone()));
-        Command::new(
-            words.chain(self.option_words(options)),
-            files.last().map(|file| fingerprint(&file.loaded, "")),
-        )
-    }
-
-    fn option_words(&self, options: &AnalysisOptions) -> impl Iterator<Item = String> {
-        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } = options;
-        option_args("--at", at)
-            .chain(option_args("--for", duration))
-            .chain(option_args("--part", parts))
-            .chain(pairs.then(|| "--pairs".to_owned()))
-            .chain(option_args("--rules", (!rules.is_empty()).then(|| rules.join(","))))
-            .chain(option_args("--target", targets))
-            .chain(option_args("--set", set))
-            .chain(option_args("--replications", self.replications))
-    }
-}
-
-impl AnalysisOptions {
-    fn request<'a>(
-        &'a self,
-        source: ScenarioFile<'a>,
-        loaded: &LoadedScenario,
-        rules: CaseRules,
-    ) -> Result<FailoverRequest<'a>, Failure> {
-        let scenario = &loaded.scenario;
-        if !scenario.has_traffic(scenario.measured_window(), None) {
-            let message = "the scenario has no traffic, so no failure can do harm";
-            return Err(Failure::new(Exit::Vacuous, message));
-        }
-        let mut policies = Vec::new();
-        for name in &self.rules {
-            let hint = "define the strategy in a table [policies.NAME]";
-            let policy = policy_names::resolve("--policy", name, scenario, hint)?;
-            if policies.contains(&policy) {
-                return Err(usage(format_args!("--policy names {name} twice; remove one")));
-            }
-            policies.push(policy);
-        }
-        let parse_start = |text: &String| {
-            let message = match text.parse() {
-                Ok(moment) => return Ok(moment),
-                Err(_) if text.parse::<u32>().is_ok_and(|hour| hour < 24) => {
-                    format!(
-                        "write a time of day as {text:0>2}:00, or a time since the start as \"{text} h\""
-                    )
-                }
-                Err(message) => message,
-            };
-            Err(usage(format_args!("--at {text}: {message}")))
-        };
-        let parse_duration = |text: &String| match parse_span(text) {
-            Ok(duration) if duration >= Span::from_secs(1) => Ok(duration),
-            Ok(_) => Err(usage(format_args!("--for {text}: an outage must last at least 1 s"))),
-            Err(message) => Err(usage(format_args!("--for {text}: {message}"))),
-        };
-        Ok(FailoverRequest {
-            source,
-            set: self.set.clone(),
-            policies,
-            parts: &self.parts,
-            tries_pairs: self.pairs,
-            at: self.at.as_ref().map(parse_start).transpose()?,
-            duration: self.duration.as_ref().map(parse_duration).transpose()?,
-            targets: Requirements { targets: &self.targets, rules, ..Requirements::default() }
-                .targets(loaded)?,
-        })
-    }
-}
-
-/// Lists the cases of `request`. With pairs, which may take hours, says how many runs they need.
-fn plan_cases<'a>(
-    request: &FailoverRequest<'a>,
-    scenario: &Scenario,
-    replications: u32,
-) -> Result<FailoverDesign<'a>, Failure> {
-    const MANY_RUNS: u64 = 50_000;
-    let pairs = request.max_pairs(scenario);
-    let most_runs = pairs * u64::from(replications) * request.policies.len().max(1) as u64;
-    if most_runs > MANY_RUNS {
-        let _ = writeln!(
-            io::stderr(),
-            "warning: there are up to {pairs} pairs, which need {most_runs} runs unless some are \
-             identical; choose parts with --part, or divide the work with --shard"
-        );
-    }
-    let design = FailoverDesign::new(request, scenario)?;
-    if request.tries_pairs {
-        let runs = design.run_count(replications);
-        let _ = writeln!(io::stderr(), "note: the failures and their pairs need {runs} runs");
-    }
-    Ok(design)
 }
 
 /// Succeeds if the targets hold under every policy, in every failure.

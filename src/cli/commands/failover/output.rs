@@ -1,93 +1,103 @@
 //! Writes the findings of `faxsim failover` to the console and to its folder.
 
-use std::io::{self, Write as _};
 use std::path::Path;
 
+use crate::analysis::{Analysis, Failover};
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
-use crate::cli::study::StudyDir;
 use crate::cli::study::figure_options::FigureOptions;
-use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
-use crate::record::failover_comparison::FailoverComparison;
-use crate::record::failure_changes::PairComparison;
+use crate::released::SavedProposal;
+use crate::report::diagram::Diagram;
 use crate::report::failover::{csv, render_brief, render_text, render_warnings};
-use crate::report::json;
+use crate::report::origin::Command;
 use crate::report::page::failover::ComparisonView;
+use crate::report::{json, page};
 use crate::study_store::ownership::remove_further_parts;
 use crate::study_store::result_files::ResultFiles;
-use crate::user_files::staging::is_read_only;
 
-fn pairs_of<'c>(files: Option<&'c FailoverComparison<'c>>) -> &'c [PairComparison<'c>] {
-    files.map_or(&[], |comparison| &comparison.pairs)
-}
-
-/// Formats the findings for standard output. `file` is the path of the scenario.
+/// Formats `result` for standard output, with any proposal that an earlier model has `saved`.
 pub(super) fn render(
-    (findings, decision): (&FailoverFindings, Option<&Decision>),
-    files: Option<&FailoverComparison<'_>>,
-    file: &str,
+    result: &Failover,
+    saved: Option<&SavedProposal>,
     format: OutputFormat,
     is_brief: bool,
 ) -> String {
-    match format {
-        OutputFormat::Json => json::failover::render(findings, decision, pairs_of(files), file),
-        OutputFormat::Csv => {
+    match (format, saved) {
+        (OutputFormat::Json, None) => result.render_json(),
+        (OutputFormat::Json, Some(saved)) => saved.add_to_json(&result.render_json()),
+        (OutputFormat::Csv, _) => {
             let mut bytes = Vec::new();
-            csv::failures(findings, &mut bytes).expect("writing to memory succeeds");
+            csv::failures(result.findings(), &mut bytes).expect("writing to memory succeeds");
             String::from_utf8_lossy(&bytes).into_owned()
         }
-        OutputFormat::Table => {
-            let mut findings = findings.clone();
+        (OutputFormat::Table, _) => {
+            let mut findings = result.findings().clone();
             scenario_notes::remove_printed(&mut findings.caveats);
-            if let Some(comparison) = files {
-                comparison.to_text() + &render_warnings(&findings.caveats)
-            } else if is_brief {
-                render_brief(&findings, decision)
-            } else {
-                render_text(&findings, decision, file)
-            }
+            text(result, &findings, is_brief)
+                + &saved.map(SavedProposal::to_text).unwrap_or_default()
         }
     }
 }
 
-/// Writes the data files. Returns `false` if there is no writable folder. `file` is the name of the
-/// folder's copy of the scenario.
-pub(super) fn write_data(
-    dir: &StudyDir,
-    (findings, decision): (&FailoverFindings, Option<&Decision>),
-    files: Option<&FailoverComparison<'_>>,
-    file: &str,
-) -> Result<bool, Failure> {
-    let StudyDir::Persistent(folder, ..) = dir else { return Ok(false) };
-    dir.write_pending_manifest()?;
-    let _deferral = interrupts::defer_exit();
-    if is_read_only(folder) {
-        let folder = folder.display();
-        let _ = writeln!(io::stderr(), "note: {folder} is read-only; its files are unchanged");
-        return Ok(false);
+/// `findings` are those of `result`, with the warnings to show.
+pub(super) fn text(result: &Failover, findings: &FailoverFindings, is_brief: bool) -> String {
+    match result.comparison().filter(|_| result.by_file.len() > 1) {
+        Some(comparison) => comparison.to_text() + &render_warnings(&findings.caveats),
+        None if is_brief => render_brief(findings, result.decision.as_ref()),
+        None => render_text(findings, result.decision.as_ref(), &result.file),
     }
-    let mut results = ResultFiles::open(folder)?;
-    results.stage(csv::FAILURES_FILE, &mut |out| csv::failures(findings, out))?;
-    results.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(findings, out))?;
-    let json = json::failover::render(findings, decision, pairs_of(files), file);
-    results.stage_bytes(json::failover::FILE, json.as_bytes())?;
-    results.publish()?;
-    Ok(true)
 }
 
-/// Writes the page and its charts, each given as a name and its contents, and the files of any `view`.
-pub(super) fn write_page(
+pub(super) fn write_data(
     folder: &Path,
-    files: Vec<(String, String)>,
-    view: Option<&ComparisonView<'_>>,
-    options: FigureOptions,
+    result: &Failover,
+    saved: Option<&SavedProposal>,
 ) -> Result<(), Failure> {
     let _deferral = interrupts::defer_exit();
+    let mut files = ResultFiles::open(folder)?;
+    files.stage(csv::FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
+    files.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
+    files.stage_bytes(
+        json::failover::FILE,
+        render(result, saved, OutputFormat::Json, false).as_bytes(),
+    )?;
+    Ok(files.publish()?)
+}
+
+/// Writes the page, its charts, and the data of any comparison.
+pub(super) fn write_page(
+    folder: &Path,
+    analysis: &Analysis,
+    result: &Failover,
+    command: &Command,
+    options: FigureOptions,
+) -> Result<(), Failure> {
+    let (comparison, decision) = (result.comparison(), result.decision.as_ref());
+    let view = comparison.as_ref().map(|comparison| ComparisonView::new(comparison, options.size));
+    let files = if let Some(view) = view.as_ref().filter(|_| analysis.files.len() > 1) {
+        let names = analysis.files.iter().map(|file| file.name.clone());
+        let sites: Vec<_> = names.zip(result.baselines.iter().map(Diagram::of_site)).collect();
+        vec![(page::FILE.to_owned(), view.page_of_files(&sites, command))]
+    } else {
+        let changed = analysis
+            .site()
+            .with_overrides(decision.map_or(&[], |decision| &decision.proposal.set))?;
+        let sites = [&result.baselines[0], &changed.scenario];
+        page::failover::files(
+            result.findings(),
+            decision,
+            view.as_ref(),
+            sites,
+            &result.file,
+            command,
+        )
+    };
+    let _deferral = interrupts::defer_exit();
     let mut results = ResultFiles::open(folder)?;
-    if let Some(ComparisonView { comparison, figures }) = view {
+    if let Some(ComparisonView { comparison, figures }) = &view {
         results.stage(csv::COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
             .stage(csv::COMPARED_BACKLOG_FILE, &mut |out| csv::compared_backlog(comparison, out))?;

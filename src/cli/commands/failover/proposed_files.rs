@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::output::output_file::OutputFile;
-use crate::record::proposal::Proposal;
 use crate::scenario::LoadedScenario;
 use crate::study_store::proposed_file;
 use crate::user_files::Signature;
@@ -30,10 +29,15 @@ impl ProposedFile {
         Ok(file)
     }
 
-    pub(super) fn write(&self, site: &LoadedScenario, proposal: &Proposal) -> Result<(), Failure> {
-        let text = site.changed_file(&proposal.set, &self.way_back)?;
+    pub(super) fn write(
+        &self,
+        site: &LoadedScenario,
+        set: &[String],
+        is_confirmed: bool,
+    ) -> Result<(), Failure> {
+        let text = site.changed_file(set, &self.way_back)?;
         let mut file = self.stage()?;
-        file.append(proposed_file::marked(&text, proposal.outcome.is_some()).as_bytes())?;
+        file.append(proposed_file::marked(&text, is_confirmed).as_bytes())?;
         file.publish()
     }
 

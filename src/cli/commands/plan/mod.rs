@@ -1,30 +1,31 @@
 //! `faxsim plan`: checks whether a site has enough capacity, finds the minimum that meets the
 //! targets, and compares it with queueing theory and rules of thumb.
 
-mod answer;
-mod designs;
-mod early_verdict;
-mod executor;
 mod prices;
-mod search;
-mod study;
+mod status;
 
-use std::path::PathBuf;
+use std::path::{self, PathBuf};
 
-use clap::{Args, value_parser};
+use clap::{ArgGroup, Args, value_parser};
 
 use self::prices::PriceOptions;
+use crate::analysis::PlanRequest;
+use crate::analysis::plan::{Answer, parse_span};
+use crate::analysis::store::folder::Storage;
 use crate::cli::exit::{Failure, usage};
-use crate::cli::output::what_if::SliderArguments;
-use crate::cli::study::{StudyArguments, check_replications};
-use crate::cli::{file_name, help_footer, load, option_args, runner};
-use crate::experiment::capacity::candidates::{CandidateError, Candidates};
-use crate::experiment::capacity::designs::MissingPrice;
-use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::cases::{CaseError, CaseRules, Requirements};
-use crate::report::origin::Command;
-use crate::scenario::{Axis, Overrides};
+use crate::cli::help_footer;
+use crate::cli::output::reporting::ReportWriter;
+use crate::cli::output::what_if::{self, SliderArguments};
+use crate::cli::output::{scenario_notes, screen};
+use crate::cli::study::StudyArguments;
+use crate::cli::study::answers::{self, AnswerFile};
+use crate::cli::study::output::report_location;
+use crate::report::page;
+use crate::report::page::capacity::ScenarioSource;
+use crate::scenario::LoadedScenario;
+use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
+use crate::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
   faxsim plan site.toml --also \"40 % more\" --also \"server down at 10:00\"
@@ -41,7 +42,7 @@ const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
 /// except where lines compete for a trunk's channels.
 /// With several --choose, lists the minimal designs that meet the targets or, given prices, the cheapest.
 #[derive(Debug, Args)]
-#[command(after_help = help_footer(EXAMPLES))]
+#[command(after_help = help_footer(EXAMPLES), group(ArgGroup::new("folder").multiple(true)))]
 pub(in crate::cli) struct Plan {
     /// The scenario file
     #[arg(value_name = "FILE")]
@@ -99,119 +100,114 @@ pub(in crate::cli) struct Plan {
     json: bool,
 }
 
-/// The runs after which a plain `--choose` search gives up on a value that is near its limit.
-const DEFAULT_SEARCH_REPLICATIONS: u32 = 1_000;
-
 impl Plan {
-    /// Returns whether only the smallest sufficient value of `--choose` is requested, without
-    /// `--also` or costs.
-    fn is_plain_search(&self) -> bool {
-        self.choose.len() == 1 && self.also.is_empty() && !self.prices.are_given()
-    }
-
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        runner::listen_for_interrupts()?;
-        check_replications(self.replications.unwrap_or(0).into())?;
-        let overrides = Overrides { seed: None, set: self.set.clone() };
-        let loaded = load(&self.file, &overrides)?;
-        if let Some(program) = loaded.scenario.policy().program() {
-            program.mark_as_used();
-        }
-        self.requirements().targets(&loaded)?;
-        let parse_axis = |choose: &String| {
-            Axis::parse(choose).map_err(|message| usage(format!("--choose {choose}: {message}")))
+        self.check_folders()?;
+        let storage = Storage {
+            folder: self.study.out.clone(),
+            force: self.study.force,
+            ..Storage::default()
         };
-        let ranges = self.choose.iter().map(parse_axis).collect::<Result<Vec<_>, _>>()?;
-        let ends = ends_of(&ranges);
-        crate::cli::output::scenario_notes::print_for_choices(&loaded, &ends);
-        if self.is_plain_search() {
-            let rules = self.study.case_rules(None);
-            let requirements = Requirements { rules, ..self.requirements() };
-            return self.search(Candidates {
-                loaded: &loaded,
-                axes: &ranges,
-                requirements,
-                search_judge: None,
-            });
+        let analysis = self.study.analysis(std::slice::from_ref(&self.file), &self.set, storage)?;
+        let request = self.request()?;
+        let mut command = request.command_line(&analysis.files[0]);
+        let saved = AnswerFile::of(&analysis, &command);
+        command.blake3 = self.report.as_ref().map(|_| fingerprint(analysis.site(), ""));
+        let report = self
+            .report
+            .as_ref()
+            .map(|path| ReportWriter::start(path, self.study.force, &command))
+            .transpose()?;
+        // A report that could be started without --force is that of this command, if it exists.
+        if let Some(answer) = saved.of_other_revision(self.report.as_deref()) {
+            return answers::print(answer, self.json);
         }
-        // Lines and channels also get formulas, curves and headroom.
-        match &ranges[..] {
-            _ if self.prices.are_for_equipment() => self.search_designs(&loaded, ranges),
-            [] => {
-                let resource = SizedResource::from_scenario(&loaded.scenario).map_err(usage)?;
-                self.assess_capacity(&loaded, &resource, None)
+        let mut plan = analysis.plan(&request)?;
+        let status = status::of(&plan.answer);
+        if !plan.has_outdated_folder {
+            saved.save(plan.revision, &|| [plan.answer.to_text(), plan.render_json()], &status)?;
+        }
+        if let Some(report) = report {
+            self.write_report(report, analysis.site(), &plan.answer)?;
+        }
+        if self.json {
+            screen::print(&plan.render_json())?;
+        } else {
+            scenario_notes::remove_printed(plan.answer.warnings_mut());
+            let location =
+                self.report.as_ref().map(|folder| format!("\n{}", report_location(folder)));
+            screen::print(&(plan.answer.to_text() + &location.unwrap_or_default()))?;
+        }
+        if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
+            screen::open(&folder.join(page::FILE))?;
+        }
+        status
+    }
+
+    /// A report replaces its whole folder, so the runs need another.
+    fn check_folders(&self) -> Result<(), Failure> {
+        let folders =
+            [&self.report, &self.study.out].map(|folder| path::absolute(folder.as_ref()?).ok());
+        match folders {
+            [Some(report), Some(out)] if report.starts_with(&out) || out.starts_with(&report) => {
+                Err(usage("--out and --report need separate folders"))
             }
-            [axis] => match SizedResource::from_axis(&loaded, axis) {
-                Some(resource) => self.assess_capacity(&loaded, &resource, Some(axis)),
-                None if self.prices.are_given() => Err(usage(format_args!(
-                    "--lost-fax-cost can size only lines or channels, not {}",
-                    axis.path
-                ))),
-                None => self.search_designs(&loaded, ranges),
-            },
-            _ => self.search_designs(&loaded, ranges),
+            _ => Ok(()),
         }
     }
 
-    fn requirements(&self) -> Requirements<'_> {
-        Requirements {
-            targets: &self.targets,
-            situations: &self.also,
+    fn request(&self) -> Result<PlanRequest, Failure> {
+        Ok(PlanRequest {
+            targets: self.targets.clone(),
+            choose: self.choose.clone(),
+            also: self.also.clone(),
             survives_server: self.survive_server.is_some(),
             server_downtime: self.survive_server.flatten(),
-            rules: CaseRules::Current,
+            replications: self.replications,
+            equipment_prices: self.prices.for_equipment()?,
+            loss_prices: self.prices.for_losses(self.choose.len())?,
+            price_options: self.prices.to_args().collect(),
+            sliders: self.sliders.vary.clone(),
+            wants_page: self.report.is_some(),
+            skips_json: !self.json && self.study.out.is_none(),
+        })
+    }
+
+    fn write_report(
+        &self,
+        mut report: ReportWriter<'_>,
+        loaded: &LoadedScenario,
+        answer: &Answer,
+    ) -> Result<(), Failure> {
+        let answer = match answer {
+            Answer::KeySearch(search) => search.page.as_ref(),
+            answer => Some(answer),
+        };
+        let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
+        let diagram = report.add_diagram(&loaded.scenario)?;
+        let source = ScenarioSource {
+            title: &loaded.scenario.title,
+            name: &name,
+            text: loaded.text(),
+            diagram,
+        };
+        let input = PageInput {
+            targets: self.targets.clone(),
+            choose: self
+                .choose
+                .first()
+                .filter(|_| matches!(answer, Some(Answer::Capacity(_))))
+                .cloned(),
+            vary: self.sliders.vary.clone(),
+            ..PageInput::default()
+        };
+        if let Some(page) = what_if::page(&self.file, loaded, input) {
+            report.add_text(page::WHAT_IF_FILE, &page)?;
         }
+        report.finish(&[], |(command, files)| match answer {
+            Some(Answer::Capacity(plan)) => page::capacity::html(plan, &source, command, files),
+            Some(Answer::Designs(plan)) => page::designs::html(plan, &source, command, files),
+            _ => unreachable!("the request asks for a page"),
+        })
     }
-
-    /// Returns the command line with only the options that define the results and the report's
-    /// contents. Options such as `--out`, `--jobs` and `--json` are omitted.
-    fn command_line(&self) -> Command {
-        let survive_arg = self.survive_server.map(|duration| {
-            let duration = duration.map_or_else(String::new, |duration| format!("={duration}"));
-            format!("--survive-server{duration}")
-        });
-        let words = ["plan".to_owned(), file_name(&self.file)].into_iter();
-        let words = words
-            .chain(option_args("--target", &self.targets))
-            .chain(option_args("--choose", &self.choose))
-            .chain(option_args("--also", &self.also))
-            .chain(survive_arg)
-            .chain(self.prices.to_args())
-            .chain(option_args("--set", &self.set))
-            .chain(option_args("--vary", &self.sliders.vary))
-            .chain(option_args("--replications", self.replications));
-        Command::new(words, None)
-    }
-}
-
-impl From<CaseError> for Failure {
-    fn from(error: CaseError) -> Self {
-        usage(error)
-    }
-}
-
-impl From<CandidateError> for Failure {
-    fn from(error: CandidateError) -> Self {
-        usage(error)
-    }
-}
-
-impl From<MissingPrice> for Failure {
-    fn from(error: MissingPrice) -> Self {
-        usage(error)
-    }
-}
-
-pub(super) fn parse_span(text: &str) -> Result<Span, String> {
-    text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
-}
-
-/// Returns the overrides that choose the first value of every range, and those for the last.
-fn ends_of(ranges: &[Axis]) -> [Vec<String>; 2] {
-    let (mut first, mut last) = (Vec::new(), Vec::new());
-    for Axis { path, values } in ranges {
-        first.extend(values.first().map(|value| format!("{path}={value}")));
-        last.extend(values.last().map(|value| format!("{path}={value}")));
-    }
-    [first, last]
 }

@@ -6,7 +6,7 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
 use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
-use crate::scenario::{Axis, DesignOptions, MAX_PRICE};
+use crate::scenario::MAX_PRICE;
 use crate::units::Span;
 
 /// Explains the syntax of `--line-cost`.
@@ -34,16 +34,6 @@ pub(super) struct PriceOptions {
 }
 
 impl PriceOptions {
-    pub(super) const fn are_given(&self) -> bool {
-        self.server_cost.is_some() || self.line_cost.is_some() || self.channel_cost.is_some()
-    }
-
-    /// Returns whether the prices serve to rank designs, rather than to weigh lines against lost
-    /// faxes.
-    pub(super) const fn are_for_equipment(&self) -> bool {
-        self.are_given() && self.lost_fax_cost.is_none()
-    }
-
     /// Returns these options as command-line arguments.
     pub(super) fn to_args(&self) -> impl Iterator<Item = String> {
         option_args("--server-cost", &self.server_cost)
@@ -52,16 +42,10 @@ impl PriceOptions {
             .chain(option_args("--lost-fax-cost", self.lost_fax_cost))
     }
 
-    /// Parses the prices for a search among designs, if any were given. Each replaces that in `file`.
-    pub(super) fn parse_equipment_prices(
-        &self,
-        file: &DesignOptions,
-    ) -> Result<Option<EquipmentPrices>, Failure> {
+    /// Parses the prices for a search among designs, if any were given.
+    pub(super) fn for_equipment(&self) -> Result<Option<EquipmentPrices>, Failure> {
         if self.lost_fax_cost.is_some() {
-            return Err(usage(
-                "--lost-fax-cost works with at most one --choose; to find the cheapest design that meets \
-                 the targets, leave it out and give plain prices such as --line-cost 20",
-            ));
+            return Ok(None);
         }
         let parse = |noun: &str, text: &String| {
             let price = text.trim().parse::<f64>().ok().filter(|it| (0.0..=MAX_PRICE).contains(it));
@@ -76,39 +60,23 @@ impl PriceOptions {
             })
         };
         let prices = EquipmentPrices {
-            server: self
-                .server_cost
-                .as_ref()
-                .map(|text| parse("server", text))
-                .transpose()?
-                .or(file.server_cost),
-            line: self
-                .line_cost
-                .as_ref()
-                .map(|text| parse("line", text))
-                .transpose()?
-                .or(file.line_cost),
-            channel: self
-                .channel_cost
-                .as_ref()
-                .map(|text| parse("channel", text))
-                .transpose()?
-                .or(file.channel_cost),
+            server: self.server_cost.as_ref().map(|text| parse("server", text)).transpose()?,
+            line: self.line_cost.as_ref().map(|text| parse("line", text)).transpose()?,
+            channel: self.channel_cost.as_ref().map(|text| parse("channel", text)).transpose()?,
         };
         Ok(prices.server.or(prices.line).or(prices.channel).and(Some(prices)))
     }
 
-    /// Parses and validates the prices, if any were given. `axis` is the range of `--choose`. If
-    /// there is one, it must have several values, so that their costs can be compared.
-    pub(super) fn parse(&self, axis: Option<&Axis>) -> Result<Option<Prices>, Failure> {
+    /// Parses the prices that weigh lines against lost faxes, if they were given.
+    pub(super) fn for_losses(&self, chosen_keys: usize) -> Result<Option<Prices>, Failure> {
         let (Some(text), Some(per_lost_fax)) = (&self.line_cost, self.lost_fax_cost) else {
             return Ok(None);
         };
-        if let Some(axis) = axis.filter(|axis| axis.values.len() < 2) {
-            return Err(usage(format_args!(
-                "--choose {}: costs need several values to compare",
-                axis.path
-            )));
+        if chosen_keys > 1 {
+            return Err(usage(
+                "--lost-fax-cost works with at most one --choose; to find the cheapest design that meets \
+                 the targets, leave it out and give plain prices such as --line-cost 20",
+            ));
         }
         if !(per_lost_fax.is_finite() && per_lost_fax > 0.0) {
             return Err(usage("--lost-fax-cost: the cost must be a number greater than 0"));

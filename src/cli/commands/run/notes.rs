@@ -2,14 +2,15 @@
 
 use std::io::{self, Write};
 
-use crate::cli::output::{queue_warning, skipped_rows};
+use crate::analysis::policies::queue_warning;
+use crate::cli::output::skipped_rows;
 use crate::experiment::lan_load::lan_loads;
 use crate::scenario::{Arrivals, Scenario, ServerBehaviour};
 use crate::units::Time;
 
 pub(super) fn print(scenario: &Scenario) {
     note_skipped_input(scenario);
-    if let Some(warning) = queue_warning::for_policies(scenario, [scenario.rules]) {
+    if let Some(warning) = queue_warning(scenario, [scenario.rules]) {
         let _ = writeln!(io::stderr(), "note: {warning}");
     }
     note_missing_single_numbers(scenario);

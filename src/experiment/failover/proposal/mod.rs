@@ -23,7 +23,7 @@ use self::actions::Action;
 use self::candidate::{Candidate, Site, Structure};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{Runs, SearchRuns};
-use super::design::{FailoverDesign, FailoverRequest};
+use super::design::{FailoverDesign, FailureQuery};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -50,7 +50,7 @@ pub(crate) enum SearchError {
 /// Returns the changes for the site of `request`, whose first policy has the cases `design` and the
 /// `findings`. If `source` stops, they are the best so far, and have no outcome.
 pub(crate) fn propose(
-    (request, design): (&FailoverRequest<'_>, &FailoverDesign<'_>),
+    (request, design): (&FailureQuery<'_>, &FailoverDesign<'_>),
     replications: Option<u32>,
     findings: &PolicyFindings,
     source: SearchRuns<'_>,
@@ -76,10 +76,9 @@ pub(crate) fn propose(
     let erlang_size = sizing::erlang_size(&loaded.scenario, &outages);
     let counts_all_calls = missing_targets(&loaded.scenario, &request.targets.claims).is_empty();
     let least_new_size = if counts_all_calls { 1 } else { erlang_size };
-    let site = Site { loaded, chosen_parts: request.parts.to_vec(), least_new_size };
+    let site = Site { loaded, chosen_parts: request.parts.clone(), least_new_size };
     let set = [&request.set[..], &proposal.set].concat();
-    let request =
-        FailoverRequest { set, policies: Vec::new(), tries_pairs: false, ..request.clone() };
+    let request = FailureQuery { set, policies: Vec::new(), tries_pairs: false, ..request.clone() };
     let mut search = Search {
         best_so_far: Candidate::new(&Structure::new(&site, Vec::new()), 0),
         site,

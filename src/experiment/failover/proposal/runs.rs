@@ -7,15 +7,18 @@ use super::SearchError;
 use super::candidate::Candidate;
 use crate::experiment::cases::Outage;
 use crate::experiment::criteria::Criteria;
-use crate::experiment::evaluation::{CaseRun, Evaluator, Judge, RunLimit, RunSource};
+use crate::experiment::evaluation::{
+    CaseRun, Evaluator, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
+};
 use crate::experiment::excerpts::ExcerptPlan;
-use crate::experiment::failover::design::{FailoverDesign, FailoverRequest};
+use crate::experiment::failover::design::{FailoverDesign, FailureQuery};
 use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::failover::PolicyFindings;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::simulation::{self, RunStopped};
 
 /// Confirmation never gets as far as these seeds.
@@ -26,18 +29,23 @@ type Simulate<'r> =
 
 /// A run that the search needs.
 pub(crate) struct SearchRun<'r> {
-    /// Identifies the run among all those for one scenario file.
-    pub(crate) key: String,
+    case: &'r CaseRuns<'r>,
     replication: u32,
-    simulate: Simulate<'r>,
 }
 
-impl SearchRun<'_> {
-    pub(crate) fn simulate(
-        &self,
-        should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<RunValues, RunStopped> {
-        (self.simulate)(self.replication, should_continue)
+impl KeyedRun for SearchRun<'_> {
+    type Output = RunValues;
+
+    fn case_key(&self) -> String {
+        self.case.key.clone()
+    }
+
+    fn seed(&self) -> u64 {
+        self.replication.into()
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunValues, RunStopped> {
+        (self.case.simulate)(self.replication, should_continue)
     }
 }
 
@@ -73,7 +81,7 @@ type ScreeningKey = (Vec<String>, Option<String>, Option<u32>);
 
 pub(super) struct Runs<'a, 's> {
     /// Has the options of the user's site, and no list of policies.
-    request: FailoverRequest<'a>,
+    request: FailureQuery<'a>,
     /// The user's number of runs, which applies to confirmation.
     pub(super) replications: Option<u32>,
     pub(super) screening_limit: u32,
@@ -89,7 +97,7 @@ pub(super) struct Runs<'a, 's> {
 
 impl<'a, 's> Runs<'a, 's> {
     pub(super) fn new(
-        request: FailoverRequest<'a>,
+        request: FailureQuery<'a>,
         design: &FailoverDesign<'_>,
         replications: Option<u32>,
         source: SearchRuns<'s>,
@@ -143,9 +151,6 @@ impl<'a, 's> Runs<'a, 's> {
             Some(Some(failure)) => (&self.outage_cases, failure.parts.clone()),
             Some(None) => return Ok(screening),
         };
-        // Assumptions change no run.
-        let mut options = [&self.request.set[..], &key.0].concat();
-        options.retain(|option| !option.starts_with("assume-redundant="));
         for ScreeningCase { criteria, excerpt, outage } in cases {
             let (mut scenario, probes) = (candidate.scenario(), criteria.checked_probes());
             Outage::new(&scenario, parts.clone(), outage.from, Some(outage.length()))
@@ -162,7 +167,10 @@ impl<'a, 's> Runs<'a, 's> {
                     should_continue()
                 })
             };
-            let case = CaseRuns::new(&(&options, failure, outage, excerpt, probes), &simulate);
+            let case = CaseRuns {
+                key: hash_of(&[&SimulatedSite(&scenario), outage, &probes]),
+                simulate: &simulate,
+            };
             let mut source = |stage: &str, runs: &[CaseRun]| {
                 self.source.fetch(stage, &case.list(runs.iter().map(|run| run.replication)))
             };
@@ -227,7 +235,7 @@ impl<'a, 's> Runs<'a, 's> {
             return Ok(Rc::clone(design));
         }
         let loaded = self.request.source.load(set.clone())?;
-        let request = FailoverRequest { set, ..self.request.clone() };
+        let request = FailureQuery { set, ..self.request.clone() };
         let design = Rc::new(FailoverDesign::new(&request, &loaded.scenario)?);
         self.confirmed = Some((request.set, Rc::clone(&design)));
         Ok(design)
@@ -236,22 +244,13 @@ impl<'a, 's> Runs<'a, 's> {
 
 /// The runs of one case, which differ in their seeds.
 struct CaseRuns<'r> {
-    hash: blake3::Hash,
+    key: String,
     simulate: Simulate<'r>,
 }
 
-impl<'r> CaseRuns<'r> {
-    fn new(definition: &dyn std::fmt::Debug, simulate: Simulate<'r>) -> Self {
-        Self { hash: blake3::hash(format!("{definition:?}").as_bytes()), simulate }
-    }
-
-    fn list(&self, replications: impl Iterator<Item = u32>) -> Vec<SearchRun<'r>> {
-        let run = |replication| SearchRun {
-            key: format!("{:.24}-{replication}", self.hash.to_hex()),
-            replication,
-            simulate: self.simulate,
-        };
-        replications.map(run).collect()
+impl CaseRuns<'_> {
+    fn list(&self, replications: impl Iterator<Item = u32>) -> Vec<SearchRun<'_>> {
+        replications.map(|replication| SearchRun { case: self, replication }).collect()
     }
 }
 
@@ -262,7 +261,11 @@ struct ConfirmingRuns<'c, 'a, 's> {
 }
 
 impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, '_> {
-    fn fetch(&mut self, _: &str, runs: &[(usize, u32)]) -> Result<Vec<RunValues>, SearchError> {
+    fn fetch(
+        &mut self,
+        _: &str,
+        runs: &[(usize, u32)],
+    ) -> Result<Vec<Measured<RunValues>>, SearchError> {
         let (design, mut rows) = (self.design, Vec::new());
         let complete_runs = self.runs.replications.unwrap_or(DEFAULT_REPLICATIONS);
         for runs in runs.chunk_by(|first, next| first.0 == next.0) {
@@ -277,10 +280,19 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
                 }
                 Ok(values)
             };
-            let case = CaseRuns::new(
-                &(design.options(case), first_column, probes, complete_runs),
-                &simulate,
+            let (scenario, measurement) = (
+                design.scenario(case).expect("only valid cases are run"),
+                design.measurement(case),
             );
+            let key = hash_of(&[
+                &SimulatedSite(&scenario),
+                &measurement.outage,
+                &measurement.probes(),
+                probes,
+                &first_column,
+                &complete_runs,
+            ]);
+            let case = CaseRuns { key, simulate: &simulate };
             rows.extend(
                 self.runs
                     .source

@@ -6,6 +6,7 @@ use std::slice;
 use super::acceptance::{Goal, Tolerance};
 use super::candidate::{Candidate, SizeGroup};
 use super::{Search, SearchError};
+use crate::experiment::sizing;
 use crate::ordering::StableSort as _;
 use crate::record::proposal::Item;
 use crate::record::window::Window;
@@ -157,7 +158,7 @@ impl Search<'_, '_> {
         let mut size = groups.iter().map(|group| group.least).min().unwrap_or(1);
         let most = groups.iter().map(|group| enough.size_of(group)).max().unwrap_or(size);
         for goal in goals {
-            let mut is_enough = |size| {
+            let mut is_enough = |size| -> Result<bool, SearchError> {
                 Ok(self
                     .runs
                     .shortfall(&enough.resized(groups, size), ample, goal, Tolerance::Small)?
@@ -165,32 +166,13 @@ impl Search<'_, '_> {
             };
             if size < most && !is_enough(size)? {
                 let start = if goal.needs_confirmation { size } else { std::mem::take(&mut guess) };
-                size = gallop(size, most, start, &mut is_enough)?;
+                let (sizes, start) =
+                    (size as usize + 1..most as usize, start.min(most - 1).max(size + 1) as usize);
+                size = sizing::Search::least_size::<SearchError>(sizes, Some(start), &mut |size| {
+                    is_enough(size as u32)
+                })? as u32;
             }
         }
         Ok(enough.resized(groups, size))
     }
-}
-
-/// Returns the least size above `low` that is enough, given that `high` is. Steps away from `guess`
-/// double until they pass the answer.
-fn gallop(
-    mut low: u32,
-    mut high: u32,
-    mut guess: u32,
-    is_enough: &mut dyn FnMut(u32) -> Result<bool, SearchError>,
-) -> Result<u32, SearchError> {
-    let mut step = 1_u32;
-    while low + 1 < high {
-        let size = guess.clamp(low + 1, high - 1);
-        if is_enough(size)? {
-            high = size;
-            guess = size.saturating_sub(step).max(low.midpoint(high));
-        } else {
-            low = size;
-            guess = size.saturating_add(step).min(low.midpoint(high));
-        }
-        step = step.saturating_mul(2);
-    }
-    Ok(high)
 }

@@ -10,6 +10,7 @@ use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::failover::{csv, tables};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
+use crate::report::file_names::backlog_chart_name;
 
 /// The position and height of the plot area, in pixels.
 const TOP: i32 = 16;
@@ -77,7 +78,7 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             (label_row(TOP + HEIGHT + 22, true, ticks.iter().map(|(at, label)| (position(*at), label.as_str()))))
         };
         SvgChart {
-            name: chart_name(rank),
+            name: backlog_chart_name(rank),
             title: format!("Backlog without {}", failure.name()),
             alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
             legend: legend(),
@@ -87,9 +88,4 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
         }
     });
     charts.collect()
-}
-
-/// Returns the file name, without the extension, for the failure with the 0-based `rank`.
-pub(super) fn chart_name(rank: usize) -> String {
-    format!("{:02}-backlog", rank + 1)
 }

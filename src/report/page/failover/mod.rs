@@ -16,7 +16,7 @@ use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::failover::tables::{self, TextTable};
 use crate::report::failover::{self as text, csv};
-use crate::report::figure::failover::{BACKLOG_NAME, OUTCOMES_NAME};
+use crate::report::file_names::{MAP_NAME, PROPOSED_MAP_NAME};
 use crate::report::origin::Command;
 use crate::report::{format, json};
 use crate::scenario::Scenario;
@@ -26,20 +26,8 @@ const OTHER_MODEL: &str = "These results are from another version of faxsim, and
 
 const STYLE: &str = include_str!("style.css");
 
-/// The name of the map's file. A study's charts start with a number.
-const MAP_NAME: &str = "00-network";
-const PROPOSED_MAP_NAME: &str = "00-proposed";
-
 /// The backlog of further failures is in a collapsed section.
 const MAX_OPEN_CHARTS: usize = 12;
-
-/// Returns the names of the charts of an analysis of `failures` failures, without the extension.
-pub(crate) fn chart_names(failures: usize) -> Vec<String> {
-    (0..failures)
-        .map(backlog::chart_name)
-        .chain([MAP_NAME, PROPOSED_MAP_NAME, OUTCOMES_NAME, BACKLOG_NAME].map(str::to_owned))
-        .collect()
-}
 
 /// Returns the name and contents of each file: the charts, and then the page. `file` is the name of
 /// the scenario's file, and `command` the analysis.

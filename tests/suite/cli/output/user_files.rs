@@ -179,7 +179,17 @@ fn studies_of_earlier_releases_are_replaced() {
             fs::write(dir.path("study").join(name), "mine\n").unwrap();
         }
         finish(&dir, &format!("{PLAN} --out study --force"));
-        expected.extend(["journal-0-of-1.csv", "office.toml", "study.json"].map(str::to_owned));
+        expected.extend(
+            [
+                "answers.json",
+                "journal-0-of-1.csv",
+                "office.toml",
+                "plan-runs.jsonl",
+                "result-hashes.json",
+                "study.json",
+            ]
+            .map(str::to_owned),
+        );
         expected.sort();
         assert_eq!(file_names(&dir.path("study")), expected, "{source}");
     }

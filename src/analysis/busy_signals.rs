@@ -2,7 +2,7 @@
 //! faxes. The two differ if callers retry: many calls may then get a busy signal even though few
 //! faxes are blocked for good.
 
-use crate::cli::study::StudyDir;
+use super::store::folder::StudyDir;
 use crate::record::study::{StudyMetric, StudyPlan};
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format;
@@ -11,11 +11,11 @@ use crate::study_store::journal::Journal;
 
 /// The busy-signal metrics that accompany the metrics the user requested.
 #[derive(Clone, Debug, Default)]
-pub(in crate::cli) struct BusySignalMetrics(Vec<CallMetricNames>);
+pub(crate) struct BusySignalMetrics(Vec<CallMetricNames>);
 
 impl BusySignalMetrics {
     /// Finds the busy-signal metrics that accompany the `requested` metrics.
-    pub(in crate::cli) fn new<'m>(
+    pub(crate) fn new<'m>(
         requested: impl IntoIterator<Item = &'m str>,
         scenario: &Scenario,
     ) -> Self {
@@ -26,7 +26,7 @@ impl BusySignalMetrics {
     }
 
     /// Returns the names of the additional metrics that the runs must record.
-    pub(in crate::cli) fn metrics(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn metrics(&self) -> impl Iterator<Item = &String> {
         self.0.iter().flat_map(|names| [&names.busy_fraction, &names.attempts])
     }
 
@@ -35,7 +35,7 @@ impl BusySignalMetrics {
     /// per-run results). Combinations without data are omitted, for example if an older release
     /// wrote the journal.
     #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
-    pub(in crate::cli) fn totals(
+    pub(crate) fn totals(
         &self,
         study_dir: &StudyDir,
         plan: &StudyPlan,
@@ -78,7 +78,7 @@ impl BusySignalMetrics {
     }
 
     /// Formats one line for each metric, giving the range of busy-signal rates in the study.
-    pub(in crate::cli) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
+    pub(crate) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
         let format_note = |(names, totals): (
             &CallMetricNames,
             Vec<([usize; 2], BusyCallCounts)>,

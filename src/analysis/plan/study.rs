@@ -3,17 +3,21 @@
 
 use std::ops::Range;
 
-use crate::cli::exit::{Failure, usage};
-use crate::cli::study::{StudyRunner, to_failure};
+use crate::analysis::busy_signals::BusySignalMetrics;
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::store::RunStore;
+use crate::analysis::store::study::StudyRuns;
 use crate::experiment::capacity::candidates::{CandidateError, Candidates};
 use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Criteria;
 use crate::experiment::design::{Design, WorkUnit, variations};
-use crate::experiment::evaluation::RunSource;
+use crate::experiment::evaluation::{KeyedRun as _, Measured, RunSource};
+use crate::ordering::CompactMap;
 use crate::record::capacity::SituationKind;
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::window::WindowedMetric;
+use crate::released::Unanswered;
 use crate::scenario::Combine;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.
@@ -25,6 +29,9 @@ pub(super) struct SearchStudy {
     values: Vec<(Vec<String>, Vec<SituationCases>)>,
     /// The most checks that a value has.
     pub(super) max_checks: usize,
+    /// The probes of all values, by their names.
+    probes: CompactMap<String, WindowedMetric>,
+    pub(super) busy_signals: BusySignalMetrics,
 }
 
 struct SituationCases {
@@ -33,9 +40,10 @@ struct SituationCases {
 }
 
 impl SearchStudy {
-    /// `set` holds the user's `--set` options, which `candidates` already has.
-    pub(super) fn new(set: &[String], candidates: Candidates<'_>) -> Result<Self, Failure> {
-        let by_value = variations(candidates.axes, Combine::Cartesian, &[], set).map_err(usage)?;
+    pub(super) fn new(candidates: Candidates<'_>) -> Result<Self, AnalysisError> {
+        let by_value =
+            variations(candidates.axes, Combine::Cartesian, &[], candidates.loaded.overrides())
+                .map_err(invalid)?;
         let (mut values, mut cases, mut max_checks) = (Vec::new(), Vec::new(), 0);
         let (mut metrics, mut probes) = (Vec::new(), Vec::new());
         for index in 0..by_value.len() {
@@ -53,11 +61,17 @@ impl SearchStudy {
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
         let policies = [candidates.loaded.scenario.rules];
         let design =
-            Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)
-                .map_err(to_failure)?;
+            Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)?;
         let mut design = design.with_cases(cases);
         design.measure_in_windows(&probes);
-        Ok(Self { design, values, max_checks })
+        let (_, targets) = &candidates.requirements.kinds(candidates.loaded)?[0];
+        let busy_signals = BusySignalMetrics::new(
+            targets.claims.iter().map(|claim| &*claim.measure),
+            &candidates.loaded.scenario,
+        );
+        design.request_extra_metrics(busy_signals.metrics());
+        let probes = probes.into_iter().map(|probe| (probe.name(), probe)).collect();
+        Ok(Self { design, values, max_checks, probes, busy_signals })
     }
 
     /// Returns the variations of the value at `index`.
@@ -73,16 +87,23 @@ impl SearchStudy {
         WorkUnit { variation: variation as u32, replication: run.scenario.seed as u32 }
     }
 
+    fn probe_named(&self, name: &String) -> WindowedMetric {
+        self.probes
+            .get(name)
+            .cloned()
+            .unwrap_or_else(|| WindowedMetric { metric: name.clone(), window: None })
+    }
+
     fn column_of(&self, metric: &str) -> Option<usize> {
         self.design.plan.metrics.iter().position(|it| it.name == metric)
     }
 }
 
 /// The error of a scenario names its place in the file, and the option that caused it.
-fn locate_error(error: CandidateError) -> Failure {
+fn locate_error(error: CandidateError) -> AnalysisError {
     match *error.cause {
         CaseError::Scenario(error) => error.into(),
-        cause => usage(cause),
+        cause => invalid(cause),
     }
 }
 
@@ -108,49 +129,56 @@ fn add_measurements(
     }
 }
 
-/// Executes runs through the journal of a [`SearchStudy`].
-pub(super) struct StudyExecutor<'a> {
-    study: &'a SearchStudy,
-    runner: StudyRunner<'a>,
+/// Supplies a search from the journal of its study. A new run also goes into the store's log, where
+/// the explanations and the page find it.
+pub(super) struct JournalRuns<'a> {
+    pub(super) study: SearchStudy,
+    pub(super) runs: StudyRuns<'a>,
+    /// Without a store, only saved runs are supplied.
+    pub(super) store: Option<&'a RunStore>,
     /// The sums of [`TAKEOVER_METRICS`] at the largest value.
-    takeover_sums: [f64; 2],
+    pub(super) takeover_sums: [f64; 2],
 }
 
-impl<'a> StudyExecutor<'a> {
-    pub(super) const fn new(study: &'a SearchStudy, runner: StudyRunner<'a>) -> Self {
-        Self { study, runner, takeover_sums: [0.0; 2] }
-    }
-
-    /// Returns the fraction of the faxes that another server takes over at the largest value.
-    pub(super) fn takeover_fraction(&self) -> f64 {
-        let [offered, taken_over] = self.takeover_sums;
-        taken_over / offered.max(1.0)
-    }
-}
-
-impl RunSource<RunSpec<'_>, RunObservation, Failure> for StudyExecutor<'_> {
+impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
     fn fetch(
         &mut self,
         status: &str,
         runs: &[RunSpec<'_>],
-    ) -> Result<Vec<RunObservation>, Failure> {
-        let study = self.study;
+    ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
+        let study = &self.study;
         let units: Vec<_> = runs.iter().map(|run| study.unit_of(run)).collect();
-        status.clone_into(&mut self.runner.status);
-        self.runner.run_units(&units)?;
+        if !self.runs.missing(&units).is_empty() {
+            let store = self.store.ok_or(Unanswered)?;
+            self.runs.complete(
+                &units,
+                ["replications", status],
+                &|unit, metrics, should_continue| {
+                    let run = &runs[units
+                        .iter()
+                        .position(|listed| *listed == unit)
+                        .expect("only these units are run")];
+                    let probes: Vec<_> =
+                        metrics.iter().map(|name| study.probe_named(name)).collect();
+                    let Measured { value: (value, row), is_exact } =
+                        Measured::by(|| run.simulate_with(&probes, should_continue))?;
+                    store.keep(&run.case_key(), run, &Measured { value, is_exact })?;
+                    Ok(vec![row])
+                },
+            )?;
+        }
         let mut observations = Vec::new();
         for (run, unit) in runs.iter().zip(units) {
-            // The study has one policy and no batches, so an outcome has a single row.
-            let row = self.runner.journal.outcome(unit)?.swap_remove(0);
+            let Measured { value: row, is_exact } = self.runs.row(unit)?;
             let value_of = |metric: &str| row[study.column_of(metric)?];
             if study.values.last().is_some_and(|(options, _)| *options == run.situation.design) {
                 for (sum, metric) in self.takeover_sums.iter_mut().zip(TAKEOVER_METRICS) {
                     *sum += value_of(metric).unwrap_or(0.0);
                 }
             }
-            let probes = run.situation.criteria.probes.iter();
+            let values = run.situation.criteria.probes.iter().map(|probe| value_of(&probe.name()));
             observations
-                .push(RunObservation::of_probes(probes.map(|it| value_of(&it.name())).collect()));
+                .push(Measured { value: RunObservation::of_probes(values.collect()), is_exact });
         }
         Ok(observations)
     }

@@ -1,88 +1,62 @@
 //! Runs the analyses that follow the ranking: the search for a design, and the capacity check.
 
-use super::proposed_files::ProposedFile;
-use super::search_runs::SearchRunner;
-use super::{AnalysisOptions, Failover};
-use crate::cli::exit::{Failure, usage};
-use crate::cli::interrupts;
-use crate::cli::study::StudyDir;
+use super::request::{CaseOptions, FailoverRequest};
+use super::study::FailureStudy;
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::store::RunStore;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{CapacityRequest, missing_targets, plan_capacity};
-use crate::experiment::cases::{CaseRules, Outage};
+use crate::experiment::cases::Outage;
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::failover::proposal::propose;
-use crate::experiment::failover::{FailoverDesign, FailoverRequest};
+use crate::experiment::failover::FailureQuery;
+use crate::experiment::failover::proposal::{SearchError, SearchRun, propose};
 use crate::record::capacity::SituationKind;
 use crate::record::decision::{CapacityCheck, Decision};
 use crate::record::failover::FailoverFindings;
 use crate::record::proposal::Proposal;
 use crate::scenario::{LoadedScenario, display_policy_name};
-use crate::study_store::fingerprint::fingerprint;
-use crate::study_store::proposed_file::name_in_report;
-use crate::study_store::run_log::{self, RunLog};
-use crate::user_files::staging::is_read_only;
 
-impl Failover {
-    /// Returns the files that get the proposal. `name` is that of the scenario.
-    pub(super) fn proposed_files(
-        &self,
-        name: &str,
-        rules: CaseRules,
-    ) -> Result<Vec<ProposedFile>, Failure> {
-        // New runs cannot be combined with those of an earlier model.
-        if rules != CaseRules::Current && self.propose.is_some() {
-            return Err(usage(
-                "the folder has runs of another model revision; for a proposal, simulate again with --force",
-            ));
-        }
-        let report = self
-            .report
-            .as_ref()
-            .filter(|folder| rules == CaseRules::Current && !is_read_only(folder));
-        let paths = self
-            .propose
-            .clone()
-            .into_iter()
-            .chain(report.map(|folder| folder.join(name_in_report(name))));
-        paths.map(|path| ProposedFile::new(path, &self.files[0])).collect()
-    }
-
-    /// Searches for a design, and writes it to `files`. After Ctrl-C, it is the best so far.
+impl FailoverRequest {
+    /// Searches for a design, which is meant for `file`. If the search is cancelled, it is the best so far.
     pub(super) fn decide(
         &self,
-        (request, design): (&FailoverRequest<'_>, &FailoverDesign<'_>),
+        FailureStudy { query, design, .. }: &FailureStudy<'_>,
         (site, findings): (&LoadedScenario, &FailoverFindings),
-        dir: &StudyDir,
-        files: &[ProposedFile],
-    ) -> Result<Decision, Failure> {
-        let mut log = RunLog::read(dir.path().join(run_log::DESIGN_FILE))?;
-        if matches!(dir, StudyDir::Temporary(_)) || is_read_only(dir.path()) {
-            log.path = None;
-        }
-        let mut runner = SearchRunner::new(log, &fingerprint(site, ""), self.study.jobs);
-        interrupts::allow_finishing();
-        let proposal = propose((request, design), self.replications, findings.main(), &mut runner)
-            .map_err(usage)?;
+        file: &str,
+        store: &RunStore,
+    ) -> Result<Decision, AnalysisError> {
+        let mut failure = None;
+        let mut source = |stage: &str, runs: &[SearchRun<'_>]| {
+            store.results(stage, runs).map_err(|error| {
+                failure = Some(error);
+                SearchError::Stopped
+            })
+        };
+        let proposal = propose((query, design), self.replications, findings.main(), &mut source)
+            .map_err(invalid)?;
         // The page gives one number of lines for each set of targets.
         let is_sized = proposal.has_sizes()
-            && missing_targets(&site.scenario, &request.targets.claims).is_empty();
-        let capacity = if self.report.is_some() && !is_sized {
-            self.check_capacity(request, site, findings, &mut runner)?
-        } else {
-            None
+            && missing_targets(&site.scenario, &query.targets.claims).is_empty();
+        let capacity = match failure {
+            Some(error) => Err(error),
+            None if self.wants_page && !is_sized => {
+                self.check_capacity(query, site, findings, store)
+            }
+            None => Ok(None),
         };
-        runner.finish()?;
-        for file in files {
-            file.write(site, &proposal)?;
-        }
-        let (file, options) =
-            (files[0].path.display().to_string(), self.confirming_options(&proposal));
-        Ok(Decision { capacity, proposal, file, options })
+        let capacity =
+            if let Err(AnalysisError::Cancelled(_)) = capacity { None } else { capacity? };
+        Ok(Decision {
+            capacity,
+            options: self.confirming_options(&proposal),
+            proposal,
+            file: file.to_owned(),
+        })
     }
 
     /// Returns the options of this command that the proposed file does not hold.
     fn confirming_options(&self, proposal: &Proposal) -> Option<Vec<String>> {
-        let mut options = AnalysisOptions {
+        let mut options = CaseOptions {
             set: Vec::new(),
             rules: Vec::new(),
             pairs: false,
@@ -98,11 +72,11 @@ impl Failover {
     /// stand in for those that are missing.
     fn check_capacity(
         &self,
-        analysis: &FailoverRequest<'_>,
+        analysis: &FailureQuery<'_>,
         loaded: &LoadedScenario,
         findings: &FailoverFindings,
-        runner: &mut SearchRunner,
-    ) -> Result<Option<CapacityCheck>, Failure> {
+        mut store: &RunStore,
+    ) -> Result<Option<CapacityCheck>, AnalysisError> {
         let mut set = Outage::of_nothing(findings.measured).replacing_options(&loaded.scenario);
         set.push(format!("rules={}", display_policy_name(findings.main().policy)));
         let loaded = loaded.with_overrides(&set)?;
@@ -113,7 +87,7 @@ impl Failover {
         // The added targets hold where they do in `faxsim plan`.
         targets.added_defaults = added.len();
         targets.compared_windows = analysis.compared_windows(&findings.outages);
-        let limit = RunLimit::new(self.replications, &loaded.scenario, targets.rules);
+        let limit = RunLimit::new(self.replications, &loaded.scenario);
         let request = CapacityRequest::new(
             &loaded,
             resource,
@@ -122,7 +96,7 @@ impl Failover {
         );
         let Ok(request) = request else { return Ok(None) };
         let request = CapacityRequest { wants_curves: false, wants_headroom: false, ..request };
-        let Ok(plan) = plan_capacity(&request, runner) else { return Ok(None) };
+        let plan = plan_capacity(&request, &mut store)?;
         let assessment = &plan.situations[0].at_current_capacity;
         // Near a limit, other runs may decide otherwise. The verdict of the analysis stands.
         let own = assessment

@@ -2,27 +2,24 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::exit::Failure;
-use crate::cli::output::scenario_notes;
-use crate::cli::{file_name, load};
 use crate::record::file_changes::FileChanges;
+use crate::report::origin::file_name;
 use crate::scenario::alignment::TrafficAlignment;
-use crate::scenario::{LoadedScenario, Overrides};
+use crate::scenario::{LoadedScenario, ScenarioError};
 
-pub(in crate::cli) struct ComparedFile {
+pub(crate) struct ComparedFile {
     /// Differs from those of the other files. It names the file in results, and its copy in a folder.
-    pub(in crate::cli) name: String,
-    pub(in crate::cli) loaded: LoadedScenario,
+    pub(crate) name: String,
+    pub(crate) loaded: LoadedScenario,
 }
 
 impl ComparedFile {
-    /// Loads each of `paths` with the overrides `set`.
-    pub(in crate::cli) fn load_all(
+    /// Loads each of `paths` with `load`.
+    pub(crate) fn load_all(
         paths: &[PathBuf],
-        set: &[String],
-    ) -> Result<Vec<Self>, Failure> {
-        let (overrides, mut files) =
-            (Overrides { seed: None, set: set.to_vec() }, Vec::<Self>::new());
+        load: &dyn Fn(&Path) -> Result<LoadedScenario, ScenarioError>,
+    ) -> Result<Vec<Self>, ScenarioError> {
+        let mut files = Vec::<Self>::new();
         for path in paths {
             let mut name = file_name(path);
             let has_namesake = paths
@@ -37,22 +34,14 @@ impl ComparedFile {
                     &format!("-{}", files.len() + 1),
                 );
             }
-            let loaded = load(path, &overrides).inspect_err(|_| {
-                if paths.len() > 1 && !set.is_empty() {
-                    scenario_notes::print_new(&[format!(
-                        "--set applies to every file; the error is in {}",
-                        path.display()
-                    )]);
-                }
-            })?;
-            files.push(Self { name, loaded });
+            files.push(Self { name, loaded: load(path)? });
         }
         Ok(files)
     }
 
     /// Returns the differences from `first` that remain once both have the overrides `set`, and their
     /// traffic sources have the same names.
-    pub(in crate::cli) fn changes_from(&self, first: &Self, set: &[String]) -> FileChanges {
+    pub(crate) fn changes_from(&self, first: &Self, set: &[String]) -> FileChanges {
         let own_set =
             [set, &TrafficAlignment::new(&self.loaded, &first.loaded).overrides()].concat();
         let (before, after) =

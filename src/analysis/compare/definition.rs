@@ -1,14 +1,11 @@
-//! Turns the options of `faxsim compare` into the alternatives, metrics and stopping rule of a study.
+//! Turns a request into the alternatives, metrics and stopping rule of a study.
 
-use std::io::{self, Write as _};
-
-use super::{Compare, MSER_5};
-use crate::cli::exit::usage;
-use crate::cli::exit::{Exit, Failure};
-use crate::cli::options::compared_files::ComparedFile;
-use crate::cli::options::policy_names::resolve;
-use crate::cli::output::scenario_notes;
-use crate::cli::study::to_failure;
+use super::{CompareRequest, MSER_5};
+use crate::analysis::Analysis;
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::files::ComparedFile;
+use crate::analysis::monitor::Monitor;
+use crate::analysis::policies::resolve;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::ordering::CompactSet;
@@ -31,20 +28,20 @@ const DEFAULT_REPLICATIONS: u32 = 20;
 /// The limit on replications with `--precision`, unless `--replications` is given.
 const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
 
-impl Compare {
+impl CompareRequest {
     /// Builds the study's design: its variations, policies and metrics. `warm_ups` holds one
     /// warm-up period for each variation, or is empty.
     pub(super) fn design(
         &self,
-        files: &[ComparedFile],
+        analysis: &Analysis,
         warm_ups: &[Span],
-    ) -> Result<Design, Failure> {
-        let loaded = &files[0].loaded;
+    ) -> Result<Design, AnalysisError> {
+        let (files, loaded, monitor) = (&analysis.files, analysis.site(), &*analysis.store.monitor);
         let mut study = loaded.scenario.study.clone();
         if let Some(baseline) = &self.baseline
             && (files.len() > 1 && self.rules.is_empty() || baseline.contains(".toml"))
         {
-            return Err(usage(
+            return Err(invalid(
                 "--baseline names one of the policies of --policy; in `compare old.toml new.toml`, \
                  the first file is the baseline",
             ));
@@ -61,9 +58,9 @@ impl Compare {
             resolve(option, name, &loaded.scenario, define_hint).inspect_err(|_| {
                 if files.len() > 1 {
                     let first = &files[0].name;
-                    scenario_notes::print_new(&[format!(
+                    monitor.note(&format!(
                         "--policy applies to every file, so {first} must define it"
-                    )]);
+                    ));
                 }
             })
         };
@@ -78,7 +75,7 @@ impl Compare {
         if let Some(duplicate_index) =
             (1..policies.len()).find(|&index| policies[..index].contains(&policies[index]))
         {
-            return Err(usage(format!(
+            return Err(invalid(format!(
                 "the policy `{}` is listed twice",
                 format::policy_name(policies[duplicate_index])
             )));
@@ -90,7 +87,7 @@ impl Compare {
         let baseline_index =
             policies.iter().position(|policy| *policy == baseline).ok_or_else(|| {
                 let baseline = format::policy_name(baseline);
-                usage(format!(
+                invalid(format!(
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))
             })?;
@@ -105,17 +102,18 @@ impl Compare {
         if let Some(duplicate_index) =
             (1..metrics.len()).find(|&index| metrics[..index].contains(&metrics[index]))
         {
-            return Err(usage(format!(
+            return Err(invalid(format!(
                 "the metric `{}` is listed twice",
                 metrics[duplicate_index]
             )));
         }
-        let mut variations = self.variations(&study).map_err(usage)?;
+        let mut variations =
+            self.variations(&study, loaded.overrides(), monitor).map_err(invalid)?;
         if files.len() > 1 {
-            variations = self.for_each_file(files, &variations);
+            variations = self.for_each_file(analysis, &variations);
         }
-        if self.set.iter().any(|option| path_of(option) == "rules") {
-            return Err(usage(
+        if loaded.overrides().iter().any(|option| path_of(option) == "rules") {
+            return Err(invalid(
                 "choose the policies to compare with --policy, not with --set".to_owned(),
             ));
         }
@@ -123,30 +121,35 @@ impl Compare {
             variation.set.push(format!("warm-up={warm_up}"));
         }
         if variations.is_empty() {
-            return Err(usage(
+            return Err(invalid(
                 "no variation satisfies the conditions of --only or `only`".to_owned(),
             ));
         }
         let sources: Vec<_> =
             files.iter().map(|file| (file.name.as_str(), file.loaded.file())).collect();
-        let to_load = if self.list { validation_sample(&variations) } else { variations.clone() };
-        let mut design = Design::of_files(&sources, to_load, &policies, baseline_index, &metrics)
-            .map_err(to_failure)?;
+        let to_load =
+            if self.is_listing { validation_sample(&variations) } else { variations.clone() };
+        let mut design = Design::of_files(&sources, to_load, &policies, baseline_index, &metrics)?;
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
         Ok(design)
     }
 
     /// Returns the overrides for all runs: `--set`, plus `--warm-up` if it is a duration.
-    pub(super) fn overrides_with_warm_up(&self) -> Vec<String> {
+    pub(crate) fn overrides_with_warm_up(&self, set: &[String]) -> Vec<String> {
         let duration = self.warm_up.as_ref().filter(|duration| *duration != MSER_5);
         let warm_up = duration.map(|warm_up| format!("warm-up={warm_up}"));
-        self.set.iter().cloned().chain(warm_up).collect()
+        set.iter().cloned().chain(warm_up).collect()
     }
 
     /// Returns the variations given by `--vary` or, without that option, by the scenario's
     /// `[study]` table.
-    fn variations(&self, study: &Study) -> Result<Vec<Variation>, String> {
+    fn variations(
+        &self,
+        study: &Study,
+        set: &[String],
+        monitor: &dyn Monitor,
+    ) -> Result<Vec<Variation>, String> {
         let parse_axis = |text: &String| {
             Axis::parse(text).map_err(|message| format!("--vary {text}: {message}"))
         };
@@ -156,41 +159,36 @@ impl Compare {
         let axes: Vec<_> = self.vary.iter().map(parse_axis).collect::<Result<_, _>>()?;
         for (axis, text) in axes.iter().zip(&self.vary) {
             if let Some(last) = axis.truncated_range_end(text) {
-                let _ = writeln!(
-                    io::stderr(),
-                    "note: --vary {text} has a step of 1, so it ends at {last}; give another step after a colon, as in load=0.5..2:0.5"
-                );
+                monitor.note(&format!("--vary {text} has a step of 1, so it ends at {last}; give another step after a colon, as in load=0.5..2:0.5"));
             }
         }
         let mut constraints: Vec<_> =
             self.only.iter().map(parse_constraint).collect::<Result<_, _>>()?;
         if !axes.is_empty() {
             let combine = if self.lockstep { Combine::Lockstep } else { Combine::Cartesian };
-            return variations(&axes, combine, &constraints, &self.overrides_with_warm_up());
+            return variations(&axes, combine, &constraints, set);
         }
         constraints.extend(study.only.iter().cloned());
         let combine = if self.lockstep { Combine::Lockstep } else { study.combine };
-        variations(&study.vary, combine, &constraints, &self.overrides_with_warm_up())
+        variations(&study.vary, combine, &constraints, set)
     }
 
     pub(super) fn stopping_rule(
         &self,
         study: &Study,
         plan: &StudyPlan,
-    ) -> Result<StoppingRule, Failure> {
+    ) -> Result<StoppingRule, AnalysisError> {
         let requested = self.replications;
         let Some(text) = &self.precision else {
             let default = if plan.batches > 1 { 1 } else { DEFAULT_REPLICATIONS };
             let max_replications = requested.or(study.replications).unwrap_or(default);
-            if max_replications == 1 && plan.batches == 1 {
+            if max_replications == 0 || max_replications == 1 && plan.batches == 1 {
                 let message = "a single run gives no confidence interval; raise --replications, or use --batches";
-                return Err(Failure::new(Exit::Usage, message));
+                return Err(invalid(message));
             }
             return Ok(StoppingRule { most: max_replications, precision: None });
         };
-        let invalid = |reason: String| {
-            Failure::new(Exit::Usage, format_args!("--precision {text}: {reason}"))
-        };
+        let invalid = |reason: String| invalid(format_args!("--precision {text}: {reason}"));
         let Some((metric, percent_text)) = text.split_once('=') else {
             return Err(invalid("write METRIC=PERCENT, such as delivery_time.p95=5%".to_owned()));
         };
@@ -216,9 +214,10 @@ impl Compare {
     }
 
     /// Repeats the `variations` for each of the `files`.
-    fn for_each_file(&self, files: &[ComparedFile], variations: &[Variation]) -> Vec<Variation> {
+    fn for_each_file(&self, analysis: &Analysis, variations: &[Variation]) -> Vec<Variation> {
         // Saved runs keep the alignment with which they were made.
-        let (saved, mut repeated) = (self.study.saved_study(self.report.as_deref()), Vec::new());
+        let (files, saved, mut repeated) =
+            (&analysis.files, analysis.storage.saved_study(), Vec::new());
         for ComparedFile { name, loaded, .. } in files {
             let choice = format!("{FILE_PREFIX}{name}");
             let alignment = TrafficAlignment::new(loaded, &files[0].loaded);
@@ -247,7 +246,7 @@ impl Compare {
         &self,
         loaded: &LoadedScenario,
         plan: &StudyPlan,
-    ) -> Result<Focus, Failure> {
+    ) -> Result<Focus, AnalysisError> {
         let (varied, mut x) = (plan.varied(), self.x.as_deref());
         if let Some(index) = x.and_then(|key| position_of_path(&varied, key)) {
             x = Some(varied[index]);
@@ -255,7 +254,7 @@ impl Compare {
         if let Some(key) = x
             && Sweep::of_key(plan, key).is_none()
         {
-            return Err(usage(format_args!(
+            return Err(invalid(format_args!(
                 "--x {key}: name a key to which --vary gives several numbers in one unit"
             )));
         }

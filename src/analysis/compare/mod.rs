@@ -1,0 +1,318 @@
+//! Runs alternatives many times, and ranks them. An alternative is a policy, a value of a varied key,
+//! or a file.
+
+mod definition;
+pub(crate) mod results;
+
+use self::results::StudyResults;
+use super::Analysis;
+use super::busy_signals::BusySignalMetrics;
+use super::error::AnalysisError;
+use super::files::ComparedFile;
+use super::policies::queue_warning;
+use super::store::RunStore;
+use super::store::folder::StudyDir;
+use super::store::study::{StudyRuns, check_replications, units_between};
+use crate::experiment::design::{Design, WorkUnit};
+use crate::experiment::evaluation::ShouldContinue;
+use crate::experiment::stopping::StoppingRule;
+use crate::experiment::warm_up::WarmUp;
+use crate::record::metrics::canonical_name;
+use crate::record::study::{Finding, ReplicationValues, StudyPlan, Variation};
+use crate::report::format::with_patent_name;
+use crate::report::origin::{Command, option_args};
+use crate::scenario::{Scenario, canonical_policy_name};
+use crate::simulation::RunStopped;
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::study_store::manifest::StudyManifest;
+use crate::study_store::pooling::StoredFindings;
+use crate::units::Span;
+
+/// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard
+/// Error Rule with batches of 5.
+const MSER_5: &str = "mser-5";
+
+/// The options of `faxsim compare`. What is left out comes from the scenario's `[study]` table.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct CompareRequest {
+    pub(crate) rules: Vec<String>,
+    pub(crate) baseline: Option<String>,
+    pub(crate) vary: Vec<String>,
+    pub(crate) x: Option<String>,
+    pub(crate) lockstep: bool,
+    pub(crate) only: Vec<String>,
+    pub(crate) metrics: Vec<String>,
+    pub(crate) warm_up: Option<String>,
+    pub(crate) replications: Option<u32>,
+    pub(crate) batches: Option<u32>,
+    pub(crate) precision: Option<String>,
+    /// Whether the study is only listed, so that few of its scenarios need to be loaded.
+    pub(crate) is_listing: bool,
+}
+
+impl CompareRequest {
+    /// Adds a policy. The others are compared with the first.
+    #[must_use]
+    pub fn policy(mut self, name: &str) -> Self {
+        self.rules.push(name.to_owned());
+        self
+    }
+
+    /// Varies a key, as in `load=0.5,1,2` or `fax.lines=1..8`. All combinations are run.
+    #[must_use]
+    pub fn vary(mut self, values: &str) -> Self {
+        self.vary.push(values.to_owned());
+        self
+    }
+
+    /// Adds a metric, as `faxsim metrics` names it.
+    #[must_use]
+    pub fn metric(mut self, name: &str) -> Self {
+        self.metrics.push(name.to_owned());
+        self
+    }
+
+    /// Sets the number of runs of each alternative.
+    #[must_use]
+    pub const fn replications(mut self, runs: u32) -> Self {
+        self.replications = Some(runs);
+        self
+    }
+
+    /// Returns the command line that defines the study, without the options for storage and output
+    /// format.
+    pub(crate) fn command_line(&self, files: &[ComparedFile]) -> Command {
+        // A duration for the warm-up is the last override.
+        let set = files[0].loaded.overrides();
+        let set = &set[..set.len() - self.overrides_with_warm_up(&[]).len()];
+        let comma_list_args = |name: &str, values: &[String]| {
+            let joined = (!values.is_empty()).then(|| values.join(","));
+            option_args(name, joined).collect::<Vec<_>>()
+        };
+        let words =
+            std::iter::once("compare".to_owned()).chain(files.iter().map(|file| file.name.clone()));
+        let words = words
+            .chain(option_args("--set", set))
+            .chain(comma_list_args("--rules", &self.rules))
+            .chain(option_args("--baseline", &self.baseline))
+            .chain(option_args("--vary", &self.vary))
+            .chain(option_args("--x", &self.x))
+            .chain(self.lockstep.then(|| "--lockstep".to_owned()))
+            .chain(option_args("--only", &self.only))
+            .chain(comma_list_args("--metric", &self.metrics))
+            .chain(option_args("--warm-up", &self.warm_up))
+            .chain(option_args("--replications", self.replications))
+            .chain(option_args("--batches", self.batches))
+            .chain(option_args("--precision", &self.precision));
+        Command::new(words, None)
+    }
+}
+
+/// The result of [`Analysis::compare`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Comparison {
+    plan: StudyPlan,
+    findings: Vec<Finding>,
+    json: String,
+}
+
+impl Comparison {
+    /// Returns the name of each variation with its estimate of `metric` under `policy`, at 95 %
+    /// confidence. Fractions and means are pooled over the calls or faxes of all runs. Returns `None`
+    /// if the comparison lacks the policy or the metric.
+    pub fn findings(&self, policy: &str, metric: &str) -> Option<Vec<(&str, &Finding)>> {
+        let StudyPlan { variations, rules, metrics, .. } = &self.plan;
+        let policy = rules.iter().position(|name| *name == canonical_policy_name(policy))?;
+        let metric = metrics.iter().position(|known| known.name == canonical_name(metric))?;
+        let own = self.findings.iter().filter(|finding| finding.at[1..] == [policy, metric]);
+        Some(own.map(|finding| (variations[finding.at[0]].name.as_str(), finding)).collect())
+    }
+
+    /// Returns what `faxsim compare --json` prints, with the ranking and any warnings.
+    pub fn to_json(&self) -> String {
+        self.json.clone()
+    }
+}
+
+/// A comparison that is ready to run.
+pub(crate) struct Study {
+    pub(crate) design: Design,
+    pub(crate) stopping: StoppingRule,
+    pub(crate) manifest: StudyManifest,
+    busy_signals: BusySignalMetrics,
+    queue_warning: Option<String>,
+}
+
+impl Analysis {
+    /// Runs the policies and variations of `request` with the same traffic, and ranks them.
+    pub fn compare(&self, request: &CompareRequest) -> Result<Comparison, AnalysisError> {
+        with_patent_name(|| {
+            let study = self.define_study(request)?;
+            let mut runs = self.open_study(&study)?;
+            let results = study.run(&mut runs)?;
+            let json = results.to_json(&results.rank(&mut runs.journal)?);
+            Ok(Comparison { plan: runs.plan, findings: results.findings, json })
+        })
+    }
+
+    pub(crate) fn define_study(&self, request: &CompareRequest) -> Result<Study, AnalysisError> {
+        let (first, scenario, monitor) =
+            (&self.files[0], &self.site().scenario, &self.store.monitor);
+        let mut design = request.design(self, &[])?;
+        monitor.scenario_notes(&design.all_scenarios());
+        for caveat in Scenario::caveats_of(&design.all_scenarios()) {
+            monitor.note(&caveat);
+        }
+        let mut warnings = Scenario::warnings_of(&design.all_scenarios());
+        let focus = request.focus(&first.loaded, &design.plan)?;
+        let queue_warning =
+            queue_warning(scenario, design.plan.policies()).map(|warning| warning + ".");
+        warnings.extend(queue_warning.clone());
+        if request.warm_up.as_deref() == Some(MSER_5) && !request.is_listing {
+            design = request.design(self, &estimate_warm_ups(&design, &self.store)?)?;
+        }
+        let busy_signals = BusySignalMetrics::new(
+            design.plan.metrics.iter().map(|metric| &*metric.name),
+            scenario,
+        );
+        design.request_extra_metrics(busy_signals.metrics());
+        design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan));
+        let (plan, command) = (&design.plan, request.command_line(&self.files));
+        let stopping = request.stopping_rule(&scenario.study, plan)?;
+        let mut manifest = StudyManifest::new(
+            first.name.as_ref(),
+            &first.loaded,
+            plan,
+            stopping.most,
+            request.precision.clone(),
+            &command,
+        );
+        (manifest.warnings, manifest.focus) = (warnings, focus);
+        manifest.request = Some(self.request_key(&command));
+        let varied = plan.variations[0].varied().skip(1);
+        let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
+        set.extend((!request.rules.is_empty()).then(|| format!("rules={}", plan.rules[0])));
+        for file in &self.files[1..] {
+            manifest.add_file(&file.loaded, file.changes_from(first, &set));
+        }
+        Ok(Study { design, stopping, manifest, busy_signals, queue_warning })
+    }
+
+    /// Reads the runs that `study` has so far.
+    pub(crate) fn open_study(&self, study: &Study) -> Result<StudyRuns<'_>, AnalysisError> {
+        let Study { design, stopping, manifest, .. } = study;
+        if stopping.precision.is_none() {
+            check_replications(u64::from(stopping.most) * design.plan.variations.len() as u64)?;
+        }
+        let scenarios: Vec<_> = self.files.iter().map(|file| &file.loaded).collect();
+        let dir = StudyDir::new(&self.storage, manifest.clone(), &scenarios, &*self.store.monitor)?;
+        let metrics = recorded_metrics(design, &dir);
+        let runs = StudyRuns::open(
+            &self.store,
+            (dir, self.storage.shard),
+            design.plan.clone(),
+            metrics,
+            Some(&simulator(design)),
+        )?;
+        runs.note_revision();
+        Ok(runs)
+    }
+}
+
+/// A folder records all metrics, because a later command may ask for others.
+pub(super) fn recorded_metrics<'d>(design: &'d Design, dir: &StudyDir) -> &'d [String] {
+    if dir.folder().is_some() {
+        &design.metric_names
+    } else {
+        &design.metric_names[..design.requested_count]
+    }
+}
+
+pub(crate) fn simulator(
+    design: &Design,
+) -> impl Fn(WorkUnit, &[String], ShouldContinue<'_>) -> Result<ReplicationValues, AnalysisError> + Sync
+{
+    |unit, metrics, should_continue| {
+        Ok(design
+            .run_with_metrics(metrics, unit, should_continue)
+            .ok_or_else(RunStopped::latest)?)
+    }
+}
+
+impl Study {
+    /// Makes the replications of one shard, and returns their number.
+    pub(crate) fn run_shard(&self, runs: &mut StudyRuns<'_>) -> Result<usize, AnalysisError> {
+        let count = self.design.plan.variations.len();
+        let units =
+            runs.own_share(units_between(&vec![0; count], &vec![self.stopping.most; count]));
+        runs.complete(&units, ["replications", ""], &simulator(&self.design))?;
+        Ok(units.len())
+    }
+
+    /// Adds replications until the stopping rule is satisfied.
+    pub(crate) fn run(&self, runs: &mut StudyRuns<'_>) -> Result<StudyResults<'_>, AnalysisError> {
+        let plan = &self.design.plan;
+        let (mut stored, mut completed) =
+            (StoredFindings::new(plan, &runs.journal), vec![0; plan.variations.len()]);
+        loop {
+            let mut target = Vec::new();
+            for (variation, &count) in completed.iter().enumerate() {
+                target.push(self.stopping.target_replications(
+                    &stored.findings,
+                    variation,
+                    count,
+                    DEFAULT_CONFIDENCE,
+                ));
+            }
+            if plan.compares_files() {
+                // Only the runs that all files have can be paired.
+                let most = target.iter().copied().max().unwrap_or_default();
+                target.fill(most);
+            }
+            if target == completed {
+                break;
+            }
+            check_replications(target.iter().copied().map(u64::from).sum())?;
+            let units = units_between(&completed, &target);
+            runs.complete(&units, ["replications", ""], &simulator(&self.design))?;
+            for unit in units {
+                stored.add(&mut runs.journal, unit)?;
+            }
+            completed = target;
+        }
+        let results = StudyResults::new(&self.manifest, stored, completed, runs.journal.revision());
+        if results.findings.iter().all(|finding| finding.mean.is_none()) {
+            return Err(AnalysisError::vacuous("these metrics have no value in any run"));
+        }
+        runs.dir.write_pending_manifest()?;
+        Ok(results)
+    }
+
+    /// Returns the paragraphs that follow the tables. They may be empty.
+    pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 2] {
+        let warning = self.queue_warning.as_ref().map(|warning| format!("{warning}\n"));
+        [self.busy_signals.format_notes(&runs.dir, &runs.plan), warning.unwrap_or_default()]
+    }
+}
+
+/// Estimates the warm-up period of each variation from pilot runs.
+fn estimate_warm_ups(design: &Design, store: &RunStore) -> Result<Vec<Span>, AnalysisError> {
+    let estimates =
+        store.map("pilots", design.plan.variations.len(), &|variation, should_continue| {
+            Ok(design.warm_up(variation, should_continue).ok_or_else(RunStopped::latest)?)
+        })?;
+    let warm_up_period = |(estimate, variation): (WarmUp, &Variation)| match estimate {
+        WarmUp::Lasts(span) => Ok(span),
+        WarmUp::NotOver => {
+            let message = format_args!(
+                "the pilot runs of the variation {} are too short to reach a steady state; raise `length`, or give \
+                 --warm-up as a duration",
+                variation.name
+            );
+            Err(AnalysisError::incomplete(message))
+        }
+    };
+    estimates.into_iter().zip(&design.plan.variations).map(warm_up_period).collect()
+}

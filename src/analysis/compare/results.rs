@@ -1,0 +1,82 @@
+//! The results of a comparison, whether one process made its runs or several.
+
+use crate::record::conclusion::FindingsTable;
+use crate::record::ranking::RankedStudy;
+use crate::record::study::{Finding, StudyPlan};
+use crate::report::{comparison, format, json};
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::study_store::StoreError;
+use crate::study_store::journal::Journal;
+use crate::study_store::manifest::{self, StudyManifest};
+use crate::study_store::pooling::StoredFindings;
+
+const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
+
+pub(crate) struct StudyResults<'m> {
+    pub(crate) manifest: &'m StudyManifest,
+    pub(crate) stored: StoredFindings,
+    pub(super) findings: Vec<Finding>,
+    /// The number of runs of each variation.
+    pub(crate) replications: Vec<u32>,
+    pub(crate) warnings: Vec<String>,
+    /// The model revision of the runs.
+    pub(crate) revision: u32,
+}
+
+impl<'m> StudyResults<'m> {
+    pub(crate) fn new(
+        manifest: &'m StudyManifest,
+        stored: StoredFindings,
+        replications: Vec<u32>,
+        revision: u32,
+    ) -> Self {
+        let findings = stored.findings.all(DEFAULT_CONFIDENCE).collect();
+        let warnings = [manifest.warnings.clone(), stored.warnings()].concat();
+        Self { manifest, stored, findings, replications, warnings, revision }
+    }
+
+    pub(crate) fn rank(&self, journal: &mut Journal) -> Result<RankedStudy<'_>, StoreError> {
+        let table = FindingsTable { plan: self.stored.findings.plan(), findings: &self.findings };
+        self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
+    }
+
+    pub(crate) fn to_json(&self, ranked: &RankedStudy<'_>) -> String {
+        json::study::render_with_conclusion(
+            self.revision,
+            ranked,
+            &self.manifest.file_changes,
+            &self.warnings,
+        )
+    }
+
+    pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
+        comparison::headline(ranked, &self.manifest.file_changes)
+            + if self.stored.findings.exact_variations.contains(&false) {
+                ""
+            } else {
+                EXACT_RESULTS
+            }
+            + &describe_study(&self.manifest.title, ranked.table.plan, &self.replications)
+            + &comparison::render_tables(ranked, true)
+    }
+}
+
+/// Describes the study in one line: title, variations, policies and replications.
+fn describe_study(title: &str, plan: &StudyPlan, replications: &[u32]) -> String {
+    let title = match title {
+        "" => String::new(),
+        title => format!("{title}: "),
+    };
+    let replications_text = manifest::format_replications(plan, replications);
+    let pluralize = |count: usize, noun: &str| match count {
+        1 => format!("1 {noun}"),
+        _ => format!("{count} {noun}s"),
+    };
+    let policies = match &plan.policies()[..] {
+        [policy] => format!("policy {}", format::policy_name(policy)),
+        _ if plan.rules.len() == 1 => "each under its own policy".to_owned(),
+        several => format!("{} policies", several.len()),
+    };
+    let variations = pluralize(plan.variations.len(), "variation");
+    format!("{title}{variations}, {policies}, {replications_text} each\n\n")
+}

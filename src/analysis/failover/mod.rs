@@ -1,0 +1,155 @@
+//! Fails each part in turn, ranks the failures, and proposes changes.
+
+mod decision;
+mod request;
+mod study;
+
+pub(crate) use self::request::CaseOptions;
+pub use self::request::FailoverRequest;
+use self::study::FailureStudy;
+use super::Analysis;
+use super::error::{AnalysisError, invalid};
+use super::store::with_resume_hint;
+use crate::experiment::year;
+use crate::record::decision::Decision;
+use crate::record::failover::FailoverFindings;
+use crate::record::failover_comparison::FailoverComparison;
+use crate::record::file_changes::FileChanges;
+use crate::record::revision::REVISION;
+use crate::record::sizing::TargetVerdict;
+use crate::report::format::with_patent_name;
+use crate::report::json;
+use crate::scenario::Scenario;
+use crate::simulation::RunStopped;
+use crate::study_store::run_log;
+
+/// The result of [`Analysis::failover`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Failover {
+    /// One for each file.
+    pub(crate) by_file: Vec<FailoverFindings>,
+    /// The site of each file, without a failure.
+    pub(crate) baselines: Vec<Scenario>,
+    /// The differences of the other files from the first.
+    changes: Vec<FileChanges>,
+    pub(crate) decision: Option<Decision>,
+    /// The path of the last file, for the commands that repeat a failure.
+    pub(crate) file: String,
+}
+
+impl Failover {
+    /// Returns whether the targets hold in every failure, or `None` if they cover no traffic of the outage.
+    pub fn verdict(&self) -> Option<TargetVerdict> {
+        self.findings().verdict()
+    }
+
+    /// Returns the name and the verdict of each failure that was tried, the most harmful first. One stands
+    /// for all identical parts.
+    pub fn failures(&self) -> Vec<(String, Option<TargetVerdict>)> {
+        self.findings()
+            .main()
+            .failures
+            .iter()
+            .map(|failure| (failure.name(), failure.impact.verdict()))
+            .collect()
+    }
+
+    /// Returns the [proposed](FailoverRequest::propose) changes as further values of `--set`, and the
+    /// verdict with them. The best permitted design may still miss a target, or assume that a part is redundant.
+    pub fn proposal(&self) -> Option<(&[String], TargetVerdict)> {
+        let proposal = &self.decision.as_ref()?.proposal;
+        Some((&proposal.set, proposal.outcome.as_ref()?.verdict()?))
+    }
+
+    /// Returns what `faxsim failover --json` prints, with the harm of each failure and any warnings.
+    pub fn to_json(&self) -> String {
+        with_patent_name(|| self.render_json())
+    }
+
+    pub(crate) fn render_json(&self) -> String {
+        let files = self.comparison().filter(|_| self.by_file.len() > 1);
+        let pairs = files.as_ref().map_or(&[][..], |comparison| &comparison.pairs);
+        json::failover::render(self.findings(), self.decision.as_ref(), pairs, &self.file)
+    }
+
+    /// Returns those of the last file.
+    pub(crate) fn findings(&self) -> &FailoverFindings {
+        &self.by_file[self.by_file.len() - 1]
+    }
+
+    /// Compares the files or policies, if there are several.
+    pub(crate) fn comparison(&self) -> Option<FailoverComparison<'_>> {
+        FailoverComparison::of(&self.by_file, &self.changes)
+    }
+}
+
+impl Analysis {
+    /// Fails each part in turn, and compares the runs with the same traffic without the failure.
+    pub fn failover(&self, request: &FailoverRequest) -> Result<Failover, AnalysisError> {
+        let mut request = request.clone();
+        request.options.set = self.site().overrides().to_vec();
+        let result =
+            with_patent_name(|| self.judge_failures(&request, self.failure_studies(&request)?))?;
+        self.check_finished(&result).map(|()| result)
+    }
+
+    /// Fails if the search for the design of `result` was cancelled.
+    pub(crate) fn check_finished(&self, result: &Failover) -> Result<(), AnalysisError> {
+        let is_confirmed =
+            result.decision.as_ref().is_none_or(|decision| decision.proposal.outcome.is_some());
+        if is_confirmed && self.store.monitor.should_continue() {
+            return Ok(());
+        }
+        Err(with_resume_hint(
+            RunStopped::Cancelled.into(),
+            "",
+            "the runs",
+            self.storage.folder.as_deref(),
+        ))
+    }
+
+    pub(crate) fn judge_failures(
+        &self,
+        request: &FailoverRequest,
+        mut studies: Vec<FailureStudy<'_>>,
+    ) -> Result<Failover, AnalysisError> {
+        let mut by_file = studies
+            .iter_mut()
+            .map(|study| study.findings(request))
+            .collect::<Result<Vec<_>, _>>()?;
+        if by_file.iter().any(|findings| findings.revision != by_file[0].revision) {
+            return Err(invalid(
+                "the folder has runs of another model revision; simulate again with --force",
+            ));
+        }
+        let (last, mut decision) = (studies.len() - 1, None);
+        if let ([study], [findings]) = (&studies[..], &mut by_file[..]) {
+            study.runs.attach_log(run_log::DESIGN_FILE)?;
+            let scenario =
+                Scenario { rules: findings.main().policy, ..self.site().scenario.clone() };
+            findings.year = year::analyse(&scenario, &mut &self.store)?;
+            if let Some(file) =
+                request.proposed_file.as_ref().filter(|_| findings.revision == REVISION)
+            {
+                self.store.monitor.set_searching(true);
+                let result = request.decide(study, (self.site(), findings), file, &self.store);
+                self.store.monitor.set_searching(false);
+                decision = Some(result?);
+            }
+        }
+        studies[last].runs.dir.write_pending_manifest()?;
+        let set =
+            Vec::from_iter(request.options.rules.first().map(|policy| format!("rules={policy}")));
+        Ok(Failover {
+            by_file,
+            baselines: studies.iter().map(|study| study.design.baseline().into_owned()).collect(),
+            changes: self.files[1..]
+                .iter()
+                .map(|file| file.changes_from(&self.files[0], &set))
+                .collect(),
+            decision,
+            file: self.files[last].loaded.file().name.to_owned(),
+        })
+    }
+}

@@ -1,0 +1,212 @@
+//! The cases of a failure analysis as the variations of a study. With several files, each has a study
+//! of its own. That of the last is in the output folder, and the others are in folders within it.
+
+use super::request::{CaseOptions, FailoverRequest};
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::files::ComparedFile;
+use crate::analysis::store::folder::{Storage, StudyDir};
+use crate::analysis::store::study::{StudyRuns, check_replications};
+use crate::analysis::{Analysis, check_least_replications};
+use crate::experiment::design::WorkUnit;
+use crate::experiment::evaluation::{Measured, RunSource};
+use crate::experiment::failover::{FailoverDesign, FailureQuery, RunValues, analyse, failure_runs};
+use crate::ordering::StableSort as _;
+use crate::record::failover::FailoverFindings;
+use crate::record::revision::REVISION;
+use crate::released;
+use crate::scenario::alignment::TrafficAlignment;
+use crate::study_store::manifest::{FailoverEntry, StudyManifest};
+use crate::study_store::ownership::Outputs;
+
+/// More runs than this for pairs of failures get a warning.
+const MANY_RUNS: u64 = 50_000;
+
+/// The cases of one file, and their runs so far.
+pub(crate) struct FailureStudy<'a> {
+    pub(super) query: FailureQuery<'a>,
+    pub(super) design: FailoverDesign<'a>,
+    pub(crate) runs: StudyRuns<'a>,
+}
+
+impl Analysis {
+    /// Returns the study of each file.
+    pub(crate) fn failure_studies(
+        &self,
+        request: &FailoverRequest,
+    ) -> Result<Vec<FailureStudy<'_>>, AnalysisError> {
+        check_least_replications(request.replications)?;
+        let policies: Vec<_> =
+            request.options.rules.iter().map(|name| vec![format!("rules={name}")]).collect();
+        let mut subfolders: Vec<_> =
+            (1..self.files.len()).map(|number| format!("file-{number}")).collect();
+        let mut planned = Vec::new();
+        for (index, file) in self.files.iter().enumerate() {
+            self.store.monitor.notes_for_choices(&file.loaded, &policies);
+            let mut storage = self.storage.clone();
+            if let (Some(folder), Some(name)) = (&mut storage.folder, subfolders.get(index)) {
+                folder.push(name);
+                storage.outputs = Outputs::Runs;
+            }
+            planned.push((file, self.list_cases(request, file, &storage)?, storage));
+        }
+        let (command, count, mut studies) =
+            (request.command_line(&self.files), request.first_replications(), Vec::new());
+        // The output folder comes first, while it is still empty.
+        for (file, (query, design), storage) in planned.into_iter().rev() {
+            let plan = design.study_plan();
+            check_replications(u64::from(count) * plan.variations.len() as u64)?;
+            let mut manifest =
+                StudyManifest::new(file.name.as_ref(), &file.loaded, &plan, count, None, &command);
+            manifest.request = Some(self.request_key(&command));
+            manifest.failover = Some(FailoverEntry {
+                options: serde_json::to_value(&request.options)
+                    .expect("the options are serializable"),
+                replications: request.replications,
+                earlier_files: std::mem::take(&mut subfolders),
+            });
+            let metrics = manifest.metric_names();
+            let dir = StudyDir::new(&storage, manifest, &[&file.loaded], &*self.store.monitor)?;
+            let runs = StudyRuns::open(&self.store, (dir, storage.shard), plan, &metrics, None)?;
+            runs.note_revision();
+            studies.insert(0, FailureStudy { query, design, runs });
+        }
+        Ok(studies)
+    }
+
+    /// With pairs, which may take hours, also says how many runs they need.
+    fn list_cases<'a>(
+        &self,
+        request: &FailoverRequest,
+        file: &'a ComparedFile,
+        storage: &Storage,
+    ) -> Result<(FailureQuery<'a>, FailoverDesign<'a>), AnalysisError> {
+        let (monitor, count) = (&self.store.monitor, request.first_replications());
+        let options = options_for(&request.options, file, &self.files, storage)?;
+        let loaded = file.loaded.file().load(options.set.clone())?;
+        let query = options.query(file.loaded.file(), &loaded)?;
+        let pairs = query.max_pairs(&loaded.scenario);
+        let most_runs = pairs * u64::from(count) * query.policies.len().max(1) as u64;
+        if most_runs > MANY_RUNS {
+            let warning = format!(
+                "there are up to {pairs} pairs, which need {most_runs} runs unless some are \
+                 identical; choose parts with --part, or divide the work with --shard"
+            );
+            monitor.message("warning: ", &warning);
+        }
+        let mut design = match storage.outdated_study() {
+            Some(study) => released::failover_design(&query, &loaded.scenario, study.revision)?,
+            None => FailoverDesign::new(&query, &loaded.scenario)?,
+        };
+        if query.tries_pairs {
+            monitor.note(&format!(
+                "the failures and their pairs need {} runs",
+                design.run_count(count)
+            ));
+        }
+        if self.files.len() > 1 {
+            design.clear_remedies();
+        }
+        Ok((query, design))
+    }
+}
+
+/// Leaves out the parts that only other `files` have. The traffic follows the last file, so that
+/// its verdict is the same as when it is analysed alone.
+fn options_for(
+    given: &CaseOptions,
+    file: &ComparedFile,
+    files: &[ComparedFile],
+    storage: &Storage,
+) -> Result<CaseOptions, AnalysisError> {
+    if files.len() == 1 {
+        return Ok(given.clone());
+    }
+    let mut options = CaseOptions { parts: Vec::new(), ..given.clone() };
+    for part in &given.parts {
+        let has_part = |file: &ComparedFile| file.loaded.parts_named(part).is_ok();
+        if has_part(file) || !files.iter().any(has_part) {
+            options.parts.push(part.clone());
+        }
+    }
+    if options.parts.is_empty() && !given.parts.is_empty() {
+        return Err(invalid(format_args!(
+            "--part names no part of {}; add one that it has",
+            file.name
+        )));
+    }
+    let mut alignment =
+        TrafficAlignment::new(&file.loaded, &files[files.len() - 1].loaded).overrides();
+    if let Some(study) = storage.saved_study() {
+        // Saved runs keep the alignment with which they were made.
+        alignment.retain(|option| study.has_override(option));
+    }
+    options.set.extend(alignment);
+    Ok(options)
+}
+
+impl FailureStudy<'_> {
+    fn first_units(&self, request: &FailoverRequest) -> Vec<WorkUnit> {
+        failure_runs(&self.design, request.first_replications()).iter().map(unit_of).collect()
+    }
+
+    /// Makes the runs of one shard, and returns their number.
+    pub(crate) fn run_shard(&mut self, request: &FailoverRequest) -> Result<usize, AnalysisError> {
+        let mut units = self.runs.own_share(self.first_units(request));
+        CaseRuns { design: &self.design, runs: &mut self.runs }.complete("failures", &mut units)?;
+        Ok(units.len())
+    }
+
+    pub(super) fn findings(
+        &mut self,
+        request: &FailoverRequest,
+    ) -> Result<FailoverFindings, AnalysisError> {
+        let units = self.first_units(request);
+        if let (true, missing @ 1..) = (request.is_merge, self.runs.missing(&units).len()) {
+            return Err(AnalysisError::incomplete(format_args!(
+                "{missing} of {} runs are missing; rerun the shards",
+                units.len()
+            )));
+        }
+        let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
+        let findings = analyse(&self.design, request.replications, &mut source)?;
+        Ok(FailoverFindings { revision: self.runs.journal.revision(), ..findings })
+    }
+}
+
+const fn unit_of(&(case, replication): &(usize, u32)) -> WorkUnit {
+    WorkUnit { variation: case as u32, replication }
+}
+
+struct CaseRuns<'r, 'a> {
+    design: &'r FailoverDesign<'a>,
+    runs: &'r mut StudyRuns<'a>,
+}
+
+impl CaseRuns<'_, '_> {
+    fn complete(&mut self, purpose: &str, units: &mut [WorkUnit]) -> Result<(), AnalysisError> {
+        let run_of = |unit: WorkUnit| (unit.variation as usize, unit.replication);
+        units.stable_sort_by_key(|&unit| self.design.execution_rank(run_of(unit)));
+        self.runs.complete(units, ["runs", purpose], &|unit, _, should_continue| {
+            Ok(vec![self.design.run(run_of(unit), should_continue)?])
+        })
+    }
+}
+
+impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
+    fn prepare(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
+        self.complete(purpose, &mut runs.iter().map(unit_of).collect::<Vec<_>>())
+    }
+
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[(usize, u32)],
+    ) -> Result<Vec<Measured<RunValues>>, AnalysisError> {
+        self.prepare(purpose, runs)?;
+        runs.iter().map(|run| self.runs.row(unit_of(run))).collect()
+    }
+
+    fn offers(&self, run: &(usize, u32)) -> bool {
+        self.runs.journal.contains(unit_of(run)) || self.runs.journal.revision() == REVISION
+    }
+}

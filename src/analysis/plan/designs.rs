@@ -1,0 +1,82 @@
+//! `faxsim plan` with several `--choose` options, with equipment prices, or with further
+//! situations for a key other than lines or channels: lists the minimal
+//! designs that meet the targets in all situations, or the cheapest ones.
+
+use super::{Answer, PlanSearch};
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::experiment::capacity::PlanRuns;
+use crate::experiment::capacity::candidates::Candidates;
+use crate::experiment::capacity::designs::DesignRequest;
+use crate::ordering::StableSort as _;
+use crate::record::designs::EquipmentPrices;
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{Axis, unquote};
+
+/// The most designs in one search. Few are simulated, but the search keeps track of all.
+const MAX_DESIGNS: usize = 100_000;
+
+impl PlanSearch<'_> {
+    /// Searches the combinations of the values of the axes.
+    pub(super) fn designs(
+        &self,
+        source: PlanRuns<'_, AnalysisError>,
+    ) -> Result<Answer, AnalysisError> {
+        let (given, file) =
+            (self.request.equipment_prices.unwrap_or_default(), &self.analysis.site().design);
+        let (server, line, channel) = (
+            given.server.or(file.server_cost),
+            given.line.or(file.line_cost),
+            given.channel.or(file.channel_cost),
+        );
+        let prices =
+            server.or(line).or(channel).and(Some(EquipmentPrices { server, line, channel }));
+        let mut axes = self.axes.to_vec();
+        axes.iter_mut().for_each(sort_numbers);
+        check_axes(&axes)?;
+        let candidates = Candidates { axes: &axes, ..self.candidates(None) };
+        let plan = DesignRequest { candidates, prices, limit: self.limit }.search(source)?;
+        let (_, baseline, _) = &plan.situations[0];
+        if baseline
+            .targets
+            .iter()
+            .all(|result| result.mean.is_none() && result.verdict != TargetVerdict::No)
+        {
+            let message = "no run produced a value for the targets, so there is nothing to size";
+            return Err(AnalysisError::vacuous(message));
+        }
+        Ok(Answer::Designs(Box::new(plan)))
+    }
+}
+
+/// Sorts the values of `axis` and removes duplicates, if all are plain numbers. Other values stay
+/// in the order given.
+fn sort_numbers(axis: &mut Axis) {
+    let number = |value: &String| unquote(value).parse::<f64>().ok();
+    if axis.values.iter().all(|value| number(value).is_some()) {
+        let key = |value: &String| number(value).unwrap_or_default();
+        axis.values.stable_sort_by(|a, b| key(a).total_cmp(&key(b)));
+        axis.values.dedup();
+    }
+}
+
+fn check_axes(axes: &[Axis]) -> Result<(), AnalysisError> {
+    if axes.is_empty() {
+        return Err(invalid(
+            "prices need designs to compare; add --choose for each value that may change, such as \
+             --choose fax.count=2..6 --choose fax.lines=1..20",
+        ));
+    }
+    for (index, Axis { path, .. }) in axes.iter().enumerate() {
+        if axes[..index].iter().any(|earlier| earlier.path == *path) {
+            return Err(invalid(format_args!("--choose {path} is given twice; keep one")));
+        }
+    }
+    let designs = axes.iter().fold(1_usize, |count, axis| count.saturating_mul(axis.values.len()));
+    if designs > MAX_DESIGNS {
+        return Err(invalid(format_args!(
+            "the --choose options make more than {MAX_DESIGNS} designs; narrow a range, or give it a \
+             step as in 10..100:5"
+        )));
+    }
+    Ok(())
+}

@@ -1,0 +1,278 @@
+//! Checks whether a site has enough capacity, and finds the minimum that meets its targets.
+
+mod answer;
+#[cfg(test)]
+mod answer_tests;
+mod capacity;
+mod designs;
+mod search;
+mod study;
+
+use std::path::Path;
+
+pub(crate) use self::answer::Answer;
+pub use self::answer::Plan;
+use super::error::{AnalysisError, invalid};
+use super::files::ComparedFile;
+use super::store::folder::Storage;
+use super::store::study::{check_replications, revision_note};
+use super::{Analysis, check_least_replications};
+use crate::experiment::capacity::candidates::Candidates;
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::capacity::{PlanRuns, SituationBuilder};
+use crate::experiment::cases::Requirements;
+use crate::experiment::evaluation::RunLimit;
+use crate::record::capacity::Prices;
+use crate::record::designs::EquipmentPrices;
+use crate::record::revision::REVISION;
+use crate::released::{ReleasedRequirements, SavedRuns};
+use crate::report::origin::{Command, option_args};
+use crate::scenario::Axis;
+use crate::study_store::journal::read_headers;
+use crate::units::Span;
+
+/// The runs after which a search along one key gives up on a value that is near its limit.
+const KEY_SEARCH_RUNS: u32 = 1_000;
+
+/// The options of `faxsim plan`. The default checks the lines or channels that the site has.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct PlanRequest {
+    pub(crate) targets: Vec<String>,
+    pub(crate) choose: Vec<String>,
+    pub(crate) also: Vec<String>,
+    pub(crate) survives_server: bool,
+    pub(crate) server_downtime: Option<Span>,
+    pub(crate) replications: Option<u32>,
+    /// Each replaces that in the table `[design]`.
+    pub(crate) equipment_prices: Option<EquipmentPrices>,
+    /// Weighs lines against lost faxes.
+    pub(crate) loss_prices: Option<Prices>,
+    /// The prices and the ranges of the what-if page as they were typed, for the record.
+    pub(crate) price_options: Vec<String>,
+    pub(crate) sliders: Vec<String>,
+    pub(crate) wants_page: bool,
+    /// Leaves out the runs that only the JSON needs.
+    pub(crate) skips_json: bool,
+}
+
+impl PlanRequest {
+    /// Adds a target such as `calls.busy <= 1 %`. Without any, the scenario's or the default targets apply.
+    #[must_use]
+    pub fn target(mut self, target: &str) -> Self {
+        self.targets.push(target.to_owned());
+        self
+    }
+
+    /// Adds a key to size, as in `fax.lines=1..8`. With several, any prices in the table `[design]` rank
+    /// their combinations.
+    #[must_use]
+    pub fn choose(mut self, values: &str) -> Self {
+        self.choose.push(values.to_owned());
+        self
+    }
+
+    /// Adds a situation in which the targets must hold, such as `40 % more` or `server down`.
+    #[must_use]
+    pub fn also(mut self, situation: &str) -> Self {
+        self.also.push(situation.to_owned());
+        self
+    }
+
+    /// Limits the runs of each size. By default, it gets as many as its verdict needs.
+    #[must_use]
+    pub const fn replications(mut self, runs: u32) -> Self {
+        self.replications = Some(runs);
+        self
+    }
+
+    fn requirements(&self) -> Requirements<'_> {
+        Requirements {
+            targets: &self.targets,
+            situations: &self.also,
+            survives_server: self.survives_server,
+            server_downtime: self.server_downtime,
+        }
+    }
+
+    /// Returns the command line with only the options that define the results and the report's
+    /// contents. Options such as `--out`, `--jobs` and `--json` are omitted.
+    pub(crate) fn command_line(&self, file: &ComparedFile) -> Command {
+        let survive_arg = self.survives_server.then(|| {
+            let duration =
+                self.server_downtime.map_or_else(String::new, |duration| format!("={duration}"));
+            format!("--survive-server{duration}")
+        });
+        let words = ["plan".to_owned(), file.name.clone()].into_iter();
+        let words = words
+            .chain(option_args("--target", &self.targets))
+            .chain(option_args("--choose", &self.choose))
+            .chain(option_args("--also", &self.also))
+            .chain(survive_arg)
+            .chain(self.price_options.clone())
+            .chain(option_args("--set", file.loaded.overrides()))
+            .chain(option_args("--vary", &self.sliders))
+            .chain(option_args("--replications", self.replications));
+        Command::new(words, None)
+    }
+}
+
+impl Analysis {
+    /// Finds the smallest design that meets the targets, with 95 % confidence.
+    pub fn plan(&self, request: &PlanRequest) -> Result<Plan, AnalysisError> {
+        check_least_replications(request.replications)?;
+        check_replications(request.replications.unwrap_or(0).into())?;
+        let (loaded, requirements) = (self.site(), request.requirements());
+        if let Some(program) = loaded.scenario.policy().program() {
+            program.mark_as_used();
+        }
+        requirements.targets(loaded)?;
+        let mut axes = Vec::new();
+        for text in &request.choose {
+            axes.push(
+                Axis::parse(text)
+                    .map_err(|message| invalid(format_args!("--choose {text}: {message}")))?,
+            );
+        }
+        self.store.monitor.notes_for_choices(loaded, &ends_of(&axes));
+        let limit = RunLimit::new(request.replications, &loaded.scenario);
+        let search = PlanSearch {
+            analysis: self,
+            request,
+            axes: &axes,
+            requirements: &requirements,
+            limit,
+            is_saved: false,
+        };
+        let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
+        if axes.len() == 1 && request.also.is_empty() && !has_prices {
+            search.in_study()
+        } else {
+            search.in_log()
+        }
+    }
+}
+
+/// A request with the rules by which it is answered.
+#[derive(Clone, Copy)]
+struct PlanSearch<'a> {
+    analysis: &'a Analysis,
+    request: &'a PlanRequest,
+    axes: &'a [Axis],
+    requirements: &'a dyn SituationBuilder,
+    limit: RunLimit,
+    /// Whether the runs are those of an earlier model, to which none can be added.
+    is_saved: bool,
+}
+
+impl<'a> PlanSearch<'a> {
+    fn candidates(&self, resource: Option<&'a SizedResource>) -> Candidates<'a> {
+        let Self { analysis, axes, requirements, .. } = *self;
+        Candidates { loaded: analysis.site(), axes, requirements, resource, search_judge: None }
+    }
+
+    /// Searches along one key, and keeps the runs as a study.
+    fn in_study(mut self) -> Result<Plan, AnalysisError> {
+        if !self.limit.is_fixed {
+            self.limit.usual = self.limit.most.min(KEY_SEARCH_RUNS);
+        }
+        let storage = &self.analysis.storage;
+        let (Some(study), Some(folder)) = (storage.outdated_study(), &storage.folder) else {
+            return Ok(Plan::new(self.along_key(storage)?));
+        };
+        let released = ReleasedRequirements::new(self.request.requirements(), study.revision);
+        let limit = released.limit(self.limit, KEY_SEARCH_RUNS);
+        let saved = PlanSearch { requirements: &released, limit, is_saved: true, ..self }
+            .along_key(storage);
+        let revision =
+            read_headers(folder, &[])?.first().map_or(REVISION, |header| header.revision);
+        self.saved_or_new(saved, (&released, revision, folder), &|| {
+            self.along_key(&Storage::default())
+        })
+    }
+
+    /// Makes any other search, and keeps the runs in a log.
+    fn in_log(self) -> Result<Plan, AnalysisError> {
+        let Analysis { storage, store, .. } = self.analysis;
+        if let (Some(log), Some(folder)) = (storage.open_run_log(&*store.monitor)?, &storage.folder)
+        {
+            if let Some(revision) =
+                log.revision.filter(|revision| *revision != REVISION && !storage.force)
+            {
+                let released =
+                    ReleasedRequirements::new(self.request.requirements(), Some(revision));
+                let limit = released.limit(self.limit, self.limit.usual);
+                let mut runs = SavedRuns::new(log, revision, self.analysis.site().file().name);
+                let saved = PlanSearch { requirements: &released, limit, is_saved: true, ..self }
+                    .search(&mut runs);
+                return self.saved_or_new(saved, (&released, revision, folder), &|| {
+                    self.search(&mut &*store)
+                });
+            }
+            store.use_log(log);
+        }
+        Ok(Plan::new(self.search(&mut &*store)?))
+    }
+
+    /// Returns the answer from the `saved` runs of another model revision. If they are too few, starts again, and leaves their folder as it is.
+    fn saved_or_new(
+        &self,
+        saved: Result<Answer, AnalysisError>,
+        (released, revision, folder): (&ReleasedRequirements<'_>, u32, &Path),
+        search_again: &dyn Fn() -> Result<Answer, AnalysisError>,
+    ) -> Result<Plan, AnalysisError> {
+        let monitor = &self.analysis.store.monitor;
+        if let Err(AnalysisError::Incomplete(_)) = saved {
+            monitor.note(&format!(
+                "the runs of model revision {revision} in {} do not answer this search, so it starts again; \
+                 to save the new runs, choose another folder or add --force",
+                folder.display()
+            ));
+            return Ok(Plan { has_outdated_folder: true, ..Plan::new(search_again()?) });
+        }
+        let mut answer = saved?;
+        monitor.note(&revision_note(revision, folder));
+        answer.warnings_mut().extend(released.caveats());
+        if let Answer::KeySearch(search) = &mut answer
+            && let Some(page) = &mut search.page
+        {
+            page.warnings_mut().extend(released.caveats());
+        }
+        Ok(Plan { answer, revision, has_outdated_folder: true })
+    }
+
+    /// Lines and channels also get formulas, curves and headroom.
+    fn search(&self, source: PlanRuns<'_, AnalysisError>) -> Result<Answer, AnalysisError> {
+        let loaded = self.analysis.site();
+        match self.axes {
+            _ if self.request.equipment_prices.is_some() => self.designs(source),
+            [] => self.capacity(
+                &SizedResource::from_scenario(&loaded.scenario).map_err(invalid)?,
+                source,
+            ),
+            [axis] => match SizedResource::from_axis(loaded, axis) {
+                Some(resource) => self.capacity(&resource, source),
+                None if self.request.loss_prices.is_some() => Err(invalid(format_args!(
+                    "--lost-fax-cost can size only lines or channels, not {}",
+                    axis.path
+                ))),
+                None => self.designs(source),
+            },
+            _ => self.designs(source),
+        }
+    }
+}
+
+pub(crate) fn parse_span(text: &str) -> Result<Span, String> {
+    text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
+}
+
+/// Returns the overrides that choose the first value of every range, and those for the last.
+fn ends_of(ranges: &[Axis]) -> [Vec<String>; 2] {
+    let (mut first, mut last) = (Vec::new(), Vec::new());
+    for Axis { path, values } in ranges {
+        first.extend(values.first().map(|value| format!("{path}={value}")));
+        last.extend(values.last().map(|value| format!("{path}={value}")));
+    }
+    [first, last]
+}

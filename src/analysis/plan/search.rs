@@ -1,0 +1,372 @@
+//! `faxsim plan --choose`: finds the smallest value in a range that meets the targets, and lists the
+//! values that were tried.
+
+use std::fmt::Write as _;
+
+use super::study::{JournalRuns, SearchStudy};
+use super::{Answer, PlanSearch};
+use crate::analysis::compare::recorded_metrics;
+use crate::analysis::error::AnalysisError;
+use crate::analysis::store::folder::{Storage, StudyDir};
+use crate::analysis::store::study::StudyRuns;
+use crate::experiment::capacity::bisection::{self, Bisection};
+use crate::experiment::capacity::candidates::{Assessments, Candidates};
+use crate::experiment::capacity::designs::DesignRequest;
+use crate::experiment::capacity::plan_capacity;
+use crate::experiment::capacity::resource::SizedResource;
+use crate::experiment::evaluation::{Judge, RunLimit};
+use crate::experiment::formula::comparison;
+use crate::experiment::offered::PilotRuns;
+use crate::experiment::sizing::Search;
+use crate::record::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetResult};
+use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
+use crate::report::capacity::{RunClock, details, verdict};
+use crate::report::format;
+use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
+use crate::study_store::manifest::StudyManifest;
+use crate::study_store::run_log;
+use crate::units::Time;
+
+/// A smaller fraction of busy signals would be shown as 0.0 %.
+const MIN_BUSY_FRACTION: f64 = 0.0005;
+
+/// The maximum number of runs for an assessment that only feeds the explanatory notes.
+const EXPLANATION_RUNS: u32 = 10;
+
+/// The result of a search along one key.
+#[derive(Clone, Debug)]
+pub(crate) struct KeySearch {
+    pub(crate) sizing: Sizing,
+    pub(crate) largest_verdict: TargetVerdict,
+    pub(super) busy_day: Option<BusyDaySizing>,
+    /// The results of the scenario as written, which only the JSON has.
+    pub(super) as_written: Assessments,
+    pub(super) warnings: Vec<String>,
+    pub(super) notes: String,
+    /// The same result with the further figures of a report.
+    pub(crate) page: Option<Answer>,
+}
+
+impl PlanSearch<'_> {
+    /// Searches the only axis for the smallest value that meets the targets.
+    pub(super) fn along_key(&self, storage: &Storage) -> Result<Answer, AnalysisError> {
+        let (loaded, axis, mut store) = (self.analysis.site(), &self.axes[0], &self.analysis.store);
+        let resource = SizedResource::from_axis(loaded, axis);
+        let candidates = self.candidates(resource.as_ref());
+        let mut source = self.open_study(SearchStudy::new(candidates)?, storage)?;
+        let candidates = Candidates {
+            search_judge: Some(Judge::new(self.limit, source.study.max_checks)),
+            ..candidates
+        };
+        let found = bisection::search(candidates, self.limit, &mut source)?;
+        let (scenario, situations) = (&loaded.scenario, self.requirements.kinds(loaded)?);
+        let claims = &situations[0].1.claims;
+        let mut sizing = summarise(&found, axis, claims);
+        if sizing.tried.iter().all(|trial| trial.mean.is_none() && trial.met != TargetVerdict::No) {
+            return Err(AnalysisError::vacuous(format_args!(
+                "no run produced a value for {}",
+                claims[0].measure
+            )));
+        }
+        let outages: Vec<_> = situations.iter().filter_map(|(kind, _)| kind.outage()).collect();
+        sizing.outage = outages.first().map(|outage| server_outage(scenario, outage));
+        if let Some(resource) = &resource {
+            sizing.others = self.estimates(resource, claims, source.takeover_sums)?;
+        }
+        let index = found.search.answer().unwrap_or(axis.values.len() - 1);
+        let mut warnings = Scenario::warnings_of(&[&candidates.load(&[index])?.scenario]);
+        warnings.extend(found.warning.clone().into_iter().chain(candidates.order_warning()));
+        // No earlier model saved the runs from here on, so they follow the current rules.
+        let current = self.request.requirements();
+        let candidates = Candidates { requirements: &current, ..candidates };
+        let busy_day = bisection::search_busy_day(candidates, found.count, self.limit, &mut store)?;
+        let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+        let notes = describe_other_peaks(scenario, &outages)
+            + &self.explain(candidates, &found.search, &mut warnings)?
+            + &format_busy_calls(&source, claims, (&setting, index));
+        let mut page = self
+            .request
+            .wants_page
+            .then(|| self.page(candidates, &found, busy_day.as_ref()))
+            .transpose()?;
+        if let Some(page) = &mut page {
+            page.warnings_mut().clone_from(&warnings);
+        }
+        let as_written = if self.request.skips_json {
+            Vec::new()
+        } else {
+            candidates.assess(&[], self.limit, &mut store)?
+        };
+        let largest_verdict = found.tried[0].1.verdict;
+        Ok(Answer::KeySearch(Box::new(KeySearch {
+            sizing,
+            largest_verdict,
+            busy_day,
+            as_written,
+            warnings,
+            notes,
+            page,
+        })))
+    }
+
+    fn open_study(
+        &self,
+        study: SearchStudy,
+        storage: &Storage,
+    ) -> Result<JournalRuns<'_>, AnalysisError> {
+        let (loaded, store, plan) =
+            (self.analysis.site(), &self.analysis.store, study.design.plan.clone());
+        let command = self.request.command_line(&self.analysis.files[0]);
+        let manifest = StudyManifest::new(
+            loaded.file().name.as_ref(),
+            loaded,
+            &plan,
+            self.limit.most,
+            None,
+            &command,
+        );
+        let dir = StudyDir::new(storage, manifest, &[loaded], &*store.monitor)?;
+        let metrics = recorded_metrics(&study.design, &dir);
+        let runs = StudyRuns::open(store, (dir, None), plan, metrics, None)?;
+        runs.attach_log(run_log::FILE)?;
+        Ok(JournalRuns {
+            study,
+            runs,
+            store: (!self.is_saved).then_some(store),
+            takeover_sums: [0.0; 2],
+        })
+    }
+
+    /// Returns what formulas and rules of thumb give.
+    fn estimates(
+        &self,
+        resource: &SizedResource,
+        claims: &[MetricClaim],
+        [offered, taken_over]: [f64; 2],
+    ) -> Result<Option<AnalyticEstimates>, AnalysisError> {
+        let mut failure = None;
+        let mut measure_load = |scenario: &Scenario| match self
+            .analysis
+            .store
+            .results("pilots", &[PilotRuns(scenario)])
+        {
+            Ok(runs) => Some(runs[0].value.iter().copied().map(PilotRuns::load_of).collect()),
+            Err(error) => {
+                failure = Some(error);
+                None
+            }
+        };
+        let (scenario, sized) =
+            (&self.analysis.site().scenario, (resource, self.axes[0].path.as_str()));
+        let estimates = comparison::estimates(
+            scenario,
+            sized,
+            claims,
+            taken_over / offered.max(1.0),
+            &mut measure_load,
+        );
+        failure.map_or(Ok(estimates), Err)
+    }
+
+    /// Adds the curves, the headroom and the needs of single situations to what was `found`.
+    fn page(
+        &self,
+        candidates: Candidates<'_>,
+        found: &Bisection,
+        busy_day: Option<&BusyDaySizing>,
+    ) -> Result<Answer, AnalysisError> {
+        let mut store = &self.analysis.store;
+        let Some(resource) = candidates.resource else {
+            let request = DesignRequest { candidates, prices: None, limit: self.limit };
+            return Ok(Answer::Designs(Box::new(request.plan_of_bisection(found, &mut store)?)));
+        };
+        let (mut request, values, open) = (
+            PlanSearch { requirements: candidates.requirements, ..*self }
+                .capacity_request(resource)?,
+            &self.axes[0].values,
+            found.search.undecided(),
+        );
+        let number = |value: Option<&String>| {
+            unquote(value.unwrap_or(&values[values.len() - 1])).parse().unwrap_or(1)
+        };
+        for situation in &mut request.situations {
+            let bounds = if let (SituationKind::BusyDay(_), Some(day)) = (&situation.kind, busy_day)
+            {
+                [day.undecided.first().or(day.min_sufficient.as_ref()), day.min_sufficient.as_ref()]
+            } else {
+                situation.search_judge = candidates.search_judge;
+                [values.get(open.start), values.get(open.end)]
+            };
+            situation.known_answer = Some(bounds.map(number));
+        }
+        Ok(Answer::Capacity(Box::new(plan_capacity(&request, &mut store)?)))
+    }
+
+    /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
+    ///
+    /// - the effect of an outage at the smallest sufficient value, or at the largest value if none
+    ///   suffices;
+    /// - the bottleneck, if no value suffices;
+    /// - the faxes that fail at the largest insufficient value.
+    fn explain(
+        &self,
+        candidates: Candidates<'_>,
+        search: &Search,
+        warnings: &mut Vec<String>,
+    ) -> Result<String, AnalysisError> {
+        let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
+        let clock = RunClock {
+            start: loaded.scenario.start.since_monday(),
+            end: loaded.scenario.measured_window().until,
+        };
+        let limit = RunLimit::new(None, &loaded.scenario).rough(EXPLANATION_RUNS);
+        let limit = if self.request.replications.is_some() {
+            RunLimit::fixed(EXPLANATION_RUNS)
+        } else {
+            limit
+        };
+        let assess = |index: usize| {
+            Candidates { search_judge: None, ..candidates }.assess(
+                &[index],
+                limit,
+                &mut &self.analysis.store,
+            )
+        };
+        let reported_index = search.answer().unwrap_or(axis.values.len() - 1);
+        let mut notes = String::new();
+        let mut last_heading_index = None;
+        let mut add_notes = |index: usize, sentences: &[String]| {
+            for sentence in sentences {
+                if last_heading_index.replace(index) != Some(index) {
+                    let _ =
+                        writeln!(notes, "With {} = {}:", axis.path, unquote(&axis.values[index]));
+                }
+                let _ = writeln!(notes, "  {sentence}");
+            }
+        };
+        let mut assessments = assess(reported_index)?;
+        for (kind, assessment, _) in &assessments {
+            warnings.extend(verdict::design_warnings(clock, kind, assessment));
+            if kind.outage().is_none() {
+                add_notes(
+                    reported_index,
+                    verdict::describe_uncounted(assessment)
+                        .map(|harm| format!("On average, {harm}."))
+                        .as_slice(),
+                );
+            }
+            if let Some(outage) = kind.outage().filter(|_| !assessment.is_vacuous()) {
+                // The first assessment is that of the baseline.
+                if assessments.len() > 2 {
+                    add_notes(
+                        reported_index,
+                        &[format!("Outage {}:", clock.format_window(outage.window))],
+                    );
+                }
+                add_notes(reported_index, &details::outage_notes(clock, kind, assessment));
+            }
+        }
+        let bottleneck = assessments
+            .iter()
+            .find_map(|(.., bottleneck)| bottleneck.as_ref())
+            .filter(|_| search.answer().is_none());
+        add_notes(
+            reported_index,
+            &Vec::from_iter(
+                bottleneck.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
+            ),
+        );
+        // The index just before the undecided range is the largest one known to be insufficient.
+        if let Some(insufficient_index) =
+            search.last_miss().or(search.answer().is_none().then_some(reported_index))
+        {
+            if insufficient_index != reported_index {
+                assessments = assess(insufficient_index)?;
+            }
+            // The first assessment is that of the baseline.
+            add_notes(insufficient_index, &details::unsent_fax_notes(&assessments[0].1));
+        }
+        Ok(notes)
+    }
+}
+
+/// Returns the result of a search, without its outage and the estimates of formulas.
+fn summarise(
+    Bisection { search, tried, .. }: &Bisection,
+    axis: &Axis,
+    claims: &[MetricClaim],
+) -> Sizing {
+    let value = |index: usize| unquote(&axis.values[index]).to_owned();
+    let mut trials = Vec::new();
+    for (index, evaluation) in tried {
+        for (claim, result) in claims.iter().zip(&evaluation.targets).filter(|it| it.1.applies) {
+            let TargetResult { failed_part, mean, verdict, .. } = result;
+            trials.push(SizingTrial {
+                value: value(*index),
+                target: claim.to_string(),
+                unit: claim.unit,
+                without: failed_part.as_ref().map(|parts| parts[0].path()),
+                mean: *mean,
+                met: *verdict,
+            });
+        }
+    }
+    Sizing {
+        target: claims.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
+        // Several targets have no common unit, so use "1", which means dimensionless.
+        unit: if let [claim] = claims { claim.unit } else { "1" },
+        tried: trials,
+        answer: search.answer().map(value),
+        undecided: search
+            .answer()
+            .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
+        misses: search.last_miss().map(value),
+        path: axis.path.clone(),
+        outage: None,
+        others: None,
+    }
+}
+
+/// Formats the busy-signal rates at one candidate value. They supplement targets on blocked faxes,
+/// which count only the callers who give up after redialling. `setting` names the value, as in
+/// "fax.lines = 6".
+fn format_busy_calls(
+    JournalRuns { study, runs, .. }: &JournalRuns<'_>,
+    claims: &[MetricClaim],
+    (setting, index): (&str, usize),
+) -> String {
+    let notes = study.busy_signals.totals(&runs.dir, &runs.plan).into_iter().filter_map(|(metric_names, totals)| {
+        let is_reported = |variation: usize| study.variations_of(index).any(|it| it == variation);
+        // The totals are keyed by `[variation index, policy index]`.
+        let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
+        let (_, worst) =
+            totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
+        let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes);
+        let claim = claim.filter(|_| worst.busy_fraction() >= MIN_BUSY_FRACTION)?;
+        let target = MetricClaim { measure: metric_names.busy_fraction.clone(), ..claim.clone() };
+        let description = worst.describe();
+        Some(format!(
+            "Callers redial: with {setting}, {description}. To limit busy signals, use --target \"{target}\".\n"
+        ))
+    });
+    notes.collect()
+}
+
+fn server_outage(
+    scenario: &Scenario,
+    OutageSpec { at, duration, .. }: &OutageSpec,
+) -> ServerOutage {
+    ServerOutage::new(scenario.start.after(*at).to_string(), at.since(Time::ZERO), *duration)
+}
+
+/// Names the times of all `outages` but the first.
+fn describe_other_peaks(scenario: &Scenario, outages: &[&OutageSpec]) -> String {
+    let times = outages.iter().skip(1).map(|outage| scenario.start.after(outage.at).to_string());
+    match &times.collect::<Vec<_>>()[..] {
+        [] => String::new(),
+        times => format!(
+            "Traffic has several peaks, so each server also fails at {}, in separate runs.\n",
+            format::join_with_and(times)
+        ),
+    }
+}

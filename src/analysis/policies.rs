@@ -1,0 +1,67 @@
+//! Checks the policies that a request names.
+
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::protocol::SelectionStrategy;
+use crate::report::format;
+use crate::scenario::{self, Scenario, hint, quoted_list};
+
+/// Returns a warning if any of `policies` compares queues that are always empty. The warning names
+/// the setting that lets faxes queue at another server. Without it, a strategy chooses only among
+/// servers with an idle line.
+pub(crate) fn queue_warning<'r>(
+    scenario: &Scenario,
+    policies: impl IntoIterator<Item = &'r str>,
+) -> Option<String> {
+    let is_ineffective = |name: &&str| {
+        let Some(policy) = scenario.rules_of(name) else { return false };
+        let settings = policy.settings();
+        // With `waits-at = "home"`, a fax that finds no idle line waits at its own server.
+        let can_queue_at_peer = settings.get("waits-at").is_none_or(|it| it != "home")
+            || settings.get("waiting-threshold").is_some_and(|it| it != 0);
+        !can_queue_at_peer
+            && matches!(
+                policy.choose(),
+                Some(SelectionStrategy::Policy(it)) if it.compares_queues()
+            )
+    };
+    let affected: Vec<_> =
+        policies.into_iter().filter(is_ineffective).map(format::policy_name).collect();
+    let affected: Vec<&str> = affected.iter().map(AsRef::as_ref).collect();
+    let protocol = affected.first()?.split('/').next()?;
+    let verb = if affected.len() == 1 { "compares" } else { "compare" };
+    Some(format!(
+        "{} {verb} queue lengths (`waiting`) only among servers with an idle line, whose queues are empty; \
+         set settings.{protocol}.waits-at=\"shortest-queue\" to let faxes queue at another server",
+        quoted_list(&affected)
+    ))
+}
+
+/// Returns the canonical name of the policy `name`, which the user gave for the command-line
+/// `option`. Fails if `scenario` has no such policy.
+///
+/// A name may have the form `protocol/strategy`. `define_hint` explains how to define a selection
+/// strategy. The error may include it if the protocol is `seed` or `hardened`, where only the
+/// strategy can be at fault.
+pub(crate) fn resolve(
+    option: &str,
+    name: &str,
+    scenario: &Scenario,
+    define_hint: &str,
+) -> Result<&'static str, AnalysisError> {
+    let known = scenario.rule_names();
+    let canonical = scenario::canonical_policy_name(name);
+    known.iter().find(|policy| **policy == canonical).copied().ok_or_else(|| {
+        let display_names: Vec<_> =
+            known.iter().map(|name| format::policy_name(name).into_owned()).collect();
+        let fallback_hint = || match canonical.split_once('/') {
+            // `seed` is the canonical name of the patent's policy.
+            Some(("seed" | "hardened", _)) => define_hint.to_owned(),
+            _ => format!("choose from {}", quoted_list(&display_names)),
+        };
+        let message = format!(
+            "{option} {name}: there is no such policy; {}",
+            hint(name, &display_names, fallback_hint)
+        );
+        invalid(scenario::with_node_hint(message, name))
+    })
+}

@@ -1,0 +1,197 @@
+//! The one place where an analysis makes its runs. It owns the threads, reports progress, stops on
+//! request, and keeps every result, so that no run is made twice.
+//!
+//! The runs that a search chooses are found by a key, in a log. Those of a `study`, whose cases are
+//! numbered in advance so that shards can share them, are in the journals of its `folder`.
+
+pub(crate) mod folder;
+pub(crate) mod study;
+
+use std::num::NonZeroUsize;
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::thread;
+
+use super::error::AnalysisError;
+use super::monitor::Monitor;
+use crate::experiment::evaluation::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::experiment::workers;
+use crate::ordering::CompactSet;
+use crate::record::revision::REVISION;
+use crate::simulation::RunStopped;
+use crate::study_store::run_log::RunLog;
+
+/// More threads would gain nothing, and might fail to start.
+const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
+
+/// Returns the number of threads to use: `threads` if given, otherwise the number of processors.
+pub(crate) fn thread_count(threads: Option<NonZeroUsize>) -> NonZeroUsize {
+    let threads = threads.or_else(|| thread::available_parallelism().ok());
+    threads.unwrap_or(NonZeroUsize::MIN).min(MAX_THREADS)
+}
+
+/// Does the work at an index.
+type Work<'w, T> = &'w (dyn Fn(usize, ShouldContinue<'_>) -> Result<T, AnalysisError> + Sync);
+
+pub(crate) struct RunStore {
+    pub(super) threads: Option<NonZeroUsize>,
+    pub(super) monitor: Box<dyn Monitor>,
+    /// Whether the first run of a case is worth waiting for, since it may stand for all seeds.
+    pub(super) may_be_exact: bool,
+    log: Mutex<RunLog>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// A run without a `seed` is exact.
+fn log_key(case: &str, seed: Option<u64>) -> String {
+    seed.map_or_else(
+        || format!("{REVISION}-{case}-exact"),
+        |seed| format!("{REVISION}-{case}-{seed}"),
+    )
+}
+
+impl RunStore {
+    pub(crate) fn new(threads: Option<NonZeroUsize>, monitor: Box<dyn Monitor>) -> Self {
+        Self { threads, monitor, may_be_exact: true, log: Mutex::default() }
+    }
+
+    pub(super) fn use_log(&self, log: RunLog) {
+        *lock(&self.log) = log;
+    }
+
+    /// Does `work` for `count` indices in parallel, until one fails. `label` names them.
+    fn for_each(&self, label: &str, count: usize, work: Work<'_, ()>) -> Result<(), AnalysisError> {
+        if count == 0 {
+            return Ok(());
+        }
+        let failure = OnceLock::new();
+        let should_continue = || failure.get().is_none() && self.monitor.should_continue();
+        let attempt = |&index: &usize| {
+            // A short run may never ask.
+            let result = if should_continue() {
+                work(index, &mut &should_continue)
+            } else {
+                Err(RunStopped::Cancelled.into())
+            };
+            result.map_err(|error| failure.set(error)).ok()?;
+            self.monitor.finish_run();
+            Some(())
+        };
+        self.monitor.begin_batch(count, label);
+        let indices: Vec<_> = (0..count).collect();
+        workers::run_parallel(&indices, thread_count(self.threads), attempt, |_, ()| true);
+        self.monitor.end_batch();
+        failure.into_inner().map_or(Ok(()), Err)
+    }
+
+    /// Returns the results of `count` pieces of `work` in order, without keeping them.
+    pub(super) fn map<T: Send>(
+        &self,
+        label: &str,
+        count: usize,
+        work: Work<'_, T>,
+    ) -> Result<Vec<T>, AnalysisError> {
+        let results: Mutex<Vec<_>> = Mutex::new((0..count).map(|_| None).collect());
+        self.for_each(label, count, &|index, should_continue| {
+            let result = work(index, should_continue)?;
+            lock(&results)[index] = Some(result);
+            Ok(())
+        })?;
+        Ok(lock(&results).drain(..).flatten().collect())
+    }
+
+    fn find<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Measured<R::Output>> {
+        let mut log = lock(&self.log);
+        [Some(run.seed()), None].into_iter().find_map(|seed| {
+            Some(Measured { value: log.get(&log_key(case, seed))?, is_exact: seed.is_none() })
+        })
+    }
+
+    /// Adds the `result` of `run`, whose case has the key `case`.
+    pub(super) fn keep<R: KeyedRun>(
+        &self,
+        case: &str,
+        run: &R,
+        result: &Measured<R::Output>,
+    ) -> Result<(), AnalysisError> {
+        let _deferral = self.monitor.defer_exit();
+        let key = log_key(case, (!result.is_exact).then(|| run.seed()));
+        Ok(lock(&self.log).append(&key, &result.value)?)
+    }
+
+    /// Returns the results of `runs` in order, and makes those that are missing.
+    pub(super) fn results<R: KeyedRun>(
+        &self,
+        status: &str,
+        runs: &[R],
+    ) -> Result<Vec<Measured<R::Output>>, AnalysisError> {
+        let cases: Vec<_> = runs.iter().map(R::case_key).collect();
+        let (mut results, mut is_pilot) = (vec![None; runs.len()], self.may_be_exact);
+        loop {
+            let (mut missing, mut planned) = (Vec::new(), CompactSet::new());
+            for (index, (result, run)) in results.iter_mut().zip(runs).enumerate() {
+                *result = result.take().or_else(|| self.find(&cases[index], run));
+                if result.is_none()
+                    && planned.insert((&cases[index], (!is_pilot).then(|| run.seed())))
+                {
+                    missing.push(index);
+                }
+            }
+            if missing.is_empty() {
+                return Ok(results.into_iter().flatten().collect());
+            }
+            let shared = Mutex::new(&mut results);
+            let outcome = self.for_each(
+                &label("runs", status),
+                missing.len(),
+                &|position, should_continue| {
+                    let index = missing[position];
+                    let result = runs[index].measure(should_continue)?;
+                    self.keep(&cases[index], &runs[index], &result)?;
+                    lock(&shared)[index] = Some(result);
+                    Ok(())
+                },
+            );
+            let log = lock(&self.log);
+            let folder = log.path.as_deref().and_then(Path::parent);
+            outcome.map_err(|error| {
+                with_resume_hint(error, status, &format!("{} runs", log.count()), folder)
+            })?;
+            is_pilot = false;
+        }
+    }
+}
+
+impl<R: KeyedRun> RunSource<R, R::Output, AnalysisError> for &RunStore {
+    fn fetch(
+        &mut self,
+        status: &str,
+        runs: &[R],
+    ) -> Result<Vec<Measured<R::Output>>, AnalysisError> {
+        self.results(status, runs)
+    }
+}
+
+fn label(noun: &str, status: &str) -> String {
+    if status.is_empty() { noun.to_owned() } else { format!("{noun} ({status})") }
+}
+
+/// Adds to a cancellation how far the analysis got, and which runs are `saved` in any `folder`.
+pub(super) fn with_resume_hint(
+    error: AnalysisError,
+    status: &str,
+    saved: &str,
+    folder: Option<&Path>,
+) -> AnalysisError {
+    let AnalysisError::Cancelled(_) = error else { return error };
+    let hint = match folder {
+        Some(folder) => {
+            format!("{saved} are saved in {}; run the same command to resume", folder.display())
+        }
+        None => "nothing was saved; use --out to make a study resumable".to_owned(),
+    };
+    AnalysisError::Cancelled(if status.is_empty() { hint } else { format!("{status}; {hint}") })
+}

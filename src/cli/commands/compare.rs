@@ -1,0 +1,290 @@
+//! `faxsim compare`: runs alternatives many times, and ranks them. An alternative is a policy, a value
+//! of a varied key, or a file.
+
+use std::fmt::Write as _;
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum, value_parser};
+
+use crate::analysis::CompareRequest;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::help_footer;
+use crate::cli::output::output_file::OutputFile;
+use crate::cli::output::{scenario_notes, screen};
+use crate::cli::study::answers::{self, AnswerFile};
+use crate::cli::study::figure_options::FigureArguments;
+use crate::cli::study::{StudyArguments, fax_records, output, shard};
+use crate::experiment::stopping::StoppingRule;
+use crate::record::file_changes::FileChanges;
+use crate::record::ranking::RankedStudy;
+use crate::record::revision::REVISION;
+use crate::record::study::StudyPlan;
+use crate::report::page::FILE;
+use crate::report::{comparison, format, json};
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::study_store::shard::Shard;
+
+const EXAMPLES: &str = "  faxsim compare office.toml
+  faxsim compare old.toml new.toml
+  faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
+  faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
+      --only \"server1.lines <= server2.lines\" --list
+  faxsim compare office.toml --metric lost,delivery_time.p95 --precision delivery_time.p95=5%
+  faxsim compare office.toml --set length=\"1000 h\" --warm-up \"10 h\" --batches 30
+  faxsim compare office.toml --replications 1000 --out study    # can be interrupted and resumed
+  faxsim compare office.toml --vary load=0.5..2:0.5 --report study --open
+  faxsim compare office.toml --vary load=0.5..2:0.5 --report study --figure-size 85x60
+  faxsim compare office.toml --out study --shard 0/4            # then faxsim merge study";
+
+/// Rank policies, variations or scenario files over many runs
+///
+/// In each replication, all alternatives get the same faxes, pages and faults. For each metric, a table shows the mean, the
+/// difference from the baseline, and whether that is significant. --out saves all values as CSV and JSON. Options that
+/// you leave out are taken from the scenario's `[study]` table.
+#[derive(Debug, Args)]
+#[command(after_help = help_footer(EXAMPLES))]
+#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
+pub(in crate::cli) struct Compare {
+    /// The scenario file. Several files are compared with the first, each under its own policy
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// Override a scenario value in all runs, such as `server1.lines=6`; repeatable
+    #[arg(long, value_name = "PATH=VALUE")]
+    set: Vec<String>,
+    /// The policies to compare, separated by commas
+    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
+    rules: Vec<String>,
+    /// The policy that the others are compared with [default: the first]
+    #[arg(long, value_name = "POLICY")]
+    baseline: Option<String>,
+    /// Vary a scenario value over a list such as load=0.5,1,2, or a range such as server1.lines=1..8
+    /// or answers.rate="10..60:10 /h". If repeated, all combinations are run
+    #[arg(long, value_name = "PATH=VALUES")]
+    vary: Vec<String>,
+    /// The varied key on the x axis; other keys form the curves [default: the traffic, or else the last numeric key]
+    #[arg(long, value_name = "KEY")]
+    x: Option<String>,
+    /// Pair the values of the --vary options by position instead of running all combinations
+    #[arg(long)]
+    lockstep: bool,
+    /// Run only the combinations that satisfy this, such as "server1.lines <= server2.lines"; repeatable
+    #[arg(long, value_name = "COMPARISON")]
+    only: Vec<String>,
+    /// The metrics to show, separated by commas; `faxsim metrics` lists them. SERVER stands for every server
+    #[arg(long = "metric", value_name = "NAME", value_delimiter = ',')]
+    metrics: Vec<String>,
+    /// Exclude a warm-up period from every run: a duration, or `mser-5` to estimate it from pilot runs
+    #[arg(long, value_name = "TIME")]
+    warm_up: Option<String>,
+    /// Number of runs per combination; with --precision, the maximum
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
+    replications: Option<u32>,
+    /// Use batch means: split one long run into N batches, each of which counts as a replication
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..=10_000))]
+    batches: Option<u32>,
+    /// Add replications until this metric's confidence interval is this narrow, such as `delivery_time.p95=5%`
+    #[arg(long, value_name = "METRIC=PERCENT")]
+    precision: Option<String>,
+    #[command(flatten)]
+    study: StudyArguments,
+    /// Like --out, and also write plots and a report, index.html
+    #[arg(long, value_name = "DIR", group = "folder")]
+    report: Option<PathBuf>,
+    #[command(flatten)]
+    figures: FigureArguments,
+    /// Write one CSV row for each fax of each run to this file, for a notebook. The runs are simulated a second time
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["shard", "list"])]
+    fax_records: Option<PathBuf>,
+    /// Open the report in your browser
+    #[arg(long, requires = "report")]
+    open: bool,
+    /// Run one shard of the study: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
+    /// combines the shards
+    #[arg(long, value_name = "K/N", requires = "folder", conflicts_with = "precision", value_parser = shard::parse)]
+    shard: Option<Shard>,
+    /// List the planned runs without running them
+    #[arg(long)]
+    list: bool,
+    /// Output format
+    #[arg(long, value_name = "FORMAT", default_value = "table")]
+    format: OutputFormat,
+    /// Print the findings as JSON: the ranking and the worst cases, plus everything in `--format json`
+    #[arg(long, conflicts_with_all = ["format", "list", "shard"])]
+    json: bool,
+}
+
+/// The output format of a study's results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum OutputFormat {
+    /// Human-readable tables
+    Table,
+    /// One row per variation, policy and metric
+    Csv,
+    /// The same rows as JSON
+    Json,
+}
+
+impl OutputFormat {
+    /// Formats the results of a study. `revision` is the version of the simulation model that
+    /// produced them.
+    pub(in crate::cli) fn render(
+        self,
+        revision: u32,
+        study: &RankedStudy<'_>,
+        warnings: &[String],
+    ) -> Result<String, Failure> {
+        Ok(match self {
+            Self::Table => comparison::render_tables(study, true),
+            Self::Json => json::study::render(revision, study, warnings),
+            Self::Csv => {
+                let mut out = Vec::new();
+                comparison::csv(study.table.plan, study.table.findings, &mut out)
+                    .map_err(|error| Failure::new(Exit::Unwritable, error))?;
+                String::from_utf8_lossy(&out).into_owned()
+            }
+        })
+    }
+}
+
+fn imprecision_failure(replications: u32) -> Failure {
+    let message = format_args!(
+        "{replications} replications did not reach this precision; raise --replications, or relax --precision"
+    );
+    Failure::new(Exit::Undecided, message)
+}
+
+impl Compare {
+    pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        let (figures, request) = (self.figures.resolve()?, self.request());
+        let storage =
+            self.study.storage(self.report.as_ref(), output::report_outputs(figures), self.shard);
+        let analysis = self.study.analysis(
+            &self.files,
+            &request.overrides_with_warm_up(&self.set),
+            storage,
+        )?;
+        if !self.list
+            && self.format == OutputFormat::Table
+            && self.fax_records.is_none()
+            && let Some(answer) = AnswerFile::of(&analysis, &request.command_line(&analysis.files))
+                .of_other_revision(self.report.as_deref())
+        {
+            return answers::print(answer, self.json);
+        }
+        let study = analysis.define_study(&request)?;
+        if self.list {
+            return screen::print(&self.format_plan(&study.design.plan, &study.stopping));
+        }
+        if self.format == OutputFormat::Csv {
+            let warnings =
+                study.manifest.file_changes.iter().filter_map(FileChanges::traffic_warning);
+            scenario_notes::print_new(&warnings.collect::<Vec<_>>());
+        }
+        let mut runs = analysis.open_study(&study)?;
+        let fax_file = self.create_fax_file(&runs.plan, runs.journal.revision())?;
+        if let Some(shard) = self.shard {
+            return shard::print_done(
+                shard,
+                &format!("{} replications", study.run_shard(&mut runs)?),
+                runs.dir.path(),
+            );
+        }
+        let results = study.run(&mut runs)?;
+        scenario_notes::print_new(&results.stored.warnings());
+        let ranked = results.rank(&mut runs.journal)?;
+        let is_precise = study.stopping.is_met(&results.stored.findings, DEFAULT_CONFIDENCE);
+        let status =
+            if is_precise { Ok(()) } else { Err(imprecision_failure(study.stopping.most)) };
+        output::write_tables(&mut runs, &results, &ranked, &status)?;
+        if let Some(folder) = &self.report {
+            output::write_report(&mut runs, &results, &ranked, Some(&study.design), figures)?;
+            if self.open {
+                screen::open(&folder.join(FILE))?;
+            }
+        }
+        screen::print(&match self.format {
+            _ if self.json => results.to_json(&ranked),
+            OutputFormat::Table => {
+                let (mut text, location) =
+                    (results.to_text(&ranked), self.report.as_deref().map(output::report_location));
+                for paragraph in study
+                    .remarks(&runs)
+                    .iter()
+                    .chain(&location)
+                    .filter(|paragraph| !paragraph.is_empty())
+                {
+                    text = format!("{}\n\n{paragraph}", text.trim_end());
+                }
+                text
+            }
+            format => format.render(results.revision, &ranked, &results.warnings)?,
+        })?;
+        if let Some(file) = fax_file {
+            fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
+        }
+        status
+    }
+
+    fn request(&self) -> CompareRequest {
+        CompareRequest {
+            rules: self.rules.clone(),
+            baseline: self.baseline.clone(),
+            vary: self.vary.clone(),
+            x: self.x.clone(),
+            only: self.only.clone(),
+            metrics: self.metrics.clone(),
+            warm_up: self.warm_up.clone(),
+            precision: self.precision.clone(),
+            lockstep: self.lockstep,
+            replications: self.replications,
+            batches: self.batches,
+            is_listing: self.list,
+        }
+    }
+
+    /// Prepares the file of `--fax-records`, for a study whose runs are from this model `revision`.
+    fn create_fax_file(
+        &self,
+        plan: &StudyPlan,
+        revision: u32,
+    ) -> Result<Option<OutputFile>, Failure> {
+        let Some(path) = &self.fax_records else { return Ok(None) };
+        let refusal = if plan.batches > 1 {
+            "--fax-records cannot assign faxes to batches; use --replications instead"
+        } else if revision != REVISION {
+            "--fax-records would not match the stored runs of another model revision; add --force"
+        } else {
+            return fax_records::create(path).map(Some);
+        };
+        Err(Failure::new(Exit::Usage, refusal))
+    }
+
+    fn format_plan(&self, plan: &StudyPlan, stopping: &StoppingRule) -> String {
+        let mut text = String::new();
+        for (index, variation) in plan.variations.iter().enumerate() {
+            let _ = writeln!(text, "{:>6}  {}", index + 1, variation.name);
+        }
+        let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
+        let policies: Vec<_> = plan.policies().into_iter().map(format::policy_name).collect();
+        let variation_count = plan.variations.len();
+        let runs = variation_count as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
+        let (at_most, until) = match &self.precision {
+            Some(precision) => ("at most ", format!(", until {precision}")),
+            None => ("", String::new()),
+        };
+        let in_batches = match plan.batches {
+            1 => String::new(),
+            batches => format!(", each in {batches} batches"),
+        };
+        let _ = write!(
+            text,
+            "variations  {variation_count}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
+             replications of each  {at_most}{}{in_batches}{until}\nruns        {at_most}{runs}\n",
+            policies.join(", "),
+            format::policy_name(plan.baseline()),
+            metrics.join(", "),
+            stopping.most,
+        );
+        text
+    }
+}

@@ -1,0 +1,97 @@
+//! Saves the answer of a command in its folder, and prints one that another model revision saved.
+
+use std::path::Path;
+
+use anstream::adapter::strip_str;
+
+use crate::analysis::Analysis;
+use crate::analysis::store::study::revision_note;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::interrupts;
+use crate::cli::output::{scenario_notes, screen};
+use crate::record::revision::REVISION;
+use crate::report::origin::Command;
+use crate::report::page;
+use crate::study_store::StoreError;
+use crate::study_store::answers::{self, SavedAnswer};
+
+/// The place of one request's answer.
+pub(in crate::cli) struct AnswerFile<'f> {
+    /// The folder and the key of the request.
+    place: Option<(&'f Path, String)>,
+    /// Whether the command is to make its runs, whatever is saved.
+    needs_runs: bool,
+    is_search: bool,
+}
+
+impl<'f> AnswerFile<'f> {
+    pub(in crate::cli) fn of(analysis: &'f Analysis, command: &Command) -> Self {
+        let storage = &analysis.storage;
+        let place = storage.folder.as_deref().map(|folder| (folder, analysis.request_key(command)));
+        Self {
+            place,
+            needs_runs: storage.force || storage.shard.is_some(),
+            is_search: command.words[0] == "plan",
+        }
+    }
+
+    /// `request` is the key in the manifest of the study in `folder`.
+    pub(in crate::cli) fn of_study(folder: &'f Path, request: Option<&String>) -> Self {
+        Self {
+            place: request.map(|key| (folder, key.clone())),
+            needs_runs: false,
+            is_search: false,
+        }
+    }
+
+    /// Returns the answer, with a note, if another model revision saved it. It cannot make up for the
+    /// missing page of a `report`.
+    pub(in crate::cli) fn of_other_revision(&self, report: Option<&Path>) -> Option<SavedAnswer> {
+        let has_page = report.is_none_or(|report| report.join(page::FILE).exists());
+        let (folder, request) = self.place.as_ref().filter(|_| has_page && !self.needs_runs)?;
+        let answer =
+            answers::read(folder).remove(request).filter(|answer| answer.revision != REVISION)?;
+        scenario_notes::print_new(&[
+            "this is the saved answer, and no file is written",
+            &revision_note(answer.revision, folder),
+        ]);
+        Some(answer)
+    }
+
+    /// Saves the text and the JSON that `render` returns, if their runs are from the current model.
+    pub(in crate::cli) fn save(
+        &self,
+        revision: u32,
+        render: &dyn Fn() -> [String; 2],
+        status: &Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let Some((folder, request)) = self.place.as_ref().filter(|_| revision == REVISION) else {
+            return Ok(());
+        };
+        let [text, json] = render();
+        let Failure { exit, message } = status.clone().err().unwrap_or(Failure::silent(Exit::Fine));
+        let answer = SavedAnswer {
+            revision,
+            text: strip_str(&text).to_string(),
+            json,
+            exit_code: exit.code(),
+            message,
+        };
+        let _deferral = interrupts::defer_exit();
+        match answers::save(folder, request, answer, self.is_search) {
+            // Earlier releases left this name to users.
+            Err(StoreError::Unusable(reason)) => scenario_notes::print_new(&[reason]),
+            result => result?,
+        }
+        Ok(())
+    }
+}
+
+/// Ends a command as the one did that saved `answer`.
+pub(in crate::cli) fn print(answer: SavedAnswer, as_json: bool) -> Result<(), Failure> {
+    screen::print(if as_json { &answer.json } else { &answer.text })?;
+    match Exit::ALL.into_iter().find(|exit| exit.code() == answer.exit_code) {
+        Some(Exit::Fine) => Ok(()),
+        exit => Err(Failure { exit: exit.unwrap_or(Exit::CheckFailed), message: answer.message }),
+    }
+}

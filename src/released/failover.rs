@@ -1,0 +1,61 @@
+//! The cases of the failure analyses that earlier releases saved.
+
+use super::criteria::{HOUR, criteria, remove_later_defaults};
+use super::{CaseRules, remedies};
+use crate::experiment::cases::{CaseError, times};
+use crate::experiment::criteria::Period;
+use crate::experiment::failover::{CaseChoice, FailoverDesign, FailureQuery, Measurement};
+use crate::record::window::Window;
+use crate::scenario::Scenario;
+
+/// Lists the cases as the model `revision` did.
+pub(crate) fn failover_design<'a>(
+    query: &FailureQuery<'a>,
+    scenario: &Scenario,
+    revision: Option<u32>,
+) -> Result<FailoverDesign<'a>, CaseError> {
+    let rules = CaseRules::of(revision);
+    if rules == CaseRules::Revision6 {
+        return FailoverDesign::new(query, scenario);
+    }
+    let mut targets = query.targets.clone();
+    remove_later_defaults(&mut targets);
+    let measurements = |scenario: &Scenario, outages: &[Window]| {
+        let mut measurements = Vec::new();
+        for &outage in outages {
+            let criteria = criteria(scenario, &targets, Period::Outage(outage), rules);
+            let mut measurement = Measurement::with_criteria(scenario, criteria, outage);
+            measurement.further_counts = &[];
+            measurements.push(measurement);
+        }
+        measurements
+    };
+    let choice = CaseChoice {
+        outages: outages(query, scenario, rules)?,
+        peaks: Vec::new(),
+        is_tried: &|_, _| true,
+        remedies: &|loaded, failure| remedies::propose(loaded, failure, rules),
+        place_new_parts: &|remedy, _, _| remedy,
+        measurements: &measurements,
+    };
+    let mut design = FailoverDesign::of_choice(query, scenario, &choice)?;
+    design.remedies_each_kind_once = rules != CaseRules::Revision4;
+    design.caveats.extend(rules.caveat());
+    Ok(design)
+}
+
+fn outages(
+    query: &FailureQuery<'_>,
+    scenario: &Scenario,
+    rules: CaseRules,
+) -> Result<Vec<Window>, CaseError> {
+    let long = query.duration.filter(|&duration| duration > HOUR);
+    let (CaseRules::Revision4, None, Some(duration)) = (rules, query.at, long) else {
+        return times::for_ranking(scenario, query.at, query.duration);
+    };
+    // A long outage began when a short one does.
+    let outage_from = |from| Window { from, until: from + duration };
+    let first = outage_from(times::for_ranking(scenario, None, None)?[0].from);
+    let others = scenario.outages_at_other_peaks(first, None, &|peak| Some(outage_from(peak.from)));
+    Ok([first].into_iter().chain(others).collect())
+}

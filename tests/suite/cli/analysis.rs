@@ -1,0 +1,329 @@
+//! The library answers as the commands do, makes no run twice, and saves its answers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::fs;
+use std::num::NonZeroUsize;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use faxsim::analysis::{Analysis, AnalysisError, CompareRequest, FailoverRequest, PlanRequest};
+use faxsim::record::revision::REVISION;
+use faxsim::statistics::erlang;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use serde_json::{Value as Json, json};
+
+use crate::cli::TestDir;
+use crate::support::size::{first_if_quick, quick_or_full};
+
+/// It names no policy, and so has a note.
+const SITE: &str = "length = '1 h'\nservers.fax = { count = 2, lines = 2 }\n\
+    traffic = [{ name = 'sent', rate = '20 /h' }, { name = 'calls', from = 'remote', rate = '40 /h' }]\n\
+    targets = ['calls.incoming.answered >= 80 %']\n";
+
+/// A command of each kind that has a folder.
+const COMMANDS: [(&str, &str); 5] = [
+    ("plan", "--replications 4"),
+    ("plan", "--replications 4 --choose fax.lines=1..3"),
+    ("plan", "--replications 4 --choose fax.lines=1..3 --choose fax.count=1..2"),
+    ("failover", "--replications 2 --part fax1 --propose better.toml"),
+    ("compare", "--replications 2 --policy conventional,patent"),
+];
+
+fn generated_site(random: &mut ChaCha8Rng) -> String {
+    let policy = ["conventional", "patent", "hardened"][random.random_range(0..3)];
+    let [count, lines, sent, received] =
+        [1..4, 1..4, 5..40, 5..40].map(|range| random.random_range(range));
+    let trunk = if random.random() { "trunks.sip.channels = 4" } else { "" };
+    format!(
+        "policy = '{policy}'\nlength = '2 h'\nservers.fax = {{ count = {count}, lines = {lines} }}\n{trunk}\n\
+         traffic = [{{ rate = '{sent} /h' }}, {{ from = 'remote', rate = '{received} /h' }}]"
+    )
+}
+
+#[test]
+fn library_and_command_give_the_same_json() {
+    let (mut random, runs) = (ChaCha8Rng::seed_from_u64(1), quick_or_full(3, 10));
+    for _ in 0..quick_or_full(1, 8) {
+        let text = generated_site(&mut random);
+        let (dir, target) = (TestDir::new(&text), "calls.incoming.answered>=80%");
+        let site = Analysis::parse("office.toml", &text, &["fax.disk=1GiB"]).unwrap();
+        let printed = |command: &str| {
+            dir.faxsim(&format!(
+                "{command} office.toml --set fax.disk=1GiB --replications {runs} --json"
+            ))
+            .stdout
+        };
+        let plan = PlanRequest::default().target(target).replications(runs);
+        let lines = plan.clone().choose("fax.lines=1..5");
+        for (request, options) in [
+            (plan.also("load=1.5"), "--also load=1.5"),
+            (lines.clone(), "--choose fax.lines=1..5"),
+            (lines.choose("fax.count=1..2"), "--choose fax.lines=1..5 --choose fax.count=1..2"),
+        ] {
+            assert_eq!(
+                site.plan(&request).unwrap().to_json(),
+                printed(&format!("plan --target {target} {options}")),
+                "{text}"
+            );
+        }
+        let request = CompareRequest::default().vary("load=1,2").replications(runs);
+        assert_eq!(
+            site.compare(&request).unwrap().to_json(),
+            printed("compare --vary load=1,2"),
+            "{text}"
+        );
+        let request = FailoverRequest::default()
+            .target(target)
+            .duration("30min")
+            .propose("new.toml")
+            .replications(runs);
+        assert_eq!(
+            site.failover(&request).unwrap().to_json(),
+            printed(&format!("failover --target {target} --for 30min --propose new.toml")),
+            "{text}"
+        );
+    }
+}
+
+/// A run has ten calls, so the mean of the runs' fractions would be a sixth too low.
+#[test]
+fn blocking_of_a_comparison_agrees_with_erlang_b() {
+    let text = "length = '3 h'\nwarm-up = '1 h'\nservers.fax.lines = 2\n\
+        documents.note = { pages = ['itu1'], holding-time = '2 min' }\n\
+        traffic = [{ from = 'remote', rate = '5 /h', redials = 0 }]";
+    let request =
+        CompareRequest::default().policy("conventional").metric("calls.busy").replications(10_000);
+    let comparison = Analysis::parse("erlang.toml", text, &[]).unwrap().compare(&request).unwrap();
+    let mean = comparison.findings("conventional", "calls.busy").unwrap()[0].1.mean.unwrap();
+    assert!((mean.value / erlang::loss(2, 5.0 / 30.0) - 1.0).abs() < 0.08, "{mean:?}");
+    assert!(comparison.findings("patent", "calls.busy").is_none());
+}
+
+#[test]
+fn analysis_can_be_cancelled() {
+    let site = Analysis::parse("office.toml", SITE, &[]).unwrap().on_progress(|runs| runs < 3);
+    assert!(matches!(site.plan(&PlanRequest::default()), Err(AnalysisError::Cancelled(_))));
+    assert!(matches!(site.compare(&CompareRequest::default()), Err(AnalysisError::Cancelled(_))));
+    assert!(matches!(site.failover(&FailoverRequest::default()), Err(AnalysisError::Cancelled(_))));
+}
+
+/// Returns the text of each file in `folder`.
+fn contents(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
+    let entries = fs::read_dir(dir.path(folder)).unwrap().map(Result::unwrap);
+    entries
+        .map(|entry| {
+            (entry.file_name().into_string().unwrap(), fs::read_to_string(entry.path()).unwrap())
+        })
+        .collect()
+}
+
+fn saved_runs(dir: &TestDir, folder: &str) -> String {
+    let files = contents(dir, folder).into_iter();
+    files
+        .filter(|(name, _)| name.starts_with("journal-") || name.contains("-runs."))
+        .map(|(_, text)| text)
+        .collect()
+}
+
+#[test]
+fn no_run_is_repeated_for_another_path_title_or_layout() {
+    for (command, options) in COMMANDS {
+        let dir = TestDir::new(SITE);
+        let first = dir.faxsim(&format!("{command} office.toml {options} --out out"));
+        let runs = saved_runs(&dir, "out");
+        assert_eq!(runs.lines().collect::<BTreeSet<_>>().len(), runs.lines().count(), "{options}");
+        assert!(runs.lines().count() > 2);
+        fs::write(dir.path("office.toml"), format!("# Moved down.\ntitle = 'Renamed'\n{SITE}"))
+            .unwrap();
+        assert_eq!(
+            dir.faxsim(&format!("{command} ./office.toml {options} --out out")).code,
+            first.code
+        );
+        assert!(saved_runs(&dir, "out") == runs, "{command} {options}");
+    }
+}
+
+#[test]
+fn saved_runs_never_answer_for_another_site() {
+    let (dir, plan) = (
+        TestDir::new(SITE),
+        "plan office.toml --replications 2 --json --target delivery_time.mean<5min",
+    );
+    let mut seen = BTreeSet::from([dir.faxsim(&format!("{plan} --out out")).stdout]);
+    let changes = [
+        "calls.redial-after=1min",
+        "policy=conventional",
+        "fax.profile=hylafax",
+        "remote.busy=0.3",
+        "letter.count=4",
+        "lan.rate=100kbit/s",
+        "setup-time=20s",
+        "sent.day-variation=0.5",
+    ];
+    for change in first_if_quick(3, changes) {
+        let expected = dir.faxsim(&format!("{plan} --set {change}")).stdout;
+        assert_eq!(
+            dir.faxsim(&format!("{plan} --set {change} --out out")).stdout,
+            expected,
+            "{change}"
+        );
+        assert!(!expected.is_empty() && seen.insert(expected), "{change} has no effect");
+    }
+}
+
+#[test]
+fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
+    let (dir, plan) = (
+        TestDir::new(SITE),
+        "plan office.toml --choose fax.lines=1..4 --replications 10 --json --out out",
+    );
+    let search = dir.faxsim(plan).json();
+    let report = dir.faxsim(&format!("{plan} --report page")).json();
+    assert_eq!(report["situations"][0]["needed"]["enough"].to_string(), search["search"]["enough"]);
+    let before = (saved_runs(&dir, "out"), contents(&dir, "page"));
+    dir.faxsim(&format!("{plan} --report page")).expect_success();
+    assert!((saved_runs(&dir, "out"), contents(&dir, "page")) == before);
+    assert!(
+        dir.faxsim(&format!("{plan} --report ./out")).expect_error(2).contains("separate folders")
+    );
+}
+
+#[test]
+fn another_model_revision_prints_the_saved_answer() {
+    for (command, options) in COMMANDS {
+        let (dir, line) =
+            (TestDir::new(SITE), format!("{command} office.toml {options} --out out"));
+        let lines = [line.clone(), format!("{line} --json")];
+        let originals = lines.each_ref().map(|line| dir.faxsim(line));
+        let mut answers: BTreeMap<String, Json> =
+            serde_json::from_str(&contents(&dir, "out")["answers.json"]).unwrap();
+        for answer in answers.values_mut() {
+            answer["revision"] = json!(REVISION + 1);
+        }
+        fs::write(dir.path("out/answers.json"), json!(answers).to_string()).unwrap();
+        // The answer needs none of the runs.
+        for name in ["journal-0-of-1.csv", "plan-runs.jsonl"] {
+            let _ = fs::remove_file(dir.path("out").join(name));
+        }
+        let before = contents(&dir, "out");
+        for (line, original) in lines.iter().zip(originals) {
+            let again = dir.faxsim(line);
+            assert_eq!((again.code, again.stdout), (original.code, original.stdout), "{line}");
+            assert!(again.stderr.contains("saved answer"), "{}", again.stderr);
+        }
+        assert!(contents(&dir, "out") == before);
+        for other in ["--set load=2", "--force"] {
+            assert!(!dir.faxsim(&format!("{line} {other}")).stderr.contains("saved answer"));
+        }
+    }
+}
+
+/// Returns a site that replays incoming calls, and the most of them that overlap.
+fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+         lans.lan.rate = '1 Gbit/s'\nfacsimiles.far.lines = 99\n\
+         traffic = [{ name = 'calls', log = 'calls.csv' }]\ntargets = ['calls.incoming.answered >= 100 %']",
+    );
+    let (mut log, mut calls, mut start) =
+        ("start,direction,duration,pages\n".to_owned(), Vec::new(), 1);
+    for _ in 0..40 {
+        // No call ends at the second at which another starts.
+        start += 2 * random.random_range(1..40);
+        let duration = 2 * random.random_range(15..90) + 1;
+        writeln!(log, "2026-03-02 09:{:02}:{:02},inbound,{duration},2", start / 60, start % 60)
+            .unwrap();
+        calls.push(start..start + duration);
+    }
+    fs::write(dir.path("calls.csv"), log).unwrap();
+    let peak = (0..3_600)
+        .map(|second| calls.iter().filter(|call| call.contains(&second)).count())
+        .max()
+        .unwrap();
+    (dir, peak)
+}
+
+#[test]
+fn replay_needs_the_lines_of_its_peak_and_one_run_for_each_size() {
+    let mut random = ChaCha8Rng::seed_from_u64(2);
+    for _ in 0..quick_or_full(3, 30) {
+        let ((dir, peak), made) = (replayed_site(&mut random), Arc::new(AtomicU64::new(0)));
+        let counter = Arc::clone(&made);
+        let site = Analysis::load(dir.path("office.toml"), &["fax.lines=12"])
+            .unwrap()
+            .jobs(NonZeroUsize::MIN);
+        let site = site.on_progress(move |runs| {
+            counter.store(runs, Ordering::Relaxed);
+            true
+        });
+        for request in [PlanRequest::default(), PlanRequest::default().choose("fax.lines=1..12")] {
+            assert_eq!(site.plan(&request).unwrap().minimum(), Some(vec![peak.to_string()]));
+        }
+        assert!(made.load(Ordering::Relaxed) <= 2 * 12, "{made:?}");
+    }
+}
+
+#[test]
+fn only_a_run_that_no_seed_changes_is_exact() {
+    let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(3));
+    for (set, is_exact) in [
+        ("calls.redials=3", true),
+        ("fax.disk=400KiB", false),
+        ("calls.redials=3 --set calls.redial-chance=0.5", false),
+    ] {
+        let json =
+            |command: &str| dir.faxsim(&format!("{command} office.toml --set {set} --json")).json();
+        let [first, second] =
+            ["run --seed 1", "run --seed 2"].map(|run| json(run)["metrics"].take());
+        assert_eq!(first == second, is_exact);
+        let tried = json("plan --choose fax.lines=2 --replications 5")["search"]["tried"][0].take();
+        assert_eq!(tried["runs"], if is_exact { 1 } else { 5 });
+        let runs = ["failover --replications 2", "failover --replications 3"]
+            .map(|command| json(command)["runs"].take());
+        assert_eq!(runs[0] == runs[1], is_exact);
+        let compare = format!(
+            "compare office.toml --set {set} --policy conventional --vary fax.lines=2,3 --metric calls.busy --replications 10 --out out --force"
+        );
+        dir.faxsim(&compare);
+        let table = &contents(&dir, "out")["summary.csv"];
+        let mut rows = table.lines().skip(1).map(|row| row.split(',').collect::<Vec<_>>());
+        assert_eq!(rows.all(|row| row[6] == row[7]), is_exact, "{table}");
+    }
+}
+
+/// Later revisions must compute the same key, or they cannot find the answers in users' folders.
+#[test]
+fn key_of_a_request_never_changes() {
+    let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(4));
+    dir.faxsim("plan office.toml --choose fax.lines=9 --out out");
+    let answers: BTreeMap<String, Json> =
+        serde_json::from_str(&contents(&dir, "out")["answers.json"]).unwrap();
+    assert_eq!(answers.keys().collect::<Vec<_>>(), ["7fe5c3d01a17c53bcb70e01d05b71025"]);
+}
+
+#[test]
+fn each_server_replays_its_own_calls_whichever_numbers_they_share() {
+    let mut random = ChaCha8Rng::seed_from_u64(5);
+    for numbers in 1..=3 {
+        let (dir, mut counts) = (TestDir::new(""), Vec::new());
+        for (server, area) in [("north", 5558), ("south", 5559)] {
+            let (mut log, count) = (
+                "start,direction,duration,pages,caller,callee\n".to_owned(),
+                random.random_range(5..30),
+            );
+            for minute in 0..count {
+                let (second, number) = (random.random_range(1..9), random.random_range(0..numbers));
+                writeln!(log, "2026-03-02 09:{minute:02}:0{second},incoming,40,1,{area}{minute:03},555010{number}").unwrap();
+            }
+            fs::write(dir.path(&format!("{server}.csv")), log).unwrap();
+            counts.push((server, f64::from(count)));
+        }
+        dir.faxsim("new site.toml --replay --from-log north.csv south.csv --keep-names");
+        let run = dir.faxsim("run site.toml --json").json();
+        for (server, count) in counts {
+            assert_eq!(run["metrics"][format!("{server}.received")].as_f64(), Some(count));
+        }
+    }
+}
