@@ -72,8 +72,8 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
     }
 
     /// Returns the entity that represents `endpoint` in a call from `call_start` to `call_end`. For
-    /// `user@host`, `user` is also tried as a name. If a new stand-in is needed, terminals whose
-    /// primary server is `server` are preferred. Fails if the name matches nothing and there are no
+    /// `user@host`, `user` is also tried as a name. The stand-in is one of `server` if that has any,
+    /// also for a number that several servers share. Fails if the name matches nothing and there are no
     /// stand-ins.
     pub(in crate::scenario) fn resolve(
         &mut self,
@@ -100,6 +100,7 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
         }
         let is_free =
             |&stand_in: &usize| self.busy_until[stand_in].is_none_or(|until| until <= call_start);
+        let server = server.filter(|_| self.primary_servers.contains(&server));
         let is_preferred =
             |stand_in: &usize| server.is_none() || self.primary_servers[*stand_in] == server;
         let already_assigned = self
@@ -108,19 +109,20 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
             .filter(|_| !endpoint.is_empty())
             .map_or(&[][..], Vec::as_slice);
         let round_robin = || (0..count).map(|offset| (self.next_index + offset) % count);
-        let (stand_in, is_new_assignment) =
-            if let Some(&stand_in) = already_assigned.iter().find(|stand_in| is_free(stand_in)) {
-                (stand_in, false)
-            } else {
-                let preferred = round_robin().filter(is_preferred).find(is_free);
-                let free = preferred.or_else(|| round_robin().find(is_free));
-                match (free, already_assigned.first()) {
-                    (Some(stand_in), _) => (stand_in, true),
-                    // If all stand-ins are busy, one of them takes an overlapping call.
-                    (None, Some(&stand_in)) => (stand_in, false),
-                    (None, None) => (self.next_index % count, true),
-                }
-            };
+        let (stand_in, is_new_assignment) = if let Some(&stand_in) =
+            already_assigned.iter().find(|stand_in| is_free(stand_in) && is_preferred(stand_in))
+        {
+            (stand_in, false)
+        } else {
+            let preferred = round_robin().filter(is_preferred).find(is_free);
+            let free = preferred.or_else(|| round_robin().find(is_free));
+            match (free, already_assigned.first()) {
+                (Some(stand_in), _) => (stand_in, true),
+                // If all stand-ins are busy, one of them takes an overlapping call.
+                (None, Some(&stand_in)) => (stand_in, false),
+                (None, None) => (self.next_index % count, true),
+            }
+        };
         if is_new_assignment {
             self.next_index = (stand_in + 1) % count;
             if !endpoint.is_empty() {
