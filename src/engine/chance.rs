@@ -12,10 +12,11 @@ pub(crate) fn note_draw() {
     HAS_DRAWN.set(true);
 }
 
-/// Returns the result of `work`, and whether it has drawn from a stream of its own. Enclosing calls
-/// do not see those draws.
-pub(crate) fn isolate<T>(work: impl FnOnce() -> T) -> (T, bool) {
+/// Returns the result of `work`, and whether it has drawn from a stream that it created. Calls can
+/// be nested.
+pub(crate) fn detect<T>(work: impl FnOnce() -> T) -> (T, bool) {
     let before = HAS_DRAWN.replace(false);
-    let result = work();
-    (result, HAS_DRAWN.replace(before))
+    let (result, has_drawn) = (work(), HAS_DRAWN.get());
+    HAS_DRAWN.set(before || has_drawn);
+    (result, has_drawn)
 }

@@ -41,7 +41,8 @@ pub struct MeanEstimate {
 }
 
 impl MeanEstimate {
-    /// Returns whether this is a single run that chance cannot change. Any other single run has no interval.
+    /// Returns whether this is a single run that chance cannot change. Any other single run has no
+    /// interval.
     pub(crate) const fn is_exact(self) -> bool {
         self.count == 1 && self.interval.is_some()
     }

@@ -89,7 +89,8 @@ pub(crate) struct StudyManifest {
     /// The hash of the text alone, for each scenario file whose fingerprint also covers logs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     text_hashes: Vec<String>,
-    /// The hash of the replayed calls of each file. Unlike a fingerprint, it covers failed and shared calls.
+    /// The hash of the replayed calls of each file. Unlike a fingerprint, it covers failed and
+    /// shared calls.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     log_hashes: Vec<String>,
     /// The key of the command's [answer](super::answers).

@@ -41,7 +41,8 @@ pub(crate) struct RunLog {
     pub(crate) revision: Option<u32>,
     lines: BTreeMap<[u8; 16], LinePosition>,
     saved: Option<File>,
-    /// The text that must precede the first new run: the end of an incomplete line, and the header. Until that run, the file is only read.
+    /// The text that must precede the first new run: the end of an incomplete line, and the header.
+    /// Until that run, the file is only read.
     prefix: Option<String>,
     unsaved: SpooledTempFile,
 }

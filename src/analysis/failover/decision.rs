@@ -17,7 +17,8 @@ use crate::record::proposal::Proposal;
 use crate::scenario::{LoadedScenario, display_policy_name};
 
 impl FailoverRequest {
-    /// Searches for a design, which is meant for `file`. If the search is cancelled, it is the best so far.
+    /// Searches for a design, which is meant for `file`. If the search is cancelled, it is the best
+    /// so far.
     pub(super) fn decide(
         &self,
         FailureStudy { query, design, .. }: &FailureStudy<'_>,

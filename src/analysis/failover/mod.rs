@@ -39,7 +39,8 @@ pub struct Failover {
 }
 
 impl Failover {
-    /// Returns whether the targets hold in every failure, or `None` if they cover no traffic of the outage.
+    /// Returns whether the targets hold in every failure, or `None` if they cover no traffic of the
+    /// outage.
     pub fn verdict(&self) -> Option<TargetVerdict> {
         self.findings().verdict()
     }
@@ -56,7 +57,8 @@ impl Failover {
     }
 
     /// Returns the [proposed](FailoverRequest::propose) changes as further values of `--set`, and the
-    /// verdict with them. The best permitted design may still miss a target, or assume that a part is redundant.
+    /// verdict with them. The best permitted design may still miss a target, or assume that a part
+    /// is redundant.
     pub fn proposal(&self) -> Option<(&[String], TargetVerdict)> {
         let proposal = &self.decision.as_ref()?.proposal;
         Some((&proposal.set, proposal.outcome.as_ref()?.verdict()?))

@@ -41,7 +41,8 @@ pub(crate) struct CaseOptions {
 }
 
 impl FailoverRequest {
-    /// Adds a target such as `calls.busy <= 1 %`. Without any, the scenario's or the default targets apply.
+    /// Adds a target such as `calls.busy <= 1 %`. Without any, the scenario's or the default
+    /// targets apply.
     #[must_use]
     pub fn target(mut self, target: &str) -> Self {
         self.options.targets.push(target.to_owned());

@@ -35,7 +35,8 @@ impl Plan {
 
     /// Returns the smallest or cheapest design that is known to meet the targets in all requested
     /// situations: one value for each chosen key, such as `6` or `16 MiB`. Without such keys, it is the
-    /// number of channels, or else of lines per server. Returns `None` if no design was shown to meet them.
+    /// number of channels, or else of lines per server. Returns `None` if no design was shown to
+    /// meet them.
     pub fn minimum(&self) -> Option<Vec<String>> {
         match &self.answer {
             Answer::KeySearch(search) => Some(vec![search.sizing.answer.clone()?]),

@@ -57,7 +57,8 @@ pub struct PlanRequest {
 }
 
 impl PlanRequest {
-    /// Adds a target such as `calls.busy <= 1 %`. Without any, the scenario's or the default targets apply.
+    /// Adds a target such as `calls.busy <= 1 %`. Without any, the scenario's or the default
+    /// targets apply.
     #[must_use]
     pub fn target(mut self, target: &str) -> Self {
         self.targets.push(target.to_owned());
@@ -214,7 +215,8 @@ impl<'a> PlanSearch<'a> {
         Ok(Plan::new(self.search(&mut &*store)?))
     }
 
-    /// Returns the answer from the `saved` runs of another model revision. If they are too few, starts again, and leaves their folder as it is.
+    /// Returns the answer from the `saved` runs of another model revision. If they are too few,
+    /// starts again, and leaves their folder as it is.
     fn saved_or_new(
         &self,
         saved: Result<Answer, AnalysisError>,

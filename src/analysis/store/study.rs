@@ -58,7 +58,8 @@ pub(crate) struct StudyRuns<'s> {
 }
 
 impl<'s> StudyRuns<'s> {
-    /// Reads the runs in `dir`. If its journals state no revision, `repeat` may show it to be the current one.
+    /// Reads the runs in `dir`. If its journals state no revision, `repeat` may show it to be the
+    /// current one.
     pub(crate) fn open(
         store: &'s RunStore,
         (dir, shard): (StudyDir, Option<Shard>),
@@ -89,7 +90,8 @@ impl<'s> StudyRuns<'s> {
         revisions::ensure_single_revision(&mut self.journal, self.dir.path(), is_adding, rerun)
     }
 
-    /// Lets the store keep its other runs in the file `name` of the study's folder, unless that is from another model revision.
+    /// Lets the store keep its other runs in the file `name` of the study's folder, unless that is
+    /// from another model revision.
     pub(crate) fn attach_log(&self, name: &str) -> Result<(), AnalysisError> {
         if let Some(folder) = self.dir.folder().filter(|_| self.journal.revision() == REVISION) {
             let mut log = RunLog::read(&folder.join(name))?;
@@ -127,7 +129,8 @@ impl<'s> StudyRuns<'s> {
         })
     }
 
-    /// Makes the missing `units`, which messages call by `noun`. `status` says how far the analysis has got.
+    /// Makes the missing `units`, which messages call by `noun`. `status` says how far the analysis
+    /// has got.
     pub(crate) fn complete(
         &mut self,
         units: &[WorkUnit],

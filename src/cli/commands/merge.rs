@@ -100,7 +100,8 @@ impl Merge {
             if self.report { output::report_outputs(chart_options) } else { Outputs::Tables };
         ownership::check_results(folder, &manifest, outputs)?;
         let metrics = manifest.default_journal_metrics();
-        // If the journals differ in their model revision, some runs may have to be repeated to find out which wrote them.
+        // If the journals differ in their model revision, some runs may have to be repeated to find
+        // out which wrote them.
         let is_mixed = read_headers(folder, &metrics)?
             .windows(2)
             .any(|pair| pair[0].revision != pair[1].revision);

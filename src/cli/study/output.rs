@@ -18,7 +18,8 @@ use crate::report::file_names::DIFFERENCES_FILE;
 use crate::study_store::ownership::Outputs;
 use crate::study_store::results::{self, ReportContext, WriteStatus};
 
-/// Writes the result tables and the answer, if the runs have a folder. A table that cannot be written gets a note.
+/// Writes the result tables and the answer, if the runs have a folder. A table that cannot be
+/// written gets a note.
 pub(in crate::cli) fn write_tables(
     runs: &mut StudyRuns<'_>,
     results: &StudyResults<'_>,
@@ -59,7 +60,8 @@ pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
     Outputs::Report(options.format.map(FigureFormat::extension))
 }
 
-/// Writes the report, and each figure in the requested format next to its SVG. `design` is for the diagram.
+/// Writes the report, and each figure in the requested format next to its SVG. `design` is for the
+/// diagram.
 pub(in crate::cli) fn write_report(
     runs: &mut StudyRuns<'_>,
     results: &StudyResults<'_>,

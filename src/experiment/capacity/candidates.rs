@@ -2,7 +2,8 @@
 //! search only chooses which candidate comes next.
 
 use super::resource::SizedResource;
-use super::trial::{PlanRuns, Situation, SituationBuilder, Trial};
+use super::situation_builder::SituationBuilder;
+use super::trial::{PlanRuns, Situation, Trial};
 use super::{assess, contention};
 use crate::experiment::cases::{CaseError, changed_design};
 use crate::experiment::evaluation::{Judge, RunLimit};

@@ -25,6 +25,7 @@ mod property_tests;
 mod remedy;
 mod request;
 pub(crate) mod resource;
+mod situation_builder;
 mod staffing;
 mod trial;
 
@@ -34,7 +35,8 @@ pub(crate) use self::blind_spots::{BlindSpotProbes, missing_targets};
 
 pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
-pub(crate) use self::trial::{PlanRuns, RunSpec, Situation, SituationBuilder};
+pub(crate) use self::situation_builder::SituationBuilder;
+pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::evaluation::{Measured, RunLimit, RunSource};
 use crate::experiment::formula;
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};

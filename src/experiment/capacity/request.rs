@@ -2,7 +2,8 @@
 //! as the baseline, growth or an outage), and the limits of the search.
 
 use super::resource::SizedResource;
-use super::trial::{Situation, SituationBuilder, Trial};
+use super::situation_builder::SituationBuilder;
+use super::trial::{Situation, Trial};
 use crate::experiment::cases::{CaseError, Requirements, changed_design, has_rate};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;

@@ -9,7 +9,7 @@ use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::{self, Case, CaseError, Requirements};
+use crate::experiment::cases::{self, Case, CaseError};
 use crate::experiment::criteria::{Criteria, Targets};
 use crate::experiment::evaluation::{
     CaseRun, Evaluator, Extent, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
@@ -97,44 +97,6 @@ impl KeyedRun for RunSpec<'_> {
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunObservation, RunStopped> {
         Ok(self.simulate_with(&[], should_continue)?.0)
-    }
-}
-
-/// Makes the situations in which a design must meet its targets.
-pub(crate) trait SituationBuilder {
-    /// Lists the situations, starting with the baseline.
-    fn kinds(&self, loaded: &LoadedScenario) -> Result<Vec<(SituationKind, Targets)>, CaseError>;
-
-    /// Returns the design that the `--set` options in `set` make of `loaded`.
-    fn design(&self, loaded: &LoadedScenario, set: &[String]) -> Result<LoadedScenario, CaseError> {
-        cases::changed_design(loaded, set)
-    }
-
-    /// `loaded` has the overrides of the situation.
-    fn build(
-        &self,
-        kind: SituationKind,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        resource: Option<SizedResource>,
-    ) -> Result<Situation, CaseError>;
-}
-
-impl SituationBuilder for Requirements<'_> {
-    fn kinds(&self, loaded: &LoadedScenario) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
-        self.situations(loaded)
-    }
-
-    fn build(
-        &self,
-        kind: SituationKind,
-        loaded: &LoadedScenario,
-        targets: &Targets,
-        resource: Option<SizedResource>,
-    ) -> Result<Situation, CaseError> {
-        let mut situation = Situation::new(kind, loaded.scenario.clone(), targets, resource)?;
-        situation.merge_identical_cases(loaded);
-        Ok(situation)
     }
 }
 

@@ -17,11 +17,7 @@ pub(crate) struct Measured<T> {
 
 impl<T> Measured<T> {
     pub(crate) fn by<E>(simulate: impl FnOnce() -> Result<T, E>) -> Result<Self, E> {
-        let (value, has_drawn) = chance::isolate(simulate);
-        if has_drawn {
-            // An enclosing measurement depends on this one.
-            chance::note_draw();
-        }
+        let (value, has_drawn) = chance::detect(simulate);
         Ok(Self { value: value?, is_exact: !has_drawn })
     }
 

@@ -9,6 +9,5 @@ mod fax_table;
 pub(super) mod from_log;
 pub(super) mod inline_logs;
 pub(super) mod logged_calls;
-mod page_content;
 pub(super) mod replay;
 mod stand_ins;

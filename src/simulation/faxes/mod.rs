@@ -57,9 +57,6 @@ pub(crate) struct Faxes {
 pub(crate) struct JobStreams {
     /// Samples the page count and the pages.
     document: KeyedStreams,
-    /// Replaces `document` where page content is negligible. It is the same for every seed, so that a replay
-    /// can be exact.
-    logged_document: Option<KeyedStreams>,
     /// Samples the time until the recipient requests the image.
     reading: KeyedStreams,
     /// Samples whether and when a remote caller retries.
@@ -89,9 +86,6 @@ impl Faxes {
                 .collect(),
             job_streams: JobStreams {
                 document: streams.keyed("document"),
-                logged_document: scenario
-                    .is_page_content_negligible()
-                    .then(|| RandomStreams::new(1, 0).keyed("document")),
                 reading: streams.keyed("reading"),
                 redial: streams.keyed("redial"),
                 far_end_busy: streams.keyed("far end busy"),

@@ -6,7 +6,6 @@ use super::day_volumes::DayVolumes;
 use super::jobs::{Direction, NewJob};
 use super::multi_recipient::{due_and_expiry, requested_send_time};
 use super::replay::ReplayState;
-use crate::engine::chance;
 use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
@@ -442,13 +441,6 @@ impl Faxes {
         known_count: Option<u32>,
     ) {
         let spec = &context.scenario.documents[document_type];
-        if let Some(streams) = &self.job_streams.logged_document {
-            let mut stream = streams.at(u64::from(id.0), 0);
-            chance::isolate(|| {
-                sample_page_types(spec, known_count, &mut stream, &mut self.get_mut(id).pages)
-            });
-            return stream.fold_into(&mut context.digest);
-        }
         let mut stream = self.job_streams.document.at(u64::from(id.0), 0);
         if sample_page_types(spec, known_count, &mut stream, &mut self.get_mut(id).pages) {
             stream.fold_into(&mut context.digest);

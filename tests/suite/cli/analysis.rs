@@ -223,8 +223,8 @@ fn another_model_revision_prints_the_saved_answer() {
 /// Returns a site that replays incoming calls, and the most of them that overlap.
 fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
     let dir = TestDir::new(
-        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
-         lans.lan.rate = '1 Gbit/s'\nfacsimiles.far.lines = 99\n\
+        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, disk = '1 GiB' }\n\
+         documents.letter.pages = ['itu5']\nfacsimiles.far.lines = 99\n\
          traffic = [{ name = 'calls', log = 'calls.csv' }]\ntargets = ['calls.incoming.answered >= 100 %']",
     );
     let (mut log, mut calls, mut start) =
@@ -270,7 +270,7 @@ fn only_a_run_that_no_seed_changes_is_exact() {
     let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(3));
     for (set, is_exact) in [
         ("calls.redials=3", true),
-        ("fax.disk=400KiB", false),
+        ("fax.disk=400KiB --set letter.pages=['itu1','itu4']", false),
         ("calls.redials=3 --set calls.redial-chance=0.5", false),
     ] {
         let json =
@@ -300,7 +300,7 @@ fn key_of_a_request_never_changes() {
     dir.faxsim("plan office.toml --choose fax.lines=9 --out out");
     let answers: BTreeMap<String, Json> =
         serde_json::from_str(&contents(&dir, "out")["answers.json"]).unwrap();
-    assert_eq!(answers.keys().collect::<Vec<_>>(), ["7fe5c3d01a17c53bcb70e01d05b71025"]);
+    assert_eq!(answers.keys().collect::<Vec<_>>(), ["7acc4dbf521e0e707530af1821161640"]);
 }
 
 #[test]
@@ -321,6 +321,11 @@ fn each_server_replays_its_own_calls_whichever_numbers_they_share() {
             counts.push((server, f64::from(count)));
         }
         dir.faxsim("new site.toml --replay --from-log north.csv south.csv --keep-names");
+        assert!(
+            dir.faxsim("plan site.toml --choose north.lines=1..2")
+                .stdout
+                .contains("exact for this traffic")
+        );
         let run = dir.faxsim("run site.toml --json").json();
         for (server, count) in counts {
             assert_eq!(run["metrics"][format!("{server}.received")].as_f64(), Some(count));

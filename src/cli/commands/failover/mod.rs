@@ -228,7 +228,8 @@ impl Failover {
         }
     }
 
-    /// Returns the files that get the proposal. `name` is that of the scenario. The report of another model revision keeps its own.
+    /// Returns the files that get the proposal. `name` is that of the scenario. The report of
+    /// another model revision keeps its own.
     fn proposed_files(&self, name: &str, is_current: bool) -> Result<Vec<ProposedFile>, Failure> {
         let report = self
             .report

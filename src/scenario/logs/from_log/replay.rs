@@ -20,6 +20,16 @@ impl SiteLog {
             1_000,
             "all remote fax machines, as one group",
         );
+        if self.log.calls.iter().any(|call| call.duration.is_some()) {
+            writer.comment(
+                "A log does not say what is on the pages, which matters for disks and LANs. \
+                 With one kind of page, a replay needs only one run.",
+            );
+            writer
+                .table(&["documents", "letter"])
+                .key_with_note("pages", vec!["itu5"], "assumed: text with figures")
+                .key_with_note("count", 2, "assumed where the log has no page count");
+        }
         writer.array_table("traffic");
         for (key, value) in log_keys {
             writer.key(&key, value);
