@@ -3,6 +3,7 @@
 use toml::Table;
 
 use super::SiteLog;
+use super::model::clients_name;
 use crate::scenario::ScenarioWriter;
 
 impl SiteLog {
@@ -15,11 +16,12 @@ impl SiteLog {
         let names = self.replay_server_names();
         Self::write_policy(&mut writer);
         self.write_equipment(&names, &mut writer);
-        writer.table(&["facsimiles", "others"]).key_with_note(
-            "lines",
-            1_000,
-            "all remote fax machines, as one group",
-        );
+        writer
+            .table(&["facsimiles", "others"])
+            .key_with_note("lines", 1_000, "all remote fax machines, as one group")
+            .key("modem", "14400 V.17")
+            .key("ecm", true)
+            .key("coding", "MMR");
         if self.log.calls.iter().any(|call| call.duration.is_some()) {
             writer.comment(
                 "A log does not say what is on the pages, which matters for disks and LANs. \
@@ -34,6 +36,8 @@ impl SiteLog {
         for (key, value) in log_keys {
             writer.key(&key, value);
         }
+        writer.key("clients", names.iter().map(|name| clients_name(name)).collect::<Vec<_>>());
+        writer.key("facsimiles", vec!["others"]);
         writer.key("logged-call-times", true);
         writer.finish()
     }

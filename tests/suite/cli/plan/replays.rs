@@ -56,3 +56,21 @@ fn headroom_of_a_fixed_page_count_is_what_plain_runs_find() {
         }
     }
 }
+
+#[test]
+fn generated_replay_uses_the_clients_and_fax_machines_that_it_declares() {
+    let (dir, mut log) = (TestDir::new(""), "start,direction,duration,pages\n".to_owned());
+    for minute in 10..30 {
+        let direction = ["inbound", "outbound"][minute % 2];
+        writeln!(log, "2026-03-02 09:{minute}:05,{direction},40,1").unwrap();
+    }
+    fs::write(dir.path("calls.csv"), log).unwrap();
+    dir.faxsim("new site.toml --replay --from-log calls.csv");
+    for (set, delivered) in
+        [("others.busy=0", 20), ("others.busy=1", 10), ("clients-of-server1.read-after=1d", 10)]
+    {
+        let run =
+            dir.faxsim(&format!("run site.toml --set server1.lines=20 --set {set} --json")).json();
+        assert_eq!(run["faxes"]["delivered"], delivered, "{set}");
+    }
+}
