@@ -24,7 +24,7 @@ pub enum AnalysisError {
     /// The request does not fit the scenario.
     #[error("{0}")]
     InvalidRequest(String),
-    /// What was to be measured never occurs.
+    /// The runs give no value for the requested metrics or targets.
     #[error("{0}")]
     Vacuous(String),
     /// The runs are too few or too short.

@@ -81,7 +81,7 @@ impl Analysis {
     }
 
     /// Calls `progress` before and during every run, from any thread, with the number of runs so far.
-    /// It returns `false` to [cancel](AnalysisError::Cancelled) the analysis.
+    /// If `progress` returns `false`, the analysis is [cancelled](AnalysisError::Cancelled).
     #[must_use]
     pub fn on_progress(mut self, progress: impl Fn(u64) -> bool + Send + Sync + 'static) -> Self {
         self.store.monitor = Box::new(Callback { function: progress, runs: 0.into() });

@@ -1,4 +1,4 @@
-//! What an analysis tells its caller while it runs, and how the caller stops it.
+//! Progress reports, notes and cancellation of an analysis.
 
 use std::any::Any;
 use std::path::Path;

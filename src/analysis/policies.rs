@@ -16,12 +16,12 @@ pub(crate) fn queue_warning<'r>(
         let Some(policy) = scenario.rules_of(name) else { return false };
         let settings = policy.settings();
         // With `waits-at = "home"`, a fax that finds no idle line waits at its own server.
-        let can_queue_at_peer = settings.get("waits-at").is_none_or(|it| it != "home")
-            || settings.get("waiting-threshold").is_some_and(|it| it != 0);
+        let can_queue_at_peer = settings.get("waits-at").is_none_or(|place| place != "home")
+            || settings.get("waiting-threshold").is_some_and(|threshold| threshold != 0);
         !can_queue_at_peer
             && matches!(
                 policy.choose(),
-                Some(SelectionStrategy::Policy(it)) if it.compares_queues()
+                Some(SelectionStrategy::Policy(ranking)) if ranking.compares_queues()
             )
     };
     let affected: Vec<_> =

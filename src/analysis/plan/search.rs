@@ -273,7 +273,8 @@ impl PlanSearch<'_> {
         add_notes(
             reported_index,
             &Vec::from_iter(
-                bottleneck.map(|it| format::capitalise(&verdict::describe_bottleneck(it)) + "."),
+                bottleneck
+                    .map(|cause| format::capitalise(&verdict::describe_bottleneck(cause)) + "."),
             ),
         );
         // The index just before the undecided range is the largest one known to be insufficient.
@@ -299,7 +300,9 @@ fn summarise(
     let value = |index: usize| unquote(&axis.values[index]).to_owned();
     let mut trials = Vec::new();
     for (index, evaluation) in tried {
-        for (claim, result) in claims.iter().zip(&evaluation.targets).filter(|it| it.1.applies) {
+        for (claim, result) in
+            claims.iter().zip(&evaluation.targets).filter(|(_, result)| result.applies)
+        {
             let TargetResult { failed_part, mean, verdict, .. } = result;
             trials.push(SizingTrial {
                 value: value(*index),
@@ -336,7 +339,7 @@ fn format_busy_calls(
     (setting, index): (&str, usize),
 ) -> String {
     let notes = study.busy_signals.totals(&runs.dir, &runs.plan).into_iter().filter_map(|(metric_names, totals)| {
-        let is_reported = |variation: usize| study.variations_of(index).any(|it| it == variation);
+        let is_reported = |variation: usize| study.variations_of(index).any(|own| own == variation);
         // The totals are keyed by `[variation index, policy index]`.
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
         let (_, worst) =

@@ -70,7 +70,7 @@ pub(crate) struct Candidates<'c> {
     /// The keys to choose, each with its values from the least to the most capable.
     pub(crate) axes: &'c [Axis],
     pub(crate) requirements: &'c dyn SituationBuilder,
-    /// What the only axis sizes, if that is lines or channels.
+    /// The lines or channels being sized, in a search along one key.
     pub(crate) resource: Option<&'c SizedResource>,
     /// See [`Situation::search_judge`].
     pub(crate) search_judge: Option<Judge>,

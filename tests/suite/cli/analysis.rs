@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 use crate::cli::TestDir;
 use crate::support::size::{first_if_quick, quick_or_full};
 
-/// It names no policy, and so has a note.
+/// A site without a policy, for which commands print a note.
 const SITE: &str = "length = '1 h'\nservers.fax = { count = 2, lines = 2 }\n\
     traffic = [{ name = 'sent', rate = '20 /h' }, { name = 'calls', from = 'remote', rate = '40 /h' }]\n\
     targets = ['calls.incoming.answered >= 80 %']\n";

@@ -100,7 +100,7 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "report",
         ],
     ),
-    // It must never simulate.
+    // `released` only reads saved runs, so it may not use `simulation`.
     ("released", &["units", "record", "scenario", "experiment", "report", "study_store"]),
     (
         "analysis",

@@ -20,8 +20,9 @@ pub(super) fn of(answer: &Answer) -> Result<(), Failure> {
 /// `--choose` search, it does not matter whether the current capacity is sufficient. The busy day
 /// does not count, because the user did not ask for the targets to hold on it.
 fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
-    let situations_with_traffic = answer.situations.iter().filter(|it| {
-        !it.at_current_capacity.is_vacuous() && !matches!(it.kind, SituationKind::BusyDay(_))
+    let situations_with_traffic = answer.situations.iter().filter(|situation| {
+        !situation.at_current_capacity.is_vacuous()
+            && !matches!(situation.kind, SituationKind::BusyDay(_))
     });
     let mut unresolved = situations_with_traffic
         .filter(|situation| {
