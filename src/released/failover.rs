@@ -11,10 +11,11 @@ use crate::scenario::Scenario;
 /// Lists the cases as the model `revision` did.
 pub(crate) fn failover_design<'a>(
     query: &FailureQuery<'a>,
-    scenario: &Scenario,
     revision: Option<u32>,
 ) -> Result<FailoverDesign<'a>, CaseError> {
-    let rules = CaseRules::of(revision);
+    let query = &FailureQuery { source: query.source.clone().read_as_released(), ..query.clone() };
+    let (scenario, rules) =
+        (&query.source.load(query.set.clone())?.scenario, CaseRules::of(revision));
     if rules == CaseRules::Revision6 {
         return FailoverDesign::new(query, scenario);
     }

@@ -262,11 +262,12 @@ impl StudyManifest {
         scenarios: &[&LoadedScenario],
     ) -> Result<Result<Self, &'static str>, StoreError> {
         let journal_metrics = existing.default_journal_metrics();
-        let mut files = existing.files().zip(scenarios);
-        if !files
-            .all(|((name, hash), scenario)| is_same_scenario(&folder.join(name), hash, scenario))
-        {
-            return Ok(Err("a different scenario"));
+        for ((name, hash), scenario) in existing.files().zip(scenarios) {
+            let is_same =
+                |scenario: &LoadedScenario| is_same_scenario(&folder.join(name), hash, scenario);
+            if !is_same(scenario) && !scenario.read_as_released().as_ref().is_ok_and(is_same) {
+                return Ok(Err("a different scenario"));
+            }
         }
         if existing.revision == self.revision && existing.log_hashes != self.log_hashes {
             return Ok(Err("different replayed calls"));

@@ -94,7 +94,7 @@ impl Analysis {
             monitor.message("warning: ", &warning);
         }
         let mut design = match storage.outdated_study() {
-            Some(study) => released::failover_design(&query, &loaded.scenario, study.revision)?,
+            Some(study) => released::failover_design(&query, study.revision)?,
             None => FailoverDesign::new(&query, &loaded.scenario)?,
         };
         if query.tries_pairs {

@@ -19,9 +19,8 @@ impl PlanSearch<'_> {
             &self.capacity_request(resource)?,
             source,
             &mut |assessment| {
-                if let Some(verdict) =
-                    early_verdict(&self.analysis.site().scenario, resource, assessment)
-                        .filter(|_| !self.is_saved)
+                if let Some(verdict) = early_verdict(&self.site.scenario, resource, assessment)
+                    .filter(|_| !self.is_saved)
                 {
                     self.analysis.store.monitor.message("", &verdict);
                 }
@@ -40,8 +39,7 @@ impl PlanSearch<'_> {
         &self,
         resource: &SizedResource,
     ) -> Result<CapacityRequest, AnalysisError> {
-        let (loaded, axis, prices) =
-            (self.analysis.site(), self.axes.first(), self.request.loss_prices);
+        let (loaded, axis, prices) = (self.site, self.axes.first(), self.request.loss_prices);
         if let Some(axis) = axis.filter(|axis| prices.is_some() && axis.values.len() < 2) {
             return Err(invalid(format_args!(
                 "--choose {}: costs need several values to compare",

@@ -21,8 +21,7 @@ impl PlanSearch<'_> {
         &self,
         source: PlanRuns<'_, AnalysisError>,
     ) -> Result<Answer, AnalysisError> {
-        let (given, file) =
-            (self.request.equipment_prices.unwrap_or_default(), &self.analysis.site().design);
+        let (given, file) = (self.request.equipment_prices.unwrap_or_default(), &self.site.design);
         let (server, line, channel) = (
             given.server.or(file.server_cost),
             given.line.or(file.line_cost),

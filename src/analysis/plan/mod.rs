@@ -28,6 +28,7 @@ use crate::record::revision::REVISION;
 use crate::released::{ReleasedRequirements, SavedRuns};
 use crate::report::origin::{Command, option_args};
 use crate::scenario::Axis;
+use crate::scenario::LoadedScenario;
 use crate::study_store::journal::read_headers;
 use crate::units::Span;
 
@@ -139,6 +140,7 @@ impl Analysis {
         let limit = RunLimit::new(request.replications, &loaded.scenario);
         let search = PlanSearch {
             analysis: self,
+            site: loaded,
             request,
             axes: &axes,
             requirements: &requirements,
@@ -158,6 +160,7 @@ impl Analysis {
 #[derive(Clone, Copy)]
 struct PlanSearch<'a> {
     analysis: &'a Analysis,
+    site: &'a LoadedScenario,
     request: &'a PlanRequest,
     axes: &'a [Axis],
     requirements: &'a dyn SituationBuilder,
@@ -168,8 +171,8 @@ struct PlanSearch<'a> {
 
 impl<'a> PlanSearch<'a> {
     fn candidates(&self, resource: Option<&'a SizedResource>) -> Candidates<'a> {
-        let Self { analysis, axes, requirements, .. } = *self;
-        Candidates { loaded: analysis.site(), axes, requirements, resource, search_judge: None }
+        let Self { site, axes, requirements, .. } = *self;
+        Candidates { loaded: site, axes, requirements, resource, search_judge: None }
     }
 
     /// Searches along one key, and keeps the runs as a study.
@@ -183,7 +186,8 @@ impl<'a> PlanSearch<'a> {
         };
         let released = ReleasedRequirements::new(self.request.requirements(), study.revision);
         let limit = released.limit(self.limit, KEY_SEARCH_RUNS);
-        let saved = PlanSearch { requirements: &released, limit, is_saved: true, ..self }
+        let site = &self.site.read_as_released()?;
+        let saved = PlanSearch { site, requirements: &released, limit, is_saved: true, ..self }
             .along_key(storage);
         let revision =
             read_headers(folder, &[])?.first().map_or(REVISION, |header| header.revision);
@@ -203,9 +207,11 @@ impl<'a> PlanSearch<'a> {
                 let released =
                     ReleasedRequirements::new(self.request.requirements(), Some(revision));
                 let limit = released.limit(self.limit, self.limit.usual);
-                let mut runs = SavedRuns::new(log, revision, self.analysis.site().file().name);
-                let saved = PlanSearch { requirements: &released, limit, is_saved: true, ..self }
-                    .search(&mut runs);
+                let mut runs = SavedRuns::new(log, revision, self.site.file().name);
+                let site = &self.site.read_as_released()?;
+                let saved =
+                    PlanSearch { site, requirements: &released, limit, is_saved: true, ..self }
+                        .search(&mut runs);
                 return self.saved_or_new(saved, (&released, revision, folder), &|| {
                     self.search(&mut &*store)
                 });
@@ -245,7 +251,7 @@ impl<'a> PlanSearch<'a> {
 
     /// Lines and channels also get formulas, curves and headroom.
     fn search(&self, source: PlanRuns<'_, AnalysisError>) -> Result<Answer, AnalysisError> {
-        let loaded = self.analysis.site();
+        let loaded = self.site;
         match self.axes {
             _ if self.request.equipment_prices.is_some() => self.designs(source),
             [] => self.capacity(

@@ -50,7 +50,7 @@ pub(crate) struct KeySearch {
 impl PlanSearch<'_> {
     /// Searches the only axis for the smallest value that meets the targets.
     pub(super) fn along_key(&self, storage: &Storage) -> Result<Answer, AnalysisError> {
-        let (loaded, axis, mut store) = (self.analysis.site(), &self.axes[0], &self.analysis.store);
+        let (loaded, axis, mut store) = (self.site, &self.axes[0], &self.analysis.store);
         let resource = SizedResource::from_axis(loaded, axis);
         let candidates = self.candidates(resource.as_ref());
         let mut source = self.open_study(SearchStudy::new(candidates)?, storage)?;
@@ -114,8 +114,7 @@ impl PlanSearch<'_> {
         study: SearchStudy,
         storage: &Storage,
     ) -> Result<JournalRuns<'_>, AnalysisError> {
-        let (loaded, store, plan) =
-            (self.analysis.site(), &self.analysis.store, study.design.plan.clone());
+        let (loaded, store, plan) = (self.site, &self.analysis.store, study.design.plan.clone());
         let command = self.request.command_line(&self.analysis.files[0]);
         let manifest = StudyManifest::new(
             loaded.file().name.as_ref(),
@@ -156,8 +155,7 @@ impl PlanSearch<'_> {
                 None
             }
         };
-        let (scenario, sized) =
-            (&self.analysis.site().scenario, (resource, self.axes[0].path.as_str()));
+        let (scenario, sized) = (&self.site.scenario, (resource, self.axes[0].path.as_str()));
         let estimates = comparison::estimates(
             scenario,
             sized,

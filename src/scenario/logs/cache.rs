@@ -31,7 +31,11 @@ type LogKey = (Vec<PathBuf>, String);
 
 /// The logs that any variant of one scenario file has read. Clones share them.
 #[derive(Clone, Default)]
-pub(in crate::scenario) struct SharedLogs(Arc<Mutex<CompactMap<LogKey, TrafficLog>>>);
+pub(in crate::scenario) struct SharedLogs {
+    logs: Arc<Mutex<CompactMap<LogKey, TrafficLog>>>,
+    /// Whether a number keeps its first client on every server, as up to model revision 6.
+    pub(in crate::scenario) keeps_first_client: bool,
+}
 
 impl fmt::Debug for SharedLogs {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -42,7 +46,7 @@ impl fmt::Debug for SharedLogs {
 impl SharedLogs {
     /// An error is not kept, because it names a place in one variant.
     fn get_or_read(&self, key: LogKey, read: ReadLog<'_>) -> Result<TrafficLog, ScenarioError> {
-        let mut logs = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut logs = self.logs.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(log) = logs.get(&key) {
             return Ok(log.clone());
         }
@@ -56,7 +60,7 @@ type ReadLog<'f> = &'f mut dyn FnMut() -> Result<TrafficLog, ScenarioError>;
 #[derive(Default)]
 pub(in crate::scenario) struct LogCache {
     used: RefCell<CompactMap<LogKey, Result<TrafficLog, ScenarioError>>>,
-    shared: SharedLogs,
+    pub(super) shared: SharedLogs,
 }
 
 /// A log that a traffic source replays.

@@ -573,3 +573,19 @@ fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
     let replayed = files.faxsim(&format!("replay ring.log {node}"), 1);
     assert!(replayed.contains("none skipped"), "{replayed}");
 }
+
+#[test]
+fn folders_of_servers_that_share_a_number_open_with_their_own_runs() {
+    let files = ReleaseFiles::new("852759ee/shared-number");
+    for (command, exit_code) in [
+        (
+            "compare site.toml --policy conventional,patent --metric north.lines_busy.mean --replications 2 --out study",
+            0,
+        ),
+        ("failover site.toml --part lan --replications 2 --out failover", 1),
+        ("plan site.toml --replications 2 --out plan", 5),
+    ] {
+        let printed = files.faxsim(command, exit_code);
+        assert!(printed.contains("revision 6") && !printed.contains("starts again"), "{printed}");
+    }
+}
