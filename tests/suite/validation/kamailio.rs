@@ -1,5 +1,6 @@
 //! Compares the routing of hunt groups with calls recorded through a real Kamailio by the script
 //! `tests/kamailio/measure`. Three servers `a`, `b` and `c` get the same calls in both.
+//! Silent trunks are compared likewise with the recording of `tests/kamailio/measure-trunks`.
 
 use faxsim::simulation::{DialOutcome, Observer, TraceEvent};
 use faxsim::units::Time;
@@ -170,4 +171,45 @@ fn counts_match_kamailio_under_random_routing_and_outages() {
             );
         }
     }
+}
+
+/// Returns the number of calls that time out in an experiment of `trunks-predicted.toml`.
+fn simulate_silent_trunk(experiment: &Value) -> f64 {
+    let options = experiment["set"].as_array().unwrap();
+    let set: Vec<_> = options.iter().filter_map(Value::as_str).collect();
+    if let Some(probing) = experiment.get("probing") {
+        let [threshold, interval, timeout] = ["threshold", "interval", "timeout"]
+            .map(|key| probing[key].as_integer().unwrap() as f64);
+        let delay = (threshold - 0.5) * interval + timeout;
+        let option = format!("first.health-check-delay={delay} s");
+        assert!(set.contains(&option.as_str()), "{set:?} lacks {option}");
+    }
+    let mut letters = CallLetters(String::new());
+    run_with(include_str!("../../kamailio/trunks-site.toml"), &set, &mut letters);
+    count(&letters.0, "?")
+}
+
+fn mean_count(repetitions: &Value) -> f64 {
+    let counts = repetitions.as_array().unwrap();
+    counts.iter().filter_map(Value::as_integer).sum::<i64>() as f64 / counts.len() as f64
+}
+
+#[test]
+fn a_silent_trunk_loses_as_many_calls_as_under_kamailio_except_just_before_its_repair() {
+    const LIMIT: f64 = 0.15;
+    let experiments: Table = include_str!("../../kamailio/trunks-predicted.toml").parse().unwrap();
+    let recording: Table = include_str!("../../kamailio/trunks-recorded.toml").parse().unwrap();
+    let mut misses = Vec::new();
+    for (name, experiment) in &experiments {
+        let simulated = simulate_silent_trunk(experiment);
+        let recorded = &recording[name.as_str()];
+        let unanswered = mean_count(&recorded["unanswered"]);
+        if (simulated - unanswered).abs() > LIMIT * unanswered {
+            // A retransmitted INVITE reaches the repaired gateway, which is not modelled.
+            let sent = unanswered + mean_count(&recorded["answered-after-repair"]);
+            assert!((simulated - sent).abs() < 1.0, "{name}: {simulated} lost, {sent} sent");
+            misses.push(name.as_str());
+        }
+    }
+    assert_eq!(misses, ["no-probing", "no-probing-few-lines"], "see docs/accuracy.md");
 }
