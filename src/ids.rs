@@ -4,6 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) mod parts;
+
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -88,36 +90,13 @@ pub enum Part {
 }
 
 impl Part {
-    /// Returns whether this is a LAN or a bridge.
-    pub(crate) const fn is_network(self) -> bool {
-        matches!(self, Self::Lan(_) | Self::Bridge(_))
-    }
-
     /// Returns the server that this part belongs to, if any.
     pub const fn server(self) -> Option<ServerId> {
-        match self {
-            Self::Unit(id)
-            | Self::Line(id)
-            | Self::Hook(id)
-            | Self::Storage(id)
-            | Self::Imaging(id)
-            | Self::Server(id) => Some(id),
-            Self::Lan(_) | Self::Bridge(_) | Self::Trunk(_) | Self::Facsimile(_) => None,
-        }
+        parts::Part::of(self).server()
     }
 
     /// Returns the word for this kind of part, for use in messages.
     pub const fn noun(self) -> &'static str {
-        match self {
-            Self::Unit(_) => "unit",
-            Self::Line(_) | Self::Hook(_) => "line",
-            Self::Storage(_) => "storage",
-            Self::Imaging(_) => "imaging",
-            Self::Server(_) => "server",
-            Self::Lan(_) => "LAN",
-            Self::Bridge(_) => "bridge",
-            Self::Trunk(_) => "trunk",
-            Self::Facsimile(_) => "facsimile",
-        }
+        parts::Part::of(self).noun()
     }
 }

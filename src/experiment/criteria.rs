@@ -264,6 +264,21 @@ impl Criteria {
         })
     }
 
+    /// Returns whether `check` has no faxes in the `case`, because their senders are down.
+    pub(super) fn lacks_senders(&self, check: usize, case: &Scenario) -> bool {
+        let WindowedMetric { metric, window: Some(window) } = self.probe_of(check) else {
+            return false;
+        };
+        let Some(remaining) = case.without_absent_senders(*window) else { return false };
+        let is_of_absent_source = remaining
+            .traffic
+            .iter()
+            .any(|source| !source.active && metric.split('.').next() == Some(&source.name));
+        metrics::is_about_jobs(metric)
+            && !metrics::is_count(metric)
+            && (is_of_absent_source || !remaining.has_traffic(*window, metrics::direction(metric)))
+    }
+
     pub(super) fn is_in_outage(&self, check: usize) -> bool {
         self.probe_of(check).window.is_some_and(|window| self.outage_windows.contains(&window))
     }
@@ -373,7 +388,5 @@ fn needs_own_window(scenario: &Scenario, metric: &str, period: Period) -> bool {
     };
     let run = scenario.measured_window();
     let early = Window { until: run.from + run.length().saturating_sub(limit * 2), ..run };
-    period.outage().is_some()
-        || scenario.faults.iter().any(|fault| fault.active)
-        || !scenario.has_traffic(early, direction)
+    period.outage().is_some() || scenario.has_faults() || !scenario.has_traffic(early, direction)
 }

@@ -8,13 +8,14 @@ use super::error::StudyError;
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
-use crate::scenario::{Axis, Combine, Constraint, Part, Scenario, ScenarioFile, hint, unquote};
+use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation;
 use crate::units::{Span, Time};
 

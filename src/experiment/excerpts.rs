@@ -43,7 +43,7 @@ impl ExcerptPlan {
     pub(crate) fn new(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
         // The backlog after a random failure is too rare for a few full runs to correct for it.
         let has_random_faults = scenario
-            .faults
+            .site_faults()
             .iter()
             .any(|fault| fault.active && !matches!(fault.when, FaultSchedule::At { .. }));
         if has_random_faults || scenario.has_random_surges() || !scenario.allows_excerpts() {

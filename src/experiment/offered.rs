@@ -147,7 +147,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
         unconstrained.rules = "conventional";
     }
     unconstrained.remove_trunk_capacity_limits();
-    unconstrained.faults.clear();
+    unconstrained.set_faults(Vec::new());
     unconstrained.drains.clear();
     unconstrained.disturbances.clear();
     unconstrained.length = unconstrained.length + unconstrained.length.min(MAX_RUN_EXTENSION);

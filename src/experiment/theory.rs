@@ -84,7 +84,7 @@ fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
         && scenario.facsimiles.iter().all(|it| it.busy + it.no_answer == 0.0 && it.lines >= lines)
         && scenario.facsimiles.iter().all(|it| it.fails_before_page + it.fails_in_page == 0.0)
         && !scenario.has_trunk_errors()
-        && !scenario.faults.iter().any(|fault| fault.active)
+        && scenario.incoming_only_lines() == 0 && !scenario.has_faults()
         && !scenario.drains.iter().any(|drain| drain.active)
         && !scenario.disturbances.iter().any(|disturbance| disturbance.active);
     if !is_idealized {

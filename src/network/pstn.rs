@@ -4,7 +4,7 @@
 //! A line is idle, busy with one call, stuck off-hook after a call, hung (its modem does not
 //! answer), or out of service. A call is identified by an opaque number, its *token*. Lines can be
 //! reserved for expected calls. A reservation holds back one idle line, but not a particular one. A
-//! *spare* line is an idle line that is not reserved.
+//! *spare* line is an idle line that is neither reserved nor kept for callers.
 
 use crate::units::Time;
 
@@ -44,6 +44,10 @@ pub struct TrunkGroup {
     /// For each line, the time before which it answers no call, even if it is idle. Empty until
     /// such a time is first set.
     answers_from: Vec<Time>,
+    /// The number of lines that outgoing calls leave to callers. Incoming calls count against it.
+    incoming_only: u32,
+    /// The lines with an incoming call or its turnaround, if `incoming_only` is above 0.
+    incoming_lines: Vec<u32>,
     busy_count: u32,
     usage: LineUsage,
 }
@@ -76,6 +80,8 @@ impl TrunkGroup {
             reserved: 0,
             ringing_hung_lines: Vec::new(),
             answers_from: Vec::new(),
+            incoming_only: 0,
+            incoming_lines: Vec::new(),
             busy_count: 0,
             usage: LineUsage::default(),
         };
@@ -86,7 +92,7 @@ impl TrunkGroup {
     /// Assigns the lowest-numbered idle line to the call `token` and returns the line's number.
     /// Returns `None` if there is no spare line: none is idle, or all idle lines are reserved.
     pub fn seize(&mut self, now: Time, token: u32) -> Option<u32> {
-        if self.spare() > 0 { self.seize_lowest(now, token) } else { None }
+        if self.spare() > 0 { self.seize_idle(now, token) } else { None }
     }
 
     /// Returns whether an incoming call would be routed to a line, which is either a spare or a
@@ -98,7 +104,7 @@ impl TrunkGroup {
     /// Returns the lowest idle line that answers calls at `now`, unless all idle lines are
     /// reserved.
     pub(crate) fn lowest_answering(&self, now: Time) -> Option<u32> {
-        if self.spare() == 0 {
+        if self.idle() <= self.reserved {
             return None;
         }
         let lowest_idle = self.lowest_idle()?;
@@ -130,6 +136,9 @@ impl TrunkGroup {
         let Some(line) =
             lowest_hung.filter(|&line| lowest_spare.is_none_or(|idle_line| line < idle_line))
         else {
+            if self.incoming_only > 0 {
+                self.incoming_lines.extend(lowest_spare);
+            }
             return lowest_spare.map(|line| self.seize_line(now, line, token));
         };
         self.lines[line as usize] = LineState::Busy(token);
@@ -169,12 +178,18 @@ impl TrunkGroup {
     /// Like [`seize`](Self::seize), but for a call that holds a reservation, which this uses up.
     pub fn seize_reserved(&mut self, now: Time, token: u32) -> Option<u32> {
         self.release_reservation();
-        self.seize_lowest(now, token)
+        self.seize_idle(now, token)
     }
 
-    /// Like [`seize`](Self::seize), but ignores reservations.
-    pub(crate) fn seize_lowest(&mut self, now: Time, token: u32) -> Option<u32> {
-        let line = self.lowest_idle()?;
+    /// Like [`seize`](Self::seize), but ignores reservations. If lines are kept for callers, it
+    /// starts at the other end.
+    pub(crate) fn seize_idle(&mut self, now: Time, token: u32) -> Option<u32> {
+        // Otherwise the lines that are left to callers may be those that answer none after a dial.
+        let line = if self.incoming_only > 0 {
+            self.lines.iter().rposition(|&line| line == LineState::Idle)? as u32
+        } else {
+            self.lowest_idle()?
+        };
         Some(self.seize_line(now, line, token))
     }
 
@@ -273,6 +288,7 @@ impl TrunkGroup {
     fn end_call(&mut self, now: Time, line: u32, token: u32, new_state: LineState) {
         assert_eq!(self.line(line), LineState::Busy(token), "the call released on line {line}");
         self.lines[line as usize] = new_state;
+        self.incoming_lines.retain(|&other| other != line);
         self.set_busy_count(now, self.busy_count - 1);
     }
 
@@ -289,6 +305,7 @@ impl TrunkGroup {
         self.set_idle_bit(line, false);
         match old_state {
             LineState::Busy(token) => {
+                self.incoming_lines.retain(|&other| other != line);
                 self.set_busy_count(now, self.busy_count - 1);
                 Some(token)
             }
@@ -327,9 +344,9 @@ impl TrunkGroup {
         (0..self.lines.len() as u32).find(is_in_service)
     }
 
-    /// Returns whether a line is in service and not stuck, so that one becomes idle in time.
+    /// Returns whether a line is in service and not stuck, so that a dial gets one in time.
     pub(crate) const fn has_working_line(&self) -> bool {
-        self.in_service > self.stuck_count
+        self.in_service > self.stuck_count + self.incoming_only
     }
 
     /// Returns the number of idle lines.
@@ -339,9 +356,28 @@ impl TrunkGroup {
         self.in_service + self.ringing_hung_lines.len() as u32 - self.stuck_count - self.busy()
     }
 
+    /// Keeps this many `lines` from outgoing calls.
+    pub(crate) const fn keep_for_callers(&mut self, lines: u32) {
+        self.incoming_only = lines;
+    }
+
+    /// Returns the number of idle lines that are not kept for callers.
+    pub(crate) const fn idle_for_dials(&self) -> u32 {
+        if self.incoming_only == 0 {
+            return self.idle();
+        }
+        self.idle()
+            .saturating_sub(self.incoming_only.saturating_sub(self.incoming_lines.len() as u32))
+    }
+
+    /// Returns the number of lines in service that are not kept for callers.
+    pub(crate) const fn in_service_for_dials(&self) -> u32 {
+        self.in_service.saturating_sub(self.incoming_only)
+    }
+
     /// Returns the number of idle lines that are not reserved.
     pub const fn spare(&self) -> u32 {
-        self.idle().saturating_sub(self.reserved)
+        self.idle_for_dials().saturating_sub(self.reserved)
     }
 
     /// Returns the number of reserved lines.

@@ -272,6 +272,8 @@ pub(crate) enum Bottleneck {
     NoOverflow(Component),
     /// A peer is up, but `failover` is off.
     NoFailover,
+    /// No trunk delivers a number that callers dial.
+    NumberWithoutTrunk,
     /// The lines of the named server, or of several servers if `None`.
     Lines(Option<String>),
     /// The channels of the named trunk, or of several trunks if `None`.

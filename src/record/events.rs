@@ -12,7 +12,8 @@ use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
-use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId, TrunkId};
+use crate::ids::parts::Part as FailingPart;
+use crate::ids::{FacsimileId, JobId, Part as PublicPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Session, V34Rate};
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
@@ -341,7 +342,7 @@ pub enum TraceEvent {
     /// A part fails, or stops as planned.
     FaultBegins {
         /// The affected part.
-        part: FailingPart,
+        part: PublicPart,
         /// For a line, its zero-based number. For a whole server, this field is a flag instead:
         /// `Some` means that the server freezes, and `None` that it stops.
         line: Option<u32>,
@@ -353,7 +354,7 @@ pub enum TraceEvent {
     /// A part works normally again.
     Repaired {
         /// The repaired part.
-        part: FailingPart,
+        part: PublicPart,
         /// For a line, its zero-based number. For a whole server, this field is a flag instead:
         /// `Some` means that the server was frozen, and `None` that it was stopped.
         line: Option<u32>,
@@ -371,12 +372,12 @@ pub enum TraceEvent {
 impl TraceEvent {
     /// Returns the event for a server that freezes.
     pub(crate) const fn pause_started(server: ServerId) -> Self {
-        Self::FaultBegins { part: FailingPart::Server(server), line: Some(0) }
+        Self::FaultBegins { part: PublicPart::Server(server), line: Some(0) }
     }
 
     /// Returns the event for a frozen server that resumes.
     pub(crate) const fn pause_ended(server: ServerId) -> Self {
-        Self::Repaired { part: FailingPart::Server(server), line: Some(0) }
+        Self::Repaired { part: PublicPart::Server(server), line: Some(0) }
     }
 }
 
@@ -437,6 +438,10 @@ pub(crate) enum AnnotationKind {
     Turnaround(TurnaroundEvent),
     /// The backlog has changed to this number of faxes. Reported during the warm-up too.
     Backlog(u64),
+    /// A load balancer or client fails or is repaired, for which there is no [`TraceEvent`].
+    PartChanged { part: FailingPart, is_up: bool },
+    /// A client is down, and so does not submit a fax.
+    NotSubmitted,
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,
@@ -509,6 +514,8 @@ pub(crate) enum Obstacle {
     DroppedBy(FailingPart),
     /// This trunk is at its limit on new outgoing calls.
     CallRate(TrunkId),
+    /// No trunk delivers the number that was dialled.
+    NumberWithoutTrunk,
 }
 
 /// A message at the moment it is sent.

@@ -5,6 +5,7 @@ use super::capacity::{TargetResult, keep_worse_results};
 use super::events::Direction;
 use super::sizing::TargetVerdict;
 use super::window::Window;
+use crate::ordering::CompactSet;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
 
@@ -36,7 +37,7 @@ pub(crate) struct FailoverFindings {
     pub(crate) policies: Vec<PolicyFindings>,
     /// The parts that were not failed alone, because they have redundancy of their own.
     pub(crate) assumed_redundant: Vec<String>,
-    /// The hunt groups and load balancers, which cannot fail.
+    /// The hunt groups and load balancers that were not failed alone.
     pub(crate) load_balancers: Vec<String>,
     /// Reasons to doubt the scenario.
     pub(crate) caveats: Vec<String>,
@@ -181,6 +182,31 @@ pub(crate) struct RemedyFinding {
     pub(crate) missed_without_failure: MeanEstimate,
 }
 
+/// A number whose calls arrive over another trunk than usual.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct MovedNumber {
+    /// The name of its load balancer or server.
+    pub(crate) number: String,
+    pub(crate) trunk: String,
+}
+
+impl MovedNumber {
+    /// States the assumption of the results in which these numbers have `moved`.
+    pub(crate) fn describe(moved: &mut dyn Iterator<Item = &Self>) -> Option<String> {
+        const MAX_LISTED: usize = 4;
+        let distinct: CompactSet<_> = moved.collect();
+        let mut routes: Vec<_> = distinct
+            .iter()
+            .take(MAX_LISTED)
+            .map(|Self { number, trunk }| format!("{number} over {trunk}"))
+            .collect();
+        routes.extend(
+            (distinct.len() > MAX_LISTED).then(|| format!("{} more", distinct.len() - MAX_LISTED)),
+        );
+        (!routes.is_empty()).then(|| format!("These results rely on numbers moving between trunks: the carriers must deliver the calls for {} too. If they cannot, say so in each trunk's `numbers`.", routes.join(", and for ")))
+    }
+}
+
 /// Mean numbers of faxes per run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct HarmEstimates {
@@ -213,6 +239,10 @@ pub(crate) struct Impact {
     pub(crate) totals: Vec<[f32; HarmEstimates::NAMES.len()]>,
     /// The mean number of received faxes that the outage keeps from their readers.
     pub(crate) unreadable: f64,
+    /// The mean number of faxes that are not offered, because their clients are down. It is the
+    /// highest at any outage time.
+    pub(crate) not_submitted: f64,
+    pub(crate) moved_numbers: Vec<MovedNumber>,
     /// The directions in which no fax gets through for the whole outage.
     pub(crate) stopped: Vec<Direction>,
     /// The seconds for which no fax of some direction gets through.
@@ -288,6 +318,7 @@ impl Impact {
         if is_missed(&other) && !is_missed(self) {
             self.missed_only_at = other.missed_only_at.or(Some(other.outage.from));
         }
+        self.not_submitted = self.not_submitted.max(other.not_submitted);
         keep_worse_results(&mut self.targets, other.targets);
     }
 

@@ -5,7 +5,7 @@
 use super::Record;
 use super::causes::{Cause, FailureReason};
 use super::events::Direction;
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::units::Span;
 
 /// All findings of a run.

@@ -50,6 +50,8 @@ pub struct ExtendedMetrics {
     pub(crate) damaged: u64,
     /// Runs only: referrals of clients to a peer with disk space.
     pub(crate) referred: u64,
+    /// Runs only: faxes that were never offered, because their client was down.
+    pub(crate) not_submitted: u64,
     /// Runs only: the faxes that peers took over.
     pub(crate) taken_over: Vec<TakenFaxes>,
     /// Runs only: faults whose trigger was not reached.

@@ -17,7 +17,12 @@ pub(crate) fn failover_design<'a>(
     let (scenario, rules) =
         (&query.source.load(query.set.clone())?.scenario, CaseRules::of(revision));
     if rules == CaseRules::Revision6 {
-        return FailoverDesign::new(query, scenario);
+        let mut design = FailoverDesign::new(query, scenario)?;
+        for measurement in &mut design.measurements {
+            measurement.further_counts =
+                &["unreadable", "outgoing-through", "incoming-through", "internal-through"];
+        }
+        return Ok(design);
     }
     let mut targets = query.targets.clone();
     remove_later_defaults(&mut targets);

@@ -6,7 +6,8 @@ use crate::experiment::failover::remedies::{
     HARDENED, Remedy, WITH_HARDENED, can_fail_over, copy_option, faster_rerouting, more_channels,
     more_lines, one_more_server, policy_changes, stranded_trunks, t38_redundancy,
 };
-use crate::scenario::{LoadedScenario, Part};
+use crate::ids::parts::Part;
+use crate::scenario::LoadedScenario;
 
 pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRules) -> Vec<Remedy> {
     let (scenario, parts) = (&loaded.scenario, &failure.parts);

@@ -4,7 +4,7 @@
 
 use super::format::{self, short_span, span};
 use super::takeovers;
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
 use crate::record::findings::{
@@ -26,7 +26,7 @@ pub(crate) struct Headline {
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
     // Explain at most two groups of harmed faxes and one outage.
-    let mut sentences = fax_sentences(&results.run.findings.faxes);
+    let mut sentences = run_sentences(results);
     sentences.extend(describe_causes(results, [2, 1]));
     sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     Headline { result: sentences.remove(0), cause: sentences.join(" ") }
@@ -61,8 +61,18 @@ pub(crate) fn format_thousands(count: u64) -> String {
 
 /// Describes the undelivered, duplicate, damaged and late faxes, then the delivered ones, then any that
 /// are unread or still in progress.
-pub(crate) fn summarise_faxes(faxes: &FaxCounts) -> String {
-    fax_sentences(faxes).join(" ")
+pub(crate) fn summarise_faxes(results: &Results) -> String {
+    run_sentences(results).join(" ")
+}
+
+fn run_sentences(results: &Results) -> Vec<String> {
+    let mut sentences = fax_sentences(&results.run.findings.faxes);
+    sentences.extend(join_nonzero_counts(&[(
+        results.run.not_submitted,
+        "more fax was not submitted, because its client was down.",
+        "more faxes were not submitted, because their clients were down.",
+    )]));
+    sentences
 }
 
 fn fax_sentences(faxes: &FaxCounts) -> Vec<String> {
@@ -362,7 +372,12 @@ pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) ->
         // A component that is named after its kind becomes "the trunk" rather than "trunk trunk".
         _ if owner == part.noun() => format!("the {owner}"),
         Part::Server(_) if *is_queue => format!("the shared queue ({owner})"),
-        Part::Server(_) | Part::Lan(_) | Part::Bridge(_) | Part::Trunk(_) => {
+        Part::Server(_)
+        | Part::Lan(_)
+        | Part::Bridge(_)
+        | Part::Trunk(_)
+        | Part::Balancer(_)
+        | Part::Client(_) => {
             format!("{} {owner}", part.noun())
         }
         Part::Unit(_) => format!("the fax modem of {owner}"),
@@ -445,6 +460,7 @@ mod tests {
 
     #[test]
     fn summary_lists_harm_first_in_order_of_severity() {
+        let summarise_faxes = |faxes: &FaxCounts| fax_sentences(faxes).join(" ");
         let all_delivered = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
         assert_eq!(summarise_faxes(&all_delivered), "All 30 faxes were delivered.");
         let summary_with_duplicates =

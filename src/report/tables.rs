@@ -12,7 +12,7 @@ use super::headline;
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 use super::takeovers;
 pub(crate) use super::text_table::render_table;
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
@@ -86,7 +86,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
         "{bold}{}{bold:#}\n{causes}\n{header}\n\n{time_breakdown}\n{tables}",
-        headline::summarise_faxes(&findings.faxes)
+        headline::summarise_faxes(results)
     )
 }
 
@@ -104,8 +104,7 @@ fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> Stri
     };
     let mut header = Vec::from_iter((!record.title.is_empty()).then(|| record.title.clone()));
     header.extend(describe_run(record).lines().map(str::to_owned));
-    let mut lines =
-        vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(&findings.faxes)))];
+    let mut lines = vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(results)))];
     // The causes of harm come first, and may fill the screen.
     let takeovers = takeovers::describe(results, takeovers::MAX_SENTENCES);
     let shown = takeovers.iter().take(takeovers::MAX_SENTENCES.saturating_sub(causes.len()));

@@ -36,17 +36,19 @@ pub(crate) mod traffic_load;
 mod variants;
 
 pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
+pub(crate) use checks::caveats::short_list;
 pub(crate) use checks::notes::{notes, warnings};
 pub(crate) use logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
 pub(crate) use logs::logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub(crate) use peers::PeerTopology;
+pub(crate) use sections::call_paths::FaxNumber;
 pub(crate) use sections::day_variation::day_factor;
 pub(crate) use sections::design::{DesignOptions, MAX_PRICE};
 pub use sections::disturbances::{Disturbance, MessageFault};
 pub use sections::documents::{DocumentSpec, PageSpec};
 pub use sections::drains::Drain;
 pub use sections::expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
-pub use sections::faults::{Fault, FaultSchedule, Part};
+pub use sections::faults::{Fault, FaultSchedule};
 pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
 pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
 pub(crate) use sections::phone_numbers::dialled_number_index;
@@ -63,6 +65,7 @@ pub use sections::settings::{
     BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
     Settings, SharedQueueSection,
 };
+pub(crate) use sections::site_faults::SiteFault;
 pub use sections::study::{Axis, Combine, Constraint, Study, unquote};
 pub use sections::topology::{
     BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
@@ -84,6 +87,7 @@ pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
 pub(crate) use variants::ScenarioFile;
 
+pub use crate::ids::Part;
 use crate::image::PageImage;
 use calendar::Clock;
 use logs::cache::{LogCache, SharedLogs};

@@ -12,7 +12,8 @@ use super::sections::extensions::named_tables;
 use super::syntax::groups;
 use super::syntax::kind::EntityKind;
 use super::syntax::tree::{Node, Table, Value};
-use super::{Arrivals, LoadedScenario, Part, PeerTopology, Scenario};
+use super::{Arrivals, LoadedScenario, PeerTopology, Scenario};
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Assumptions;
 
@@ -106,7 +107,9 @@ impl NetworkGraph {
             let is_ordered = match (kind, entry.key.as_str()) {
                 // `add_implied_edges` links servers with their trunks.
                 (EntityKind::Traffic, "name") | (EntityKind::Trunk, "servers") => continue,
-                (EntityKind::Bridge, "joins") | (EntityKind::Traffic, "from") => false,
+                (EntityKind::Bridge, "joins")
+                | (EntityKind::Traffic, "from")
+                | (_, "lan" | "numbers") => false,
                 (EntityKind::Traffic, "to") => is_circulation,
                 (EntityKind::HuntGroup, "servers") => {
                     !(self.is_approximate && spreads_calls_evenly(table))

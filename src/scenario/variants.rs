@@ -5,8 +5,9 @@ use super::logs::cache::{LogCache, SharedLogs};
 use super::sections::root::RootTable;
 use super::syntax::groups;
 use super::syntax::section::Section as _;
-use super::syntax::tree::{Node, Value, quote_string};
-use super::{LoadedScenario, Overrides, Part, ScenarioError, build_reader, parse_file};
+use super::syntax::tree::{Node, quote_string};
+use super::{LoadedScenario, Overrides, ScenarioError, build_reader, parse_file};
+use crate::ids::parts::Part;
 
 /// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
 #[derive(Clone, Debug)]
@@ -74,18 +75,14 @@ impl LoadedScenario {
     /// members of a group.
     pub(crate) fn parts_named(&self, name: &str) -> Result<Vec<Part>, ScenarioError> {
         let mut root = self.root().clone();
-        let mut faults = root.get("faults").cloned().unwrap_or_else(|| Node::parse_default("[]"));
-        if let Value::List(faults) = &mut faults.value {
-            let part = quote_string(name);
-            let fault = format!(r#"{{ name = "part-lookup", part = {part}, at = "0 s" }}"#);
-            faults.push(Node::parse_default(&fault));
-        }
-        root.set("faults", faults);
+        let part = quote_string(name);
+        let faults = format!(r#"[{{ name = "part-lookup", part = {part}, at = "0 s" }}]"#);
+        root.set("faults", Node::parse_default(&faults));
         let (expanded, groups) = groups::expand(&root);
         let logs = LogCache::new(&self.logs);
         let reader = build_reader(&self.source, &expanded, groups, &logs)?;
-        let faults = RootTable::read(&expanded, &reader)?.faults;
-        Ok(faults.iter().skip(self.scenario.faults.len()).map(|fault| fault.part).collect())
+        let faults = RootTable::read(&expanded, &reader)?.site_faults();
+        Ok(faults.iter().map(|fault| fault.part).collect())
     }
 }
 

@@ -2,10 +2,12 @@
 //! modem, a server that takes no calls behind a least-busy balancer, and a server or trunk that
 //! takes calls but drops them.
 
+use super::telephony::calls::INVITE_TIMEOUT;
 use crate::ids::ServerId;
 use crate::ordering::CompactMap;
 use crate::record::events::Direction;
 use crate::record::window::Window;
+use crate::scenario::ServerSpec;
 use crate::scenario::{Arrivals, Scenario, Traffic};
 use crate::units::{Span, Time};
 
@@ -18,6 +20,34 @@ const MIN_OVERFLOW_SHARE: f64 = 0.001;
 /// A source with more fixed arrival times than this is treated as random.
 const MAX_EXAMINED_INSTANTS: usize = 1_000;
 
+/// The way in which all calls on a trunk fail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CallFailure {
+    Drop,
+    Timeout,
+}
+
+impl CallFailure {
+    /// Returns the number of such calls after which `server` gives a fax up.
+    pub(super) fn attempts(self, server: &ServerSpec) -> u32 {
+        match self {
+            Self::Drop => server.tries.min(server.dials),
+            Self::Timeout => server.dials,
+        }
+    }
+
+    /// Returns the mean seconds for which a failed call of `traffic` holds its channel.
+    fn call_secs(self, scenario: &Scenario, traffic: &Traffic) -> f64 {
+        let setup = scenario.setup_time.as_secs_f64();
+        match (self, traffic.mean_call_secs(scenario)) {
+            (Self::Timeout, _) => INVITE_TIMEOUT.as_secs_f64(),
+            // A call with a given duration drops at a uniformly random point after the answer.
+            (Self::Drop, Some(whole)) => whole.midpoint(setup.min(whole)),
+            (Self::Drop, None) => setup + scenario.time_to_certain_drop().as_secs_f64(),
+        }
+    }
+}
+
 /// The load of first attempts in the busy hour.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct CallLoad {
@@ -28,13 +58,15 @@ pub(super) struct CallLoad {
     /// The most simultaneous calls of the sources with fixed arrival times.
     scheduled_peak: f64,
     has_random_arrivals: bool,
+    /// Whether all calls last equally long, so that retries keep meeting the same other faxes.
+    stays_in_step: bool,
 }
 
 impl CallLoad {
-    fn of_source(scenario: &Scenario, traffic: &Traffic, hour: Window) -> Self {
+    fn of_source(scenario: &Scenario, traffic: &Traffic, hour: Window, call_secs: f64) -> Self {
         let faxes = traffic.due_in(scenario, hour, None);
         let calls_per_sec = faxes / hour.length().as_secs_f64();
-        let call_secs = traffic.mean_call_secs(scenario).unwrap_or(TYPICAL_CALL_SECS);
+
         let mut load = Self {
             calls_per_sec,
             erlangs: calls_per_sec * call_secs,
@@ -55,17 +87,28 @@ impl CallLoad {
         load
     }
 
-    /// Returns the load of all calls, in both directions.
-    pub(super) fn of_site(scenario: &Scenario) -> Self {
+    /// Returns the load of all calls, in both directions, if each ends in `failure`.
+    pub(super) fn of_site(scenario: &Scenario, failure: CallFailure) -> Self {
         let run = scenario.measured_window();
         let hour = scenario.busy_hour_within(run, None).unwrap_or(run);
-        let mut load = Self::default();
+        let mut load = Self { stays_in_step: failure == CallFailure::Timeout, ..Self::default() };
         for traffic in &scenario.traffic {
             if traffic.active
                 && traffic.due_in(scenario, run, Some(Direction::Internal))
                     < traffic.due_in(scenario, run, None)
             {
-                load.add(Self::of_source(scenario, traffic, hour), 1.0);
+                let mut source =
+                    Self::of_source(scenario, traffic, hour, failure.call_secs(scenario, traffic));
+                if traffic.due_in(scenario, run, Some(Direction::Outgoing)) > 0.0 {
+                    let attempts =
+                        scenario.servers.iter().map(|server| failure.attempts(server)).min();
+                    source.retries_per_sec =
+                        source.calls_per_sec * f64::from(attempts.unwrap_or(1) - 1);
+                } else if failure == CallFailure::Timeout {
+                    // A caller takes no channel of a silent trunk.
+                    continue;
+                }
+                load.add(source, 1.0);
             }
         }
         load
@@ -76,6 +119,7 @@ impl CallLoad {
         self.erlangs += other.erlangs * fraction;
         self.retries_per_sec += other.retries_per_sec * fraction;
         self.scheduled_peak += other.scheduled_peak * fraction;
+        self.stays_in_step |= other.stays_in_step;
         self.has_random_arrivals |= other.has_random_arrivals;
     }
 
@@ -95,12 +139,18 @@ impl CallLoad {
         }
         // Retries raise the load, and overflow ends them. Bisect for the attempts per fax.
         let max_attempts = 1.0 + self.retries_per_sec / self.calls_per_sec;
+        // In step, a fax gets a new chance only when one of the faxes on the lines is replaced.
+        let chances = if self.stays_in_step {
+            max_attempts.min(f64::from(lines) + 1.0)
+        } else {
+            max_attempts
+        };
         let (mut low, mut high, mut share) = (1.0, max_attempts, 0.0);
         for _ in 0..ITERATIONS {
             let attempts = f64::midpoint(low, high);
             let busy = overflow_fraction(lines as usize, self.erlangs * attempts + other_erlangs);
-            share = 1.0 - libm::pow(1.0 - busy, max_attempts);
-            if share < busy * attempts {
+            share = 1.0 - libm::pow(1.0 - busy, chances);
+            if share * (max_attempts / chances) < busy * attempts {
                 high = attempts;
             } else {
                 low = attempts;
@@ -120,7 +170,8 @@ pub(super) fn by_number<'s>(
     let hour = scenario.busy_hour_within(run, Some(Direction::Incoming)).unwrap_or(run);
     let mut loads = CompactMap::<_, CallLoad>::new();
     for traffic in scenario.traffic.iter().filter(|it| it.active) {
-        let load = CallLoad::of_source(scenario, traffic, hour);
+        let call_secs = traffic.mean_call_secs(scenario).unwrap_or(TYPICAL_CALL_SECS);
+        let load = CallLoad::of_source(scenario, traffic, hour, call_secs);
         for (number, fraction) in numbers_of(traffic) {
             loads.entry(number).or_default().add(load, fraction);
         }

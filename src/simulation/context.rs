@@ -1,12 +1,14 @@
 //! The state that all subsystems of a run share: its settings, its clock and its pending work.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use super::{FollowUp, SimEvent};
 use crate::engine::{Digest, EventQueue};
 use crate::ids::ServerId;
 use crate::protocol::{Assumptions, Input};
 use crate::scenario::Scenario;
+use crate::scenario::SiteFault;
 use crate::units::{Span, Time};
 
 /// Lets a subsystem schedule work without access to the other subsystems.
@@ -15,6 +17,8 @@ use crate::units::{Span, Time};
 /// fields dynamic.
 pub(crate) struct Context<'s> {
     pub(super) scenario: &'s Scenario,
+    /// See [`Scenario::site_faults`].
+    pub(super) faults: Arc<[SiteFault]>,
     /// The protocol's assumptions about its environment.
     pub(super) assumptions: Assumptions,
     pub(super) now: Time,
@@ -30,6 +34,7 @@ impl<'s> Context<'s> {
         Self {
             scenario,
             assumptions,
+            faults: scenario.site_faults().into(),
             now: Time::ZERO,
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),

@@ -1,4 +1,4 @@
-//! Tracks which failures the bridges, the clients and the standbys have noticed.
+//! Tracks which failures the bridges, clients, standbys and trunk health checks have noticed.
 //!
 //! Noticing a failure takes time, but a repair counts at once. Runs and the availability model both
 //! use this state machine, whose only inputs are the time and the parts that are down.
@@ -6,8 +6,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::access::Access;
 use super::routes::Routes;
-use crate::ids::{LanId, Part, ServerId};
+use crate::ids::TrunkId;
+use crate::ids::parts::Part;
+use crate::ids::{LanId, ServerId};
 use crate::network::lan::PathTable;
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
@@ -42,6 +45,8 @@ pub(crate) struct Detection<'s> {
     now: Time,
     has_failed_hop: bool,
     needs_client_review: bool,
+    access: Access<'s>,
+    hung_trunks: Onsets<TrunkId>,
     /// Failed LANs and bridges. Empty if there is no second path.
     failed_hops: Onsets<Part>,
     /// The servers that the clients on each LAN should leave. Empty if they do so at once.
@@ -60,6 +65,8 @@ impl<'s> Detection<'s> {
             now: Time::ZERO,
             has_failed_hop: false,
             needs_client_review: false,
+            access: Access { scenario, down: Vec::new(), paths: None, silent: Vec::new() },
+            hung_trunks: Onsets(BTreeMap::new()),
             failed_hops: Onsets(BTreeMap::new()),
             unusable: Onsets(BTreeMap::new()),
             cut_off_primaries: Onsets(BTreeMap::new()),
@@ -67,15 +74,18 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns the times that noticing a failure can take, apart from zero.
-    pub(super) fn delays(&self) -> impl Iterator<Item = Span> + use<> {
+    pub(super) fn delays(&self) -> impl Iterator<Item = Span> {
+        let trunks = (0..self.scenario.trunks.len()).map(TrunkId::from);
         self.reroute_time
             .into_iter()
             .chain([self.failover_time])
+            .chain(trunks.filter_map(|trunk| self.scenario.trunk_check_delay(trunk)))
             .filter(|&delay| delay > Span::ZERO)
     }
 
-    /// Observes the parts that are `down` from `now` on. Call it again at [`Self::next_change`].
-    pub(super) fn advance(&mut self, now: Time, down: &[Part]) {
+    /// Observes the parts that are `down` from `now` on, of which some are `hung`. Call it again at
+    /// [`Self::next_change`].
+    pub(super) fn advance(&mut self, now: Time, down: &[Part], hung: &[Part]) {
         self.now = now;
         let hops: Vec<_> = down.iter().copied().filter(|part| part.is_network()).collect();
         let had_failed_hop = std::mem::replace(&mut self.has_failed_hop, !hops.is_empty());
@@ -86,14 +96,46 @@ impl<'s> Detection<'s> {
         if self.reroute_time.is_some() {
             self.failed_hops.observe(now, hops.clone());
         }
+        self.hung_trunks.observe(now, find_hung_trunks(down, hung));
+        let silent = self.trunk_verdicts().filter(|&(_, at)| at.is_none_or(|at| at > now));
+        self.access =
+            self.access_with(down, &self.avoided(), silent.map(|(trunk, _)| trunk).collect());
         if self.failover_time > Span::ZERO {
             self.unusable.observe(now, self.find_unusable(down, &hops));
         }
         self.cut_off_primaries.observe(now, self.find_cut_off_primaries(&hops));
     }
 
+    pub(crate) const fn access(&self) -> &Access<'s> {
+        &self.access
+    }
+
+    /// Returns the access in another state than the present one.
+    pub(super) fn access_with(
+        &self,
+        down: &[Part],
+        avoided: &[Part],
+        silent: Vec<TrunkId>,
+    ) -> Access<'s> {
+        let needs_paths = self.scenario.has_places() && down.iter().any(|part| part.is_network());
+        Access {
+            scenario: self.scenario,
+            down: down.to_vec(),
+            paths: needs_paths.then(|| self.paths_avoiding(avoided)),
+            silent,
+        }
+    }
+
+    /// Returns each hung trunk with the time at which its health check fails, if it has one.
+    fn trunk_verdicts(&self) -> impl Iterator<Item = (TrunkId, Option<Time>)> {
+        let onsets = self.hung_trunks.deadlines(Span::ZERO);
+        onsets.map(|(trunk, since)| {
+            (trunk, self.scenario.trunk_check_delay(trunk).map(|delay| since + delay))
+        })
+    }
+
     /// Returns the state after `failures` of an intact site, each a part and the time since it failed.
-    pub(super) fn after(&self, failures: &[(Part, Span)]) -> Self {
+    pub(super) fn after(&self, failures: &[(Part, Span)], hung: &[Part]) -> Self {
         let (mut state, end) = (self.clone(), Time::ZERO + SETTLED_AGE);
         let onsets = failures
             .iter()
@@ -102,7 +144,7 @@ impl<'s> Detection<'s> {
         while now <= end {
             let down: Vec<_> =
                 onsets.clone().filter(|&(_, at)| at <= now).map(|(part, _)| part).collect();
-            state.advance(now, &down);
+            state.advance(now, &down, hung);
             let later = onsets.clone().map(|(_, at)| at).filter(|&at| at > now);
             now = later.chain(state.next_change()).min().unwrap_or(Time::MAX);
         }
@@ -124,7 +166,8 @@ impl<'s> Detection<'s> {
     pub(super) fn next_change(&self) -> Option<Time> {
         let hops = self.failed_hops.deadlines(self.reroute_time.unwrap_or_default());
         let servers = self.unusable.deadlines(self.failover_time).map(|(_, at)| at);
-        hops.map(|(_, at)| at).chain(servers).filter(|&at| at > self.now).min()
+        let trunks = self.trunk_verdicts().filter_map(|(_, at)| at);
+        hops.map(|(_, at)| at).chain(servers).chain(trunks).filter(|&at| at > self.now).min()
     }
 
     /// Returns the failed LANs and bridges around which the routes lead.
@@ -169,7 +212,7 @@ impl<'s> Detection<'s> {
         for (index, spec) in scenario.servers.iter().enumerate() {
             let server = ServerId::from(index);
             let has_failed = down.contains(&Part::Server(server))
-                || scenario.failed_service_check(server, down).is_some();
+                || self.access.failed_service_check(server).is_some();
             for &lan in &lans {
                 if has_failed
                     || !failed_hops.is_empty() && !paths.connects(lan, spec.lan.id(), failed_hops)
@@ -200,4 +243,19 @@ impl<'s> Detection<'s> {
         }
         pairs
     }
+}
+
+/// A trunk that has also failed outright rejects its calls.
+fn find_hung_trunks(down: &[Part], hung: &[Part]) -> Vec<TrunkId> {
+    let mut trunks = Vec::new();
+    for part in hung {
+        let failures = down.iter().filter(|other| *other == part).count();
+        let hangs = hung.iter().filter(|other| *other == part).count();
+        if let Part::Trunk(trunk) = *part
+            && (1..=hangs).contains(&failures)
+        {
+            trunks.push(trunk);
+        }
+    }
+    trunks
 }

@@ -5,9 +5,9 @@
 use super::observer::TraceEvent;
 use super::{Context, Core, SimEvent};
 use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::protocol::Input;
 use crate::record::findings::PartState;
-use crate::scenario;
 use crate::units::{Span, Time};
 
 /// A scheduled step of a drain.
@@ -33,7 +33,7 @@ impl Core<'_, '_> {
     pub(super) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
         let drain = &self.context.scenario.drains[index as usize];
         let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
-        let part = scenario::Part::Server(server);
+        let part = Part::Server(server);
         match stage {
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));

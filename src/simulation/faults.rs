@@ -8,17 +8,22 @@
 //! actions. A fault can also crash a server in the middle of a step, between two of those actions.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 
 use super::availability::Availability;
+use super::faxes::client_outages;
 use super::observer::{Step, TraceEvent, is_crash_point};
 use super::{Context, Core, FollowUp, SimEvent};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::network::facsimile::Coding;
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::Input;
+use crate::record::events::AnnotationKind;
 use crate::record::findings::PartState;
-use crate::scenario::{self, FaultSchedule, Scenario};
+use crate::scenario::SiteFault;
+use crate::scenario::{FaultSchedule, Scenario};
 use crate::station;
 use crate::systems::DispatcherAction;
 use crate::units::{Span, Time};
@@ -28,7 +33,7 @@ pub(super) struct Faults {
     /// One entry for each fault of the scenario.
     states: Vec<FaultState>,
     /// For each part, the number of unrepaired failures and drains that keep it switched off.
-    switch_off_counts: BTreeMap<scenario::Part, u32>,
+    switch_off_counts: BTreeMap<Part, u32>,
     /// For each drain (planned maintenance of a server), whether it has stopped its server.
     stopped_by_drain: Vec<bool>,
     /// The pending mid-step crashes of each server.
@@ -43,8 +48,8 @@ impl Faults {
     pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let stream = |name: &str| streams.stream(&format!("fault {name}"));
         let states = scenario
-            .faults
-            .iter()
+            .site_faults()
+            .into_iter()
             .map(|fault| FaultState { stream: stream(&fault.name), failed_lines: VecDeque::new() });
         Self {
             states: states.collect(),
@@ -91,8 +96,8 @@ impl Faults {
 
     /// Returns the repair time for a new occurrence of fault `index`, or `None` if the failure is
     /// permanent.
-    fn sample_repair_time(&mut self, scenario: &Scenario, index: u32) -> Option<Span> {
-        match scenario.faults[index as usize].when {
+    fn sample_repair_time(&mut self, context: &Context<'_>, index: u32) -> Option<Span> {
+        match context.faults[index as usize].when {
             FaultSchedule::At { repair_after, .. }
             | FaultSchedule::Between { repair_after, .. }
             | FaultSchedule::Outputs { repair_after, .. } => repair_after,
@@ -115,7 +120,7 @@ impl Faults {
 
     /// Schedules the next occurrence of fault `index` if it is a random fault.
     fn schedule_next_failure(&mut self, context: &mut Context<'_>, index: u32) {
-        let fault = &context.scenario.faults[index as usize];
+        let fault = &context.faults[index as usize];
         if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
             let stream = &mut self.states[index as usize].stream;
             let delay = sample_exponential(mean_time_to_failure, stream);
@@ -178,12 +183,12 @@ fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
 
 impl Core<'_, '_> {
     pub(super) fn schedule_faults(&mut self) {
-        for (index, fault) in self.context.scenario.faults.iter().enumerate() {
+        for (index, fault) in Arc::clone(&self.context.faults).iter().enumerate() {
             // The first of several joint faults stands for them all.
-            let mut joint = self.context.scenario.joint_faults(index);
+            let mut joint = SiteFault::joint_range(&self.context.faults, index);
             if !fault.active
                 || joint.start != index
-                || !joint.any(|it| self.servers.has_part(self.context.scenario.faults[it].part))
+                || !joint.any(|it| self.servers.has_part(self.context.faults[it].part))
             {
                 continue;
             }
@@ -206,7 +211,7 @@ impl Core<'_, '_> {
                 FaultSchedule::Outputs { numbers, .. } => {
                     // A central dispatcher, which controls all servers as one pool, never fails.
                     // Such a run therefore has no crash points.
-                    if let scenario::Part::Server(server) = fault.part
+                    if let Part::Server(server) = fault.part
                         && self.servers.can_nodes_fail()
                     {
                         let crash_points = self.faults.crash_points.entry(server).or_default();
@@ -220,11 +225,11 @@ impl Core<'_, '_> {
     /// Returns the number of faults that are still waiting for an output or for the end of a call.
     pub(super) fn untriggered_faults(&self) -> u64 {
         let mut count = 0;
-        for (index, fault) in (0_u32..).zip(&self.context.scenario.faults) {
+        for (index, fault) in (0_u32..).zip(&*self.context.faults) {
             if !fault.needs_trigger() || !self.servers.has_part(fault.part) {
                 continue;
             }
-            count += u64::from(if let scenario::Part::Hook(server) = fault.part {
+            count += u64::from(if let Part::Hook(server) = fault.part {
                 self.servers[server].pending_stuck_lines.contains(&index)
             } else {
                 let mut pending =
@@ -239,11 +244,12 @@ impl Core<'_, '_> {
     /// hook fault (a line stuck off-hook) is only noted here; it takes effect when a call next
     /// ends.
     pub(super) fn on_fault(&mut self, index: u32) {
-        let fault = &self.context.scenario.faults[index as usize];
-        if let scenario::Part::Hook(server) = fault.part {
+        let faults = Arc::clone(&self.context.faults);
+        let fault = &faults[index as usize];
+        if let Part::Hook(server) = fault.part {
             return self.servers[server].pending_stuck_lines.push_back(index);
         }
-        let repair_after = self.faults.sample_repair_time(self.context.scenario, index);
+        let repair_after = self.faults.sample_repair_time(&self.context, index);
         // A paused server hangs and later resumes without restarting. The central dispatcher of the
         // `ideal-pool` policy cannot be paused, so under that policy such a fault stops the server
         // instead.
@@ -256,7 +262,7 @@ impl Core<'_, '_> {
             return self.pause_server(server, self.context.now + duration);
         }
         match (fault.part, fault.slows_to) {
-            (scenario::Part::Line(server), _) => {
+            (Part::Line(server), _) => {
                 let lines = self.fail_lines(server, fault.lines, fault.hangs);
                 if lines.is_empty() {
                     // No line is left to fail, so there is nothing to repair. If the fault is
@@ -265,7 +271,7 @@ impl Core<'_, '_> {
                 }
                 self.faults.states[index as usize].failed_lines.push_back(lines);
             }
-            (scenario::Part::Imaging(server), Some(_)) => {
+            (Part::Imaging(server), Some(_)) => {
                 self.anticipate_fault(fault.part);
                 if self.servers[server].slowed_by.is_empty() {
                     self.emit(&TraceEvent::GoesSlow(server));
@@ -276,23 +282,24 @@ impl Core<'_, '_> {
                 self.servers.update_imaging_speed(&mut self.context, server);
             }
             _ => {
-                for (position, part) in
-                    self.servers.failing_parts(self.context.scenario, index).into_iter().enumerate()
+                for (position, fault) in
+                    self.servers.joint_faults(&faults, index).into_iter().enumerate()
                 {
                     // The effects of one failure must be complete before the next, as if the faults
                     // were separate.
                     if position > 0 {
                         self.finish_part_of_joint_fault();
                     }
-                    self.fail_part(part);
+                    self.outages.hung_trunks.extend(fault.hung_part());
+                    self.fail_part(fault.part);
                 }
             }
         }
         if let Some(repair_time) = repair_after {
             return self.faults.request_repair(&mut self.context, index, repair_time);
         }
-        for part in self.servers.failing_parts(self.context.scenario, index) {
-            if let scenario::Part::Server(server) = part {
+        for fault in self.servers.joint_faults(&faults, index) {
+            if let Part::Server(server) = fault.part {
                 self.servers[server].is_permanently_down = true;
                 self.unpin_journal_jobs(server);
             }
@@ -301,7 +308,7 @@ impl Core<'_, '_> {
 
     /// Ends the pause caused by fault `index`. A pause needs no repair crew.
     pub(super) fn on_pause_end(&mut self, index: u32) {
-        if let Some(server) = self.context.scenario.faults[index as usize].paused_server() {
+        if let Some(server) = self.context.faults[index as usize].paused_server() {
             self.resume_server(server);
         }
         self.faults.schedule_next_failure(&mut self.context, index);
@@ -316,12 +323,13 @@ impl Core<'_, '_> {
         if let Some((next_fault, repair_time)) = self.faults.crews.waiting.pop_front() {
             self.faults.request_repair(&mut self.context, next_fault, repair_time);
         }
-        let fault = &self.context.scenario.faults[index as usize];
+        let faults = Arc::clone(&self.context.faults);
+        let fault = &faults[index as usize];
         match (fault.part, fault.slows_to) {
-            (scenario::Part::Line(server) | scenario::Part::Hook(server), _) => {
+            (Part::Line(server) | Part::Hook(server), _) => {
                 self.repair_lines(server, index);
             }
-            (scenario::Part::Imaging(server), Some(_)) => {
+            (Part::Imaging(server), Some(_)) => {
                 let slowed_by = &mut self.servers[server].slowed_by;
                 if let Some(position) = slowed_by.iter().position(|&fault| fault == index) {
                     slowed_by.remove(position);
@@ -335,15 +343,21 @@ impl Core<'_, '_> {
                 self.servers.notify_if_imaging_healthy(&mut self.context, server);
             }
             _ => {
-                for (position, part) in
-                    self.servers.failing_parts(self.context.scenario, index).into_iter().enumerate()
+                for (position, fault) in
+                    self.servers.joint_faults(&faults, index).into_iter().enumerate()
                 {
                     // Otherwise a repaired trunk could offer a server a channel before that server
                     // has handled its restart.
                     if position > 0 {
                         self.finish_part_of_joint_fault();
                     }
-                    self.repair_part(part);
+                    let hung = &mut self.outages.hung_trunks;
+                    if let Some(entry) =
+                        hung.iter().position(|&part| Some(part) == fault.hung_part())
+                    {
+                        hung.remove(entry);
+                    }
+                    self.repair_part(fault.part);
                 }
             }
         }
@@ -424,17 +438,23 @@ impl Core<'_, '_> {
         self.observer.step(self.context.now, &step);
     }
 
-    fn emit_fault(&mut self, part: scenario::Part, line: Option<u32>) {
-        self.emit(&TraceEvent::FaultBegins { part, line });
+    fn emit_fault(&mut self, part: Part, line: Option<u32>) {
+        match part.public() {
+            Some(part) => self.emit(&TraceEvent::FaultBegins { part, line }),
+            None => self.emit_annotation(AnnotationKind::PartChanged { part, is_up: false }),
+        }
     }
 
-    fn emit_repair(&mut self, part: scenario::Part, line: Option<u32>) {
-        self.emit(&TraceEvent::Repaired { part, line });
+    fn emit_repair(&mut self, part: Part, line: Option<u32>) {
+        match part.public() {
+            Some(part) => self.emit(&TraceEvent::Repaired { part, line }),
+            None => self.emit_annotation(AnnotationKind::PartChanged { part, is_up: true }),
+        }
     }
 
     /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two
     /// repairs.
-    pub(super) fn fail_part(&mut self, part: scenario::Part) {
+    pub(super) fn fail_part(&mut self, part: Part) {
         if self.faults.switch_off_counts.get(&part).is_none_or(|&count| count == 0) {
             self.anticipate_fault(part);
         }
@@ -442,15 +462,15 @@ impl Core<'_, '_> {
     }
 
     /// Undoes one call of [`Self::fail_part`].
-    pub(super) fn repair_part(&mut self, part: scenario::Part) {
+    pub(super) fn repair_part(&mut self, part: Part) {
         self.switch_on(part);
         self.end_outage(part, PartState::Down);
     }
 
     /// Takes `part` out of service, because of a fault or a drain. Unlike [`Self::fail_part`], this
     /// does not record an outage. A part that was switched off twice must be switched on twice.
-    pub(super) fn switch_off(&mut self, part: scenario::Part) {
-        if let scenario::Part::Server(server) = part {
+    pub(super) fn switch_off(&mut self, part: Part) {
+        if let Part::Server(server) = part {
             self.convert_pause_to_crash(server);
         }
         let count = self.faults.switch_off_counts.entry(part).or_default();
@@ -462,7 +482,7 @@ impl Core<'_, '_> {
     }
 
     /// Undoes one call of [`Self::switch_off`].
-    pub(super) fn switch_on(&mut self, part: scenario::Part) {
+    pub(super) fn switch_on(&mut self, part: Part) {
         let count = self.faults.switch_off_counts.entry(part).or_default();
         *count -= 1;
         if *count == 0 {
@@ -478,7 +498,7 @@ impl Core<'_, '_> {
         while failed.len() < count as usize
             && let Some(line) = self.servers[server].lines.lowest_in_service()
         {
-            let part = scenario::Part::Line(server);
+            let part = Part::Line(server);
             self.emit_fault(part, Some(line));
             self.start_outage(part, PartState::Down, &mut |sim| sim.fail_line(server, line, hangs));
             failed.push(line);
@@ -492,7 +512,7 @@ impl Core<'_, '_> {
     /// Repairs the lines taken out by the oldest unrepaired occurrence of fault `index`.
     fn repair_lines(&mut self, server: ServerId, index: u32) {
         let lines = self.faults.states[index as usize].failed_lines.pop_front().unwrap_or_default();
-        let part = self.context.scenario.faults[index as usize].part;
+        let part = self.context.faults[index as usize].part;
         for line in lines {
             self.emit_repair(part, Some(line));
             let site = &mut self.servers[server];
@@ -511,10 +531,10 @@ impl Core<'_, '_> {
         let site = &mut self.servers[server];
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
         site.lines.stick(self.context.now, line, call);
-        self.emit_fault(scenario::Part::Hook(server), Some(line));
-        self.start_outage(scenario::Part::Hook(server), PartState::Down, &mut |_| {});
+        self.emit_fault(Part::Hook(server), Some(line));
+        self.start_outage(Part::Hook(server), PartState::Down, &mut |_| {});
         self.faults.states[index as usize].failed_lines.push_back(vec![line]);
-        if let Some(repair_time) = self.faults.sample_repair_time(self.context.scenario, index) {
+        if let Some(repair_time) = self.faults.sample_repair_time(&self.context, index) {
             self.faults.request_repair(&mut self.context, index, repair_time);
         }
         true
@@ -532,14 +552,14 @@ impl Core<'_, '_> {
         }
     }
 
-    fn on_part_down(&mut self, part: scenario::Part) {
+    fn on_part_down(&mut self, part: Part) {
         match part {
-            scenario::Part::Line(_) | scenario::Part::Hook(_) => {
+            Part::Line(_) | Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
             // `Unit` is the server's fax modem.
-            scenario::Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
-            scenario::Part::Storage(server) => {
+            Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
+            Part::Storage(server) => {
                 self.abort_document_transfers(server);
                 self.dispatch_event(server, station::Event::StorageFailed);
                 // A shared queue assigns faxes unasked, so a worker must notice even if nothing is lost.
@@ -549,57 +569,61 @@ impl Core<'_, '_> {
                 }
                 self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
-            scenario::Part::Imaging(server) => {
+            Part::Imaging(server) => {
                 let jobs = self.servers.stop_imaging(&mut self.context, server);
                 self.dispatch_event(server, station::Event::ImagingFailed(&jobs));
             }
-            scenario::Part::Server(server) => self.stop_server(server),
-            scenario::Part::Lan(lan) => {
+            Part::Server(server) => self.stop_server(server),
+            Part::Lan(lan) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                     lans.set_lan_up(now, lan, false, sink);
                 });
             }
-            scenario::Part::Bridge(bridge) => {
+            Part::Bridge(bridge) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                     lans.set_bridge_up(now, bridge, false, sink);
                 });
             }
-            scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, false),
-            scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, false),
+            // These follow the list of outages; see `telephony::path_changes`.
+            Part::Trunk(_) | Part::Balancer(_) => {}
+            Part::Client(client) => client_outages::interrupt(self, client),
+            Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, false),
         }
     }
 
-    fn on_part_up(&mut self, part: scenario::Part) {
+    fn on_part_up(&mut self, part: Part) {
         match part {
-            scenario::Part::Line(_) | scenario::Part::Hook(_) => {
+            Part::Line(_) | Part::Hook(_) => {
                 unreachable!("lines are repaired one by one")
             }
-            scenario::Part::Unit(server) => {
+            Part::Unit(server) => {
                 self.dispatch_event(server, station::Event::UnitRepaired);
             }
-            scenario::Part::Storage(server) => {
+            Part::Storage(server) => {
                 self.dispatch_event(server, station::Event::StorageRepaired);
             }
-            scenario::Part::Imaging(server) => {
+            Part::Imaging(server) => {
                 // The repair has no document to start on. The node was notified of the failure
                 // immediately, so it has queued none since.
                 let next_done_at = self.servers[server].imaging.repair(self.context.now);
                 assert!(next_done_at.is_none(), "a failed image processor accepts no documents");
                 self.servers.notify_if_imaging_healthy(&mut self.context, server);
             }
-            scenario::Part::Server(server) => self.start_server(server),
-            scenario::Part::Lan(lan) => {
+            Part::Server(server) => self.start_server(server),
+            Part::Lan(lan) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                     lans.set_lan_up(now, lan, true, sink);
                 });
             }
-            scenario::Part::Bridge(bridge) => {
+            Part::Bridge(bridge) => {
                 self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
                     lans.set_bridge_up(now, bridge, true, sink);
                 });
             }
-            scenario::Part::Trunk(trunk) => self.set_trunk_up(trunk, true),
-            scenario::Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, true),
+            Part::Trunk(_) | Part::Balancer(_) => {}
+            // The rest of its domain is repaired first.
+            Part::Client(_) => self.context.queue.push(self.context.now, SimEvent::ClientsResume),
+            Part::Facsimile(facsimile) => self.set_facsimile_on(facsimile, true),
         }
     }
 

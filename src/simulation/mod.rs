@@ -20,6 +20,7 @@
 
 #![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
 
+mod access;
 mod availability;
 mod call_loads;
 mod connections;
@@ -46,6 +47,7 @@ mod telephony;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use access::{Access, TrunkAccess};
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
 pub(crate) use limits::keep_limit_error;
@@ -73,6 +75,7 @@ pub use observer::{
     Takeover, TraceEvent,
 };
 
+use self::faxes::client_outages;
 use crate::engine::{Digest, DigestLevel, RandomStreams};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
@@ -164,8 +167,10 @@ enum SimEvent {
     ReferClients { server: ServerId },
     /// A drain, which takes a server out of service gracefully, reaches `stage`.
     Drain { drain: u32, stage: drain::DrainStage },
-    /// A standby is ready, or bridges or clients notice a failure.
+    /// A standby is ready, or a failure is noticed.
     ReactionDue,
+    /// Repaired clients take up their work.
+    ClientsResume,
     /// The warm-up period ends.
     WarmUpOver,
 }
@@ -418,7 +423,7 @@ impl Core<'_, '_> {
             self.context.enqueue_input(server, Input::Restarted);
         }
         self.servers.park_standbys(&mut self.context);
-        if reachability::has_unusable_trunk(scenario) {
+        if reachability::has_unusable_path(scenario) {
             self.update_service_state();
         }
         self.run_follow_ups();
@@ -531,6 +536,7 @@ impl Core<'_, '_> {
             SimEvent::ReferClients { server } => self.refer_clients(server),
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
             SimEvent::ReactionDue => self.review_redundancy(),
+            SimEvent::ClientsResume => client_outages::resume(self),
             SimEvent::WarmUpOver => self.on_warm_up_over(),
         }
     }
@@ -611,6 +617,7 @@ impl Core<'_, '_> {
     /// the observer, completes the digest and reads the resource metrics.
     fn finish(&mut self) -> FinishedRun<()> {
         self.settle_lost_jobs();
+        client_outages::count_held_faxes(self);
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
         for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
             self.charge_backlog(id);

@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use super::faxes::jobs::Job;
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::record::findings::{Downtime, PartState};
 use crate::units::{Span, Time};
 
@@ -14,6 +15,8 @@ pub(crate) struct Outages {
     /// appears once for each cause: for example, the lines of a server appear once for each failed
     /// line.
     down: Vec<Part>,
+    /// The trunks in `down` that have failed silently, once for each such fault.
+    pub(super) hung_trunks: Vec<Part>,
     /// The part whose failure is currently being applied.
     pub(crate) failing: Option<Part>,
     /// The part whose impairment ended most recently, and the time it ended.

@@ -8,7 +8,8 @@
 use super::Core;
 use super::faxes::references::JobRef;
 use super::observer::TraceEvent;
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::protocol::{CallEnd, Input};
 use crate::record::findings::PartState;
 use crate::units::Time;

@@ -16,22 +16,23 @@ mod second_copies;
 use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
 
+use super::access::{Access, TrunkAccess};
 use super::call_loads::{self, CallLoad, overflow_fraction};
 use super::detection::Detection;
 use super::faxes::traffic::expires_after;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
-use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
+use crate::ids::parts::Part;
+use crate::ids::{LanId, ServerId, TerminalId, TrunkId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::{Assumptions, LoadSharing, ServerSetup};
 use crate::record::events::Direction;
-use crate::scenario::{
-    self, Arrivals, Endpoint, Fault, PeerTopology, Route, Routing, Scenario, Traffic,
-};
+use crate::scenario::{self, Arrivals, Endpoint, PeerTopology, Route, Routing, Scenario, Traffic};
+use crate::scenario::{FaxNumber, SiteFault};
 use crate::units::{Span, Time};
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
@@ -43,16 +44,32 @@ pub(crate) fn is_service_down(served: Served) -> bool {
     served.contains(&Some(0.0))
 }
 
+/// Clients that are alike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Senders {
+    lan: LanId,
+    /// A client that has a fault is like no other.
+    failing: Option<Part>,
+}
+
+/// A number as the model needs it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct DialledNumber<'s> {
+    servers: &'s [ServerId],
+    /// An index in [`Scenario::load_balancers`].
+    balancer: Option<usize>,
+    owner: FaxNumber,
+}
+
 /// Faxes that need the same parts to get through.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Demand<'s> {
-    /// Outbound faxes from clients on this LAN with this list of servers.
-    Outgoing(LanId, &'s [ServerId]),
-    /// Inbound faxes, with the numbers that the callers try. A number is given by its servers and
-    /// the index of its load balancer, if any.
-    Incoming(Vec<(&'s [ServerId], Option<usize>)>),
-    /// Internal faxes from clients on this LAN, submitted to this list of servers.
-    Internal(LanId, &'s [ServerId]),
+    /// Outbound faxes from these clients, with this list of servers.
+    Outgoing(Senders, &'s [ServerId]),
+    /// Inbound faxes, with the numbers that the callers try.
+    Incoming(Vec<DialledNumber<'s>>),
+    /// Internal faxes from these clients, submitted to this list of servers.
+    Internal(Senders, &'s [ServerId]),
 }
 
 impl Demand<'_> {
@@ -74,8 +91,8 @@ pub(crate) struct ServiceModel<'s> {
     demands: Vec<((u32, Demand<'s>), f64)>,
     /// The load on each number. Filled on demand.
     call_loads: OnceCell<CompactMap<&'s [ServerId], CallLoad>>,
-    /// Filled on demand.
-    site_load: OnceCell<CallLoad>,
+    /// The load if all calls fail, indexed by [`call_loads::CallFailure`]. Filled on demand.
+    site_loads: [OnceCell<CallLoad>; 2],
     /// The trunks that drop every call with a remote fax machine.
     faxless_trunks: Vec<TrunkId>,
     /// The expected number of faxes, indexed by [`Direction`].
@@ -118,7 +135,7 @@ impl<'s> ServiceModel<'s> {
             load_sharing: assumptions.declared_load_sharing().unwrap_or(load_sharing::UNDECLARED),
             demands: demands.into_iter().collect(),
             call_loads: OnceCell::new(),
-            site_load: OnceCell::new(),
+            site_loads: Default::default(),
             faxless_trunks: scenario.faxless_trunks(),
             volumes,
             outbound_lifetime,
@@ -137,29 +154,44 @@ impl<'s> ServiceModel<'s> {
         self.served_after(&down.iter().map(|&part| (part, Span::MAX)).collect::<Vec<_>>(), &[])
     }
 
-    /// Like [`Self::served`], but each part comes with the time since it failed. `hung_lines` are
-    /// those of the failed lines that still get calls.
-    pub(crate) fn served_after(&self, failures: &[(Part, Span)], hung_lines: &[Part]) -> Served {
+    /// Like [`Self::served`], but each part comes with the time since it failed. `hung_parts` are
+    /// those of the failed lines and trunks that still get calls.
+    pub(crate) fn served_after(&self, failures: &[(Part, Span)], hung_parts: &[Part]) -> Served {
         let down: Vec<_> = failures.iter().map(|&(part, _)| part).collect();
         self.served_with(
             &down,
-            hung_lines,
-            &Reactions::expected(self.scenario, failures, &self.detection.after(failures)),
+            hung_parts,
+            &Reactions::expected(
+                self.scenario,
+                failures,
+                &self.detection.after(failures, hung_parts),
+            ),
         )
+    }
+
+    /// Like [`Self::served_after`], if all faults of the scenario began `age` ago.
+    pub(crate) fn served_in_own_faults(&self, age: Span) -> Served {
+        let failures: Vec<_> =
+            self.scenario.active_faults().map(|fault| (fault.part, age)).collect();
+        let hung: Vec<_> =
+            self.scenario.active_faults().filter_map(|fault| fault.hung_part()).collect();
+        self.served_after(&failures, &hung)
     }
 
     /// Like [`Self::served_after`], for a given state of the standbys and health checks.
     pub(crate) fn served_with(
         &self,
         down: &[Part],
-        hung_lines: &[Part],
+        hung_parts: &[Part],
         reactions: &Reactions,
     ) -> Served {
         let is_intact = down.is_empty()
             && reactions.out_of_rotation.is_empty()
             && self.faxless_trunks.is_empty()
-            && !has_narrow_trunk(self.scenario);
+            && !has_restricted_path(self.scenario);
         let paths = self.detection.paths_avoiding(&reactions.avoided);
+        let access =
+            self.detection.access_with(down, &reactions.avoided, reactions.silent_trunks.clone());
         // Both sums add the same terms if all faxes get through, so the quotient is exactly 1.
         let mut sums = [(0.0, 0.0); 3];
         for demands in self.demands.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
@@ -168,18 +200,33 @@ impl<'s> ServiceModel<'s> {
                 model: self,
                 down,
                 paths: &paths,
-                hung_lines,
+                access: &access,
+                number: None,
+                hung_parts,
                 reactions,
                 channels: *channels,
-                pool_share,
+                pool_share: &pool_share,
             };
             for ((_, demand), faxes) in demands {
+                // A client that is down asks for no service.
+                if let Demand::Outgoing(senders, _) | Demand::Internal(senders, _) = demand
+                    && senders.failing.is_some_and(|client| down.contains(&client))
+                {
+                    continue;
+                }
                 let (served, offered) = &mut sums[demand.direction() as usize];
                 *served += faxes * if is_intact { 1.0 } else { state.serves(demand) };
                 *offered += faxes;
             }
         }
-        sums.map(|(served, offered)| (offered > 0.0).then(|| served / offered))
+        std::array::from_fn(|direction| {
+            let (served, offered) = sums[direction];
+            (self.volumes[direction] > 0.0).then_some(if offered > 0.0 {
+                served / offered
+            } else {
+                1.0
+            })
+        })
     }
 
     /// Returns the fraction of the faxes of all directions that cannot get through.
@@ -221,7 +268,7 @@ impl<'s> ServiceModel<'s> {
             let mut numbers = Vec::new();
             for_each_demand(self.scenario, traffic, &mut |demand, fraction| {
                 if let Demand::Incoming(tried) = demand {
-                    numbers.push((tried[0].0, fraction));
+                    numbers.push((tried[0].servers, fraction));
                 }
             });
             numbers
@@ -237,7 +284,7 @@ impl<'s> ServiceModel<'s> {
     }
 
     /// Returns whether `fault` pauses a server, which then resumes without a repair crew.
-    pub(crate) const fn pauses_server(&self, fault: &Fault) -> bool {
+    pub(crate) const fn pauses_server(&self, fault: &SiteFault) -> bool {
         fault.paused_server().is_some() && !self.assumptions.one_dispatcher
     }
 
@@ -265,16 +312,18 @@ fn active_traffic(scenario: &Scenario) -> impl Iterator<Item = (&Traffic, f64)> 
     with_faxes.filter(|&(_, faxes)| faxes > 0.0)
 }
 
-/// Returns whether some trunk can never carry some of the calls. Otherwise all traffic gets through
+/// Returns whether some trunk or server can never carry some of the calls. Otherwise all traffic gets through
 /// while all parts work.
-pub(super) fn has_unusable_trunk(scenario: &Scenario) -> bool {
-    has_narrow_trunk(scenario) || !scenario.faxless_trunks().is_empty()
+pub(super) fn has_unusable_path(scenario: &Scenario) -> bool {
+    has_restricted_path(scenario) || !scenario.faxless_trunks().is_empty()
 }
 
-fn has_narrow_trunk(scenario: &Scenario) -> bool {
+fn has_restricted_path(scenario: &Scenario) -> bool {
     let widest_call = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
     let mut trunks = scenario.trunks.iter();
     trunks.any(|it| it.channels < it.incoming_only.max(it.outgoing_only) + widest_call)
+        || scenario.has_listed_numbers()
+        || scenario.incoming_only_lines() > 0
 }
 
 /// Returns whether each direction has traffic. This is much cheaper than building a model.
@@ -311,16 +360,36 @@ fn for_each_demand<'s>(
     add: &mut dyn FnMut(Demand<'s>, f64),
 ) {
     let client = |id: TerminalId| &scenario.terminals[id.index()];
-    let outgoing = |from| Demand::Outgoing(client(from).lan.id(), &client(from).servers);
-    let internal = |from, to| Demand::Internal(client(from).lan.id(), &client(to).servers);
+    let faulty: Vec<_> = scenario
+        .active_faults()
+        .map(|fault| fault.part)
+        .filter(|part| matches!(part, Part::Client(_)))
+        .collect();
+    let like = |id| Senders {
+        lan: client(id).lan.id(),
+        failing: faulty.contains(&Part::Client(id)).then_some(Part::Client(id)),
+    };
+    let outgoing = |from| Demand::Outgoing(like(from), &client(from).servers);
+    let internal = |from, to| Demand::Internal(like(from), &client(to).servers);
     let source = scenario.traffic.iter().position(|it| it.name == traffic.name);
-    let other_balancers = source.map(|it| scenario.balancers_of_traffic(it)).unwrap_or_default();
+    let mut others = Vec::new();
+    if let Some(source) = source {
+        let routes = scenario
+            .balancers_of_traffic(source)
+            .into_iter()
+            .zip(scenario.numbers_of_traffic(source));
+        for (number, (balancer, owner)) in traffic.other_numbers.iter().zip(routes) {
+            others.push(DialledNumber { servers: &number.servers, balancer, owner });
+        }
+    }
+    others.truncate(if traffic.redial_chance > 0.0 { traffic.redials as usize } else { 0 });
     let incoming = |to| {
-        let retries = if traffic.redial_chance > 0.0 { traffic.redials as usize } else { 0 };
-        let own = (&client(to).number, scenario.balancer_of_terminal(to));
-        let others = traffic.other_numbers.iter().zip(other_balancers.iter().copied());
-        let numbers = [own].into_iter().chain(others).take(1 + retries);
-        Demand::Incoming(numbers.map(|(it, balancer)| (&it.servers[..], balancer)).collect())
+        let own = DialledNumber {
+            servers: &client(to).number.servers,
+            balancer: scenario.balancer_of_terminal(to),
+            owner: scenario.number_of_client(to),
+        };
+        Demand::Incoming([&[own], &others[..]].concat())
     };
     let share = |count: usize| 1.0 / count as f64;
     // Only a sender's LAN matters for a fax that goes to its recipient's server. Grouping the
@@ -328,8 +397,7 @@ fn for_each_demand<'s>(
     let by_lan = |senders: &[TerminalId]| {
         let mut groups = CompactMap::new();
         for &sender in senders {
-            groups.entry(client(sender).lan.id()).or_insert((sender, 0.0)).1 +=
-                share(senders.len());
+            groups.entry(like(sender)).or_insert((sender, 0.0)).1 += share(senders.len());
         }
         groups.into_values().collect::<Vec<_>>()
     };
@@ -390,15 +458,19 @@ fn mean(values: impl Iterator<Item = f64>) -> f64 {
 }
 
 /// The network with some parts down.
+#[derive(Clone, Copy)]
 struct NetworkState<'m, 's> {
+    access: &'m Access<'s>,
+    /// The number that a remote machine has dialled. A peer dials a server's own.
+    number: Option<FaxNumber>,
     model: &'m ServiceModel<'s>,
     down: &'m [Part],
     paths: &'m PathTable,
-    hung_lines: &'m [Part],
+    hung_parts: &'m [Part],
     reactions: &'m Reactions,
     /// The trunk channels that one call takes.
     channels: u32,
-    pool_share: OnceCell<f64>,
+    pool_share: &'m OnceCell<f64>,
 }
 
 /// The parts.
@@ -420,7 +492,7 @@ impl NetworkState<'_, '_> {
     }
 
     fn passes_service_check(&self, server: ServerId) -> bool {
-        self.model.scenario.failed_service_check(server, self.down).is_none()
+        self.access.failed_service_check(server).is_none()
     }
 
     /// Returns the state of `server` as the clients on `lan` see it.
@@ -429,10 +501,8 @@ impl NetworkState<'_, '_> {
             && !self.is_idle_standby(server)
         {
             SeenState::Ready
-        } else if !self.is_up(server) {
-            SeenState::Down
-        } else if !self.reaches(lan, server) {
-            SeenState::Unreachable
+        } else if !self.is_up(server) || !self.reaches(lan, server) {
+            SeenState::Unavailable
         } else if self.passes_service_check(server) {
             SeenState::Ready
         } else {
@@ -454,6 +524,25 @@ impl NetworkState<'_, '_> {
         self.model.scenario.servers[server.index()].lines.saturating_sub(lost)
     }
 
+    /// Returns the working lines of `server` that it does not keep for callers.
+    fn dialling_lines(&self, server: ServerId) -> u32 {
+        self.working_lines(server)
+            .saturating_sub(self.model.scenario.line_use(server).incoming_only)
+    }
+
+    fn dialled_at(&self, server: ServerId) -> FaxNumber {
+        self.number.unwrap_or(FaxNumber::Server(server))
+    }
+
+    fn reaches_balancer(&self, server: ServerId) -> bool {
+        self.access.cuts_balancer(server, self.dialled_at(server)).is_none()
+    }
+
+    /// Whether a call on its way to `server` ends at a silent trunk.
+    fn meets_silence(&self, server: ServerId) -> bool {
+        self.access.silent_trunk_on_the_way(server, self.dialled_at(server), &|_| true).is_some()
+    }
+
     fn has_line(&self, server: ServerId) -> bool {
         self.is_up(server) && self.works(Part::Unit(server)) && self.working_lines(server) > 0
     }
@@ -464,12 +553,15 @@ impl NetworkState<'_, '_> {
     }
 
     fn can_call(&self, server: ServerId, direction: Direction) -> bool {
-        self.has_line(server) && self.has_trunk(server, direction)
+        let is_from_caller = direction == Direction::Incoming && self.number.is_some();
+        self.has_line(server)
+            && self.has_trunk(server, direction)
+            && (is_from_caller || self.dialling_lines(server) > 0)
     }
 
     /// Whether an inbound call rings at `server`, if only on a hung line.
     fn takes_calls(&self, server: ServerId) -> bool {
-        let has_hung_line = self.hung_lines.contains(&Part::Line(server))
+        let has_hung_line = self.hung_parts.contains(&Part::Line(server))
             && self.is_up(server)
             && self.works(Part::Unit(server));
         (has_hung_line || self.has_line(server)) && self.has_trunk(server, Direction::Incoming)
@@ -479,7 +571,7 @@ impl NetworkState<'_, '_> {
     /// while other calls ring there.
     fn answered_fraction(&self, server: ServerId, calls_per_sec: &dyn Fn() -> f64) -> f64 {
         let ring_time = self.model.scenario.setup_time + ANSWER_TIMEOUT;
-        match self.hung_lines.iter().filter(|&&it| it == Part::Line(server)).count() {
+        match self.hung_parts.iter().filter(|&&it| it == Part::Line(server)).count() {
             0 => 1.0,
             _ if !self.has_line(server) => 0.0,
             lines => overflow_fraction(lines, calls_per_sec() * ring_time.as_secs_f64()),
@@ -505,11 +597,14 @@ impl NetworkState<'_, '_> {
 impl NetworkState<'_, '_> {
     fn serves(&self, demand: &Demand<'_>) -> f64 {
         match demand {
-            Demand::Outgoing(lan, servers) | Demand::Internal(lan, servers) => {
-                self.submit(*lan, servers, demand.direction())
+            Demand::Outgoing(senders, servers) | Demand::Internal(senders, servers) => {
+                self.submit(senders.lan, servers, demand.direction())
             }
             Demand::Incoming(numbers) => {
-                let failures = numbers.iter().map(|&(servers, it)| 1.0 - self.receive(servers, it));
+                let failures = numbers.iter().map(|number| {
+                    1.0 - Self { number: Some(number.owner), ..*self }
+                        .receive(number.servers, number.balancer)
+                });
                 1.0 - failures.product::<f64>()
             }
         }
@@ -578,7 +673,11 @@ impl NetworkState<'_, '_> {
     /// Whether `server` keeps its faxes, although the carrier rejects every call for lack of channels.
     fn dials_in_vain(&self, server: ServerId) -> bool {
         let scenario = self.model.scenario;
-        let working = || scenario.trunks_of(server).filter(|&trunk| self.works(Part::Trunk(trunk)));
+        let working = || {
+            scenario
+                .trunks_of(server)
+                .filter(|&trunk| self.access.trunk(server, trunk) == TrunkAccess::Open)
+        };
         !self.has_trunk(server, Direction::Outgoing)
             && self.has_line(server)
             && self.can_render(server)
@@ -607,7 +706,7 @@ impl NetworkState<'_, '_> {
     /// Follows a call to the number of `servers` to the server that answers it.
     fn receive(&self, servers: &[ServerId], balancer: Option<usize>) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
-        let answers = |server: &ServerId| self.takes_calls(*server);
+        let answers = |server: &ServerId| self.takes_calls(*server) && !self.meets_silence(*server);
         let spec = balancer.map(|index| &scenario.load_balancers()[index].1);
         let members: Vec<_> = servers.iter().map(|&it| self.reactions.acting_server(it)).collect();
         let is_in_rotation = |&position: &usize| match balancer {
@@ -621,13 +720,17 @@ impl NetworkState<'_, '_> {
         let load = || self.model.call_load(servers).scaled(1.0 / shares as f64);
         let call_rate = || load().calls_per_sec;
         let stores = |server| {
-            self.store_inbound(server)
+            Self { number: None, ..*self }.store_inbound(server)
                 * self.answered_fraction(server, &call_rate)
                 * self.trunk_share(server, Direction::Incoming)
         };
         let fail_over = || {
             // A caller fails over from dead servers, but not from a dead trunk.
-            if !scenario.failover || rotation.iter().any(|&it| self.has_line(members[it])) {
+            if !scenario.failover
+                || rotation.iter().any(|&position| {
+                    self.has_line(members[position]) && self.reaches_balancer(members[position])
+                })
+            {
                 return 0.0;
             }
             let peers = self
@@ -643,8 +746,12 @@ impl NetworkState<'_, '_> {
             let pool = self.model.servers().take_while(|_| assumptions.one_dispatcher);
             let mut offered = group.chain(pool);
             // A call that a load balancer sends to a dead server is lost.
-            let is_lost =
-                |server| spec.is_some() && !assumptions.one_dispatcher && !self.is_up(server);
+            let is_lost = |server| {
+                self.meets_silence(server)
+                    || spec.is_some()
+                        && !assumptions.one_dispatcher
+                        && !(self.is_up(server) && self.reaches_balancer(server))
+            };
             let taker = match offered.find(|server| answers(server) || is_lost(*server)) {
                 Some(server) if answers(&server) => server,
                 None if !assumptions.one_dispatcher => return fail_over(),

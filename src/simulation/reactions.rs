@@ -3,12 +3,15 @@
 
 use std::cmp::Reverse;
 
+use super::access::Access;
 use super::detection::Detection;
 use super::{Core, FollowUp, ServiceModel, SimEvent};
+use crate::ids::TrunkId;
 
 use super::health_check::HealthCheck;
 use super::servers::standby::StandbyState;
-use crate::ids::{LanId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{LanId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
@@ -23,6 +26,8 @@ pub(crate) struct Reactions {
     pub(super) avoided: Vec<Part>,
     /// The failed or unreachable servers that the clients on a LAN still use, in order.
     pub(super) unnoticed: Vec<(LanId, ServerId)>,
+    /// The failed trunks that still get calls.
+    pub(super) silent_trunks: Vec<TrunkId>,
 }
 
 impl Reactions {
@@ -32,6 +37,7 @@ impl Reactions {
             out_of_rotation: Vec::new(),
             avoided: detection.avoided(),
             unnoticed: detection.unnoticed(),
+            silent_trunks: detection.access().silent.clone(),
         }
     }
 
@@ -61,11 +67,16 @@ impl Reactions {
                     .extend((age >= role.switchover_time).then_some((primary, server)));
             }
         }
-        for (index, (_, balancer)) in scenario.load_balancers().iter().enumerate() {
+        for (index, (name, balancer)) in scenario.load_balancers().iter().enumerate() {
             let noticed = failures.iter().filter(|&&(_, age)| age >= balancer.health_check_delay);
             let noticed: Vec<_> = noticed.map(|&(part, _)| part).collect();
+            let access = detection.access_with(
+                &noticed,
+                &reactions.avoided,
+                reactions.silent_trunks.clone(),
+            );
             for (position, &server) in balancer.servers.iter().enumerate() {
-                if !passes_health_check(scenario, reactions.acting_server(server), &noticed) {
+                if !passes_health_check(&access, reactions.acting_server(server), name) {
                     reactions.out_of_rotation.push((index, position));
                 }
             }
@@ -79,8 +90,9 @@ impl Reactions {
     }
 }
 
-fn passes_health_check(scenario: &Scenario, server: ServerId, down: &[Part]) -> bool {
-    !down.contains(&Part::Server(server)) && scenario.failed_service_check(server, down).is_none()
+fn passes_health_check(access: &Access<'_>, server: ServerId, balancer: &str) -> bool {
+    !access.down.contains(&Part::Server(server))
+        && access.failed_health_check(server, balancer).is_none()
 }
 
 /// The reactions of a scenario on their own, driven by a sequence of failures and repairs.
@@ -107,8 +119,13 @@ impl<'s> ReactionReplay<'s> {
 
     /// Reacts to the parts that are `down` from `now` on. Returns the reactions, and the time at
     /// which they may next change, when this must be called again.
-    pub(crate) fn advance(&mut self, now: Time, down: &[Part]) -> (Reactions, Option<Time>) {
-        self.detection.advance(now, down);
+    pub(crate) fn advance(
+        &mut self,
+        now: Time,
+        down: &[Part],
+        hung: &[Part],
+    ) -> (Reactions, Option<Time>) {
+        self.detection.advance(now, down, hung);
         for standby in &mut self.standbys {
             standby.release_if_due(down, &self.detection);
         }
@@ -124,10 +141,13 @@ impl<'s> ReactionReplay<'s> {
         }
         let takeovers = self.standbys.iter().filter_map(StandbyState::takeover).collect();
         let mut reactions = Reactions::new(takeovers, &self.detection);
-        for (index, (_, balancer)) in self.scenario.load_balancers().iter().enumerate() {
+        for (index, (name, balancer)) in self.scenario.load_balancers().iter().enumerate() {
             for (position, &server) in balancer.servers.iter().enumerate() {
-                let responds =
-                    passes_health_check(self.scenario, reactions.acting_server(server), down);
+                let responds = passes_health_check(
+                    self.detection.access(),
+                    reactions.acting_server(server),
+                    name,
+                );
                 let check = &mut self.checks[index][position];
                 check.observe(now, responds, balancer);
                 if !check.passes(now) {
@@ -163,7 +183,7 @@ impl Core<'_, '_> {
 /// Updates the run's [`Detection`], and schedules a review for its next change.
 pub(super) fn detect_failures(run: &mut Core<'_, '_>) {
     let scheduled = run.detection.next_change();
-    run.detection.advance(run.context.now, run.outages.down());
+    run.detection.advance(run.context.now, run.outages.down(), &run.outages.hung_trunks);
     if let Some(at) = run.detection.next_change().filter(|&at| Some(at) != scheduled) {
         run.context.queue.push(at, SimEvent::ReactionDue);
     }

@@ -8,6 +8,7 @@
 //! handled in `faxes::submissions`, `telephony::calls`, `servers::handover` and `faults`.
 
 use super::faxes::causes::failure_reason_for;
+use super::faxes::client_outages;
 use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
 use super::lans::sessions::Payload;
 use super::observer::{Departure, TraceEvent};
@@ -19,7 +20,8 @@ use super::telephony::calls::{
 };
 use super::telephony::trunks::{ChannelGrant, ChannelUse, TrunkRoute};
 use super::{Core, FollowUp, SimEvent};
-use crate::ids::{self, FacsimileId, JobId, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request};
@@ -34,6 +36,9 @@ impl Core<'_, '_> {
     /// that tracks jobs holds the document until a server accepts it. Any other releases it at
     /// once.
     pub(super) fn start_submission(&mut self, id: JobId) {
+        if self.faxes.get(id).is_withheld {
+            return;
+        }
         if let Some(at) = self.faxes.get(id).expires {
             let key = self.context.queue.push_cancellable(at, SimEvent::Overdue { job: id });
             self.faxes.get_mut(id).expiry_event = Some((key, self.faxes.reference(id)));
@@ -53,6 +58,9 @@ impl Core<'_, '_> {
 
     /// Uploads the document to `server`, or rejects the job if it could never fit there.
     pub(super) fn submit_document_to(&mut self, server: ServerId, id: JobId) {
+        if !self.outages.down().is_empty() && client_outages::holds_upload(self, id) {
+            return;
+        }
         let preferred_server =
             self.context.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
         let diverted_by = if server == preferred_server {
@@ -170,7 +178,7 @@ impl Core<'_, '_> {
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Coding);
         if !self.servers[server].slowed_by.is_empty() {
-            self.faxes.get_mut(job).attribution.affected_by = Some(ids::Part::Imaging(server));
+            self.faxes.get_mut(job).attribution.affected_by = Some(Part::Imaging(server));
         }
         if self.servers.dispatcher().is_some() && self.faxes.has_shared_image(job) {
             let is_encoded = self.is_encoded_at(self.disk_for(server, job), job);
@@ -240,7 +248,7 @@ impl Core<'_, '_> {
     /// tries to route the call over the trunks anyway, so that a full trunk counts it as blocked.
     pub(super) fn on_not_dialled(&mut self, server: ServerId, job: JobId, is_overdue: bool) {
         let site = &self.servers[server];
-        if !is_overdue && site.can_call() && site.lines.idle() > 0 {
+        if !is_overdue && site.can_call() && site.lines.idle_for_dials() > 0 {
             self.route_call(server, ChannelUse::Outgoing, job);
         }
         self.faxes.get_mut(job).was_queued = true;
@@ -256,7 +264,7 @@ impl Core<'_, '_> {
         let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
         let line = self.servers[server]
             .lines
-            .seize_lowest(now, call_id)
+            .seize_idle(now, call_id)
             .expect("the station dials only when a line is idle");
         self.dial_or_hold((server, line), job, batch);
     }
@@ -307,6 +315,9 @@ impl Core<'_, '_> {
         let spec = &self.context.scenario.facsimiles[to.index()];
         let remote = match route {
             TrunkRoute::Rejected(end) => RemoteEnd::Rejected(end),
+            TrunkRoute::Via(grant) if self.telephony.trunks().is_silent(grant) => {
+                RemoteEnd::Silent(grant.trunk())
+            }
             _ if self.telephony.facsimile(to).is_off => RemoteEnd::Absent,
             _ => match self.faxes.sample_far_end_response(
                 &mut self.context.digest,

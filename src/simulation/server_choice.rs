@@ -5,14 +5,15 @@ use std::cmp::Reverse;
 use super::Core;
 use super::faxes::jobs::Job;
 use super::lans::sessions::server_id;
-use crate::ids::{JobId, LanId, Part, ServerId, TerminalId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, LanId, ServerId, TerminalId};
 
 /// A server's state as a client sees it, from worst to best. A client that may leave its server
 /// does so for one in a better state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum SeenState {
-    Down,
-    Unreachable,
+    /// Down, drained or unreachable, which a client cannot tell apart.
+    Unavailable,
     FailsServiceCheck,
     Ready,
 }
@@ -46,7 +47,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     }
 
     fn failed_check(self, server: ServerId) -> Option<Part> {
-        self.run.context.scenario.failed_service_check(server, self.run.outages.down())
+        self.run.detection.access().failed_service_check(server)
     }
 
     /// Returns the failed part for which the client would leave `server`.
@@ -59,7 +60,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     pub(super) fn state_of(self, server: ServerId) -> SeenState {
         // An administrator who drains a server tells its clients.
         if self.run.servers[server].active_drains > 0 {
-            SeenState::Down
+            SeenState::Unavailable
         } else if self.run.outages.down().is_empty() {
             SeenState::Ready
         } else {
@@ -70,15 +71,35 @@ impl<'r, 's> ServerChoice<'r, 's> {
     fn state_in_outage(self, server: ServerId) -> SeenState {
         if self.run.detection.is_unnoticed(self.lan(), server) {
             SeenState::Ready
-        } else if !self.run.servers[server].is_responsive() {
-            SeenState::Down
-        } else if !self.reaches(server) {
-            SeenState::Unreachable
+        } else if !self.run.servers[server].is_responsive() || !self.reaches(server) {
+            SeenState::Unavailable
         } else if self.failed_check(server).is_some() {
             SeenState::FailsServiceCheck
         } else {
             SeenState::Ready
         }
+    }
+
+    /// Returns whether `server` is unavailable for another reason than the network.
+    fn is_known_down(self, server: ServerId) -> bool {
+        self.state_of(server) == SeenState::Unavailable && !self.run.servers[server].accepts_jobs()
+    }
+
+    /// Returns the server that the client asks for its faxes. With failover, any server can read a
+    /// shared store.
+    pub(super) fn reading_server(self) -> ServerId {
+        let (context, listed) = (&self.run.context, self.listed_server(self.client));
+        if !(context.assumptions.has_queue && context.scenario.failover)
+            || self.state_of(listed) == SeenState::Ready
+        {
+            return listed;
+        }
+        let all = (0..context.scenario.servers.len()).map(ServerId::from);
+        [listed]
+            .into_iter()
+            .chain(all)
+            .min_by_key(|&server| Reverse(self.state_of(server)))
+            .unwrap_or(listed)
     }
 
     /// Returns the first of the best servers in the list of `owner`, or just its first if the policy
@@ -128,9 +149,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
             return server;
         }
         let octets = job.raw_size(&context.scenario.documents);
-        if octets <= servers.max_document_size(context, server)
-            || self.state_of(server) == SeenState::Down
-        {
+        if octets <= servers.max_document_size(context, server) || self.is_known_down(server) {
             return server;
         }
         let mut peers = servers.peers_of(server);
@@ -176,10 +195,11 @@ pub(super) fn retrieval_server(run: &Core<'_, '_>, id: JobId) -> ServerId {
     let notifier = job.notified_by.filter(|&server| {
         !run.context.assumptions.has_queue
             && run.servers[server].is_up()
-            && (choice.state_of(server) != SeenState::Unreachable
+            && (choice.state_of(server) != SeenState::Unavailable
+                || choice.is_known_down(server)
                 || !choice.reaches(choice.listed_server(job.terminal)))
     });
-    notifier.unwrap_or_else(|| choice.listed_server(job.terminal))
+    notifier.unwrap_or_else(|| choice.reading_server())
 }
 
 /// Restarts elsewhere the uploads to servers that are unreachable or fail their service check. A
@@ -195,12 +215,16 @@ pub(super) fn move_uploads(run: &mut Core<'_, '_>) {
         let choice = ServerChoice::of_sender(run, job);
         let state = choice.state_of(server);
         let is_cut_off = !choice.reaches(server);
-        if state == SeenState::Down || state == SeenState::Ready && !is_cut_off {
+        if choice.is_known_down(server) || state == SeenState::Ready && !is_cut_off {
             continue;
         }
         let other = choice.submission_server(job);
         // A standby that takes over gets the uploads even before their clients notice the failure.
-        if choice.state_of(other) > state || is_cut_off && choice.reaches(other) {
+        // A client that reaches no server returns to its own, and so chooses afresh after the repair.
+        let is_stalled = state == SeenState::Unavailable
+            && other != server
+            && run.servers.dispatcher().is_none();
+        if choice.state_of(other) > state || is_cut_off && choice.reaches(other) || is_stalled {
             moved.push((job, token, server));
         }
     }

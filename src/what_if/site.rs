@@ -10,13 +10,14 @@ use crate::experiment::cases::{CaseError, Requirements};
 use crate::experiment::cases::{Outage, times};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
+use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
 use crate::report::page::what_if::{Control, ControlKind};
 use crate::scenario::{
-    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Part, Scenario, Traffic,
-    parse, unquote,
+    Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
+    unquote,
 };
 use crate::systems;
 use crate::units::Span;
@@ -356,7 +357,7 @@ impl Site {
             .outage_window(at, duration)
             .ok_or("the outage lies outside the measured period")?;
         Ok(SituationKind::Outage(OutageSpec {
-            part: OutageSubject::Scripted(scenario.component(*part)),
+            part: OutageSubject::Scripted(scenario.component(Part::of(*part))),
             at,
             duration,
             window,

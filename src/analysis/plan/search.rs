@@ -12,6 +12,7 @@ use crate::analysis::store::study::StudyRuns;
 use crate::experiment::capacity::bisection::{self, Bisection};
 use crate::experiment::capacity::candidates::{Assessments, Candidates};
 use crate::experiment::capacity::designs::DesignRequest;
+use crate::experiment::capacity::outage_notes;
 use crate::experiment::capacity::plan_capacity;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::evaluation::{Judge, RunLimit};
@@ -76,6 +77,7 @@ impl PlanSearch<'_> {
         let index = found.search.answer().unwrap_or(axis.values.len() - 1);
         let mut warnings = Scenario::warnings_of(&[&candidates.load(&[index])?.scenario]);
         warnings.extend(found.warning.clone().into_iter().chain(candidates.order_warning()));
+        warnings.extend(outage_notes(&candidates.situations(&[index])?));
         // No earlier model saved the runs from here on, so they follow the current rules.
         let current = self.request.requirements();
         let candidates = Candidates { requirements: &current, ..candidates };

@@ -21,7 +21,10 @@ pub(super) fn favoured_direction(smaller: &Scenario, larger: &Scenario) -> Optio
             .zip(&larger.trunks)
             .any(|(less, more)| reserved(more) > reserved(less))
     };
-    if reserves_more(|trunk| trunk.incoming_only) {
+    let adds_lines = larger.servers.len() > smaller.servers.len();
+    if reserves_more(|trunk| trunk.incoming_only)
+        || !adds_lines && larger.incoming_only_lines() > smaller.incoming_only_lines()
+    {
         Some(Direction::Incoming)
     } else {
         let favours_outbound =

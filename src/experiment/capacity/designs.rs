@@ -91,6 +91,7 @@ impl DesignRequest<'_> {
         let scenario = &loaded.scenario;
         let mut caveats = Scenario::warnings_of(&[&self.candidates.load(assessed)?.scenario]);
         caveats.extend(self.candidates.order_warning().filter(|_| found.sufficient.is_empty()));
+        caveats.extend(super::outage_notes(&self.candidates.situations(assessed)?));
         if *ceiling != largest {
             let [largest, ceiling] =
                 [&largest, ceiling].map(|it| self.candidates.options(it).join(" and "));

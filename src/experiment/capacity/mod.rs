@@ -37,12 +37,17 @@ pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::situation_builder::SituationBuilder;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
+use crate::experiment::cases::moved_numbers;
 use crate::experiment::evaluation::{Measured, RunLimit, RunSource};
 use crate::experiment::formula;
+use crate::ids::parts::Part;
+use crate::ordering::CompactSet;
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
 use crate::record::events::Direction;
+use crate::record::failover::MovedNumber;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
+use crate::scenario::{SiteFault, short_list};
 use planner::Planner;
 use trial::Trial;
 
@@ -155,6 +160,32 @@ pub(crate) fn assess<E>(
         assessment.targets.iter().position(|result| result.verdict == TargetVerdict::No);
     let Some(target) = missed_target else { return Ok((assessment, None)) };
     Ok((assessment, remedy::find_bottleneck(&trial, target, source)?))
+}
+
+/// Returns what the outages of `situations` assume about numbers and clients.
+pub(crate) fn outage_notes(situations: &[Situation]) -> Vec<String> {
+    let (mut moved, mut clients) = (Vec::new(), CompactSet::new());
+    for case in situations.iter().flat_map(Situation::all_cases) {
+        let faults = case.scenario.site_faults();
+        for (index, fault) in faults.iter().enumerate().filter(|(_, fault)| fault.active) {
+            let joint = SiteFault::joint_range(&faults, index);
+            if joint.start == index {
+                let down: Vec<_> = faults[joint].iter().map(|fault| fault.part).collect();
+                moved.extend(moved_numbers(&case.scenario, &down));
+            }
+            if matches!(fault.part, Part::Client(_)) {
+                clients.insert(fault.part.owner(&case.scenario));
+            }
+        }
+    }
+    let mut notes = Vec::from_iter(MovedNumber::describe(&mut moved.iter()));
+    if !clients.is_empty() {
+        notes.push(format!(
+            "Clients that are down ({}) submit no faxes, and the targets do not count those.",
+            short_list(clients.into_iter().map(str::to_owned).collect())
+        ));
+    }
+    notes
 }
 
 /// Returns the rule by which servers retry while a trunk is down, if it makes faxes fail.

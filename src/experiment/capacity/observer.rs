@@ -6,12 +6,13 @@ mod call_rates;
 use serde::{Deserialize, Serialize};
 
 use super::resource::SizedResource;
+use crate::ids::parts::Part;
 use crate::record::capacity::{Counter, Counters};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Annotation, AnnotationKind, Obstacle};
 use crate::record::window::Window;
+use crate::scenario::Scenario;
 use crate::scenario::content_hash::has_content;
-use crate::scenario::{Part, Scenario};
 use crate::simulation::{
     CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
 };
@@ -484,6 +485,8 @@ impl Observer for CapacityObserver {
             | AnnotationKind::BlockedByPeerFax
             | AnnotationKind::BlockedByAdoptedFax
             | AnnotationKind::OneCopy(_)
+            | AnnotationKind::PartChanged { .. }
+            | AnnotationKind::NotSubmitted
             | AnnotationKind::Backlog(_)
             | AnnotationKind::TookOver(..)
             | AnnotationKind::Returned(..)

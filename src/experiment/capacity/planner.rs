@@ -13,13 +13,13 @@ use super::trial::{PlanRuns, Situation, Trial};
 use super::{contention, effort, remedy};
 use crate::experiment::formula;
 use crate::experiment::sizing::Search;
+use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind,
     SituationResult,
 };
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::Part;
 
 /// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;

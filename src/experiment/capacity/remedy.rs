@@ -6,10 +6,11 @@ use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
 use super::trial::{PlanRuns, Situation, Trial};
 use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_STORAGE};
+use crate::ids::parts::Part;
 use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
-use crate::scenario::{FaultSchedule, Part, Scenario};
+use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
 use crate::units::Span;
 
@@ -117,7 +118,7 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
         && 3.0 * seconds(Counter::DroppedSeconds) >= seconds(Counter::CallSeconds)
         && let Some(trunk) = trunks.find(|&it| scenario.redundancy_options(it).is_some())
     {
-        return Some(to_bottleneck(Obstacle::TrunkErrors(trunk), scenario));
+        return Some(to_bottleneck(Obstacle::TrunkErrors(trunk), None, scenario));
     }
     // A full disk may be only a symptom: the faxes that fill it may be waiting for lines or
     // channels. So blame the lines or channels instead if they affected at least a quarter as many
@@ -128,7 +129,11 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let root_cause = line_shortages
         .max_by_key(|it| it.1)
         .filter(|it| matches!(dominant, Obstacle::Disk(_)) && it.1 * 4 >= dominant_count);
-    Some(to_bottleneck(root_cause.map_or(dominant, |it| it.0), scenario))
+    Some(to_bottleneck(
+        root_cause.map_or(dominant, |cause| cause.0),
+        metrics::direction(metric),
+        scenario,
+    ))
 }
 
 /// Returns whether an obstacle that affects `subject` (an inbound call or a fax) makes `metric`
@@ -157,10 +162,10 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
     }
 }
 
-/// Returns why the outage of `part` makes calls or faxes fail.
-fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
+/// Returns why the outage of `part` makes calls or faxes fail, in one `direction` or in all.
+fn outage_bottleneck(part: Part, direction: Option<Direction>, scenario: &Scenario) -> Bottleneck {
     let (model, component) = (ServiceModel::new(scenario), scenario.component(part));
-    let faults: Vec<_> = scenario.faults.iter().filter(|it| it.active).collect();
+    let faults: Vec<_> = scenario.active_faults().collect();
     // The parts of a failure domain or a server group fail together.
     let is_one_outage = match &faults[..] {
         [_] => true,
@@ -179,12 +184,16 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
         return unreplaced;
     }
     let served_at = |age| {
-        model.served_after(&faults.iter().map(|fault| (fault.part, age)).collect::<Vec<_>>(), &[])
+        let mut served = model.served_in_own_faults(age);
+        for (index, fraction) in served.iter_mut().enumerate() {
+            fraction.take_if(|_| direction.is_some_and(|measured| measured as usize != index));
+        }
+        served
     };
     let [at_once, in_the_end] = [Span::ZERO, Span::MAX].map(served_at);
     let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
     let has_running_server =
-        matches!(faults[..], [fault] if matches!(fault.part, Part::Unit(_) | Part::Storage(_)));
+        matches!(&faults[..], [fault] if matches!(fault.part, Part::Unit(_) | Part::Storage(_)));
     let lacks_check = has_running_server
         && !scenario.has_service_check()
         && model.cut_off(in_the_end) > 0.0
@@ -209,10 +218,14 @@ fn outage_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
 }
 
 /// Returns why faxes that were stored on `part` are late or lost when it fails.
-fn held_fax_bottleneck(part: Part, scenario: &Scenario) -> Bottleneck {
+fn held_fax_bottleneck(
+    part: Part,
+    direction: Option<Direction>,
+    scenario: &Scenario,
+) -> Bottleneck {
     let assumptions = scenario.rules_of(scenario.rules).map(|policy| policy.assumptions());
     let has_one_copy = assumptions.is_some_and(|it| it.copies < 2 && !it.has_queue);
-    match outage_bottleneck(part, scenario) {
+    match outage_bottleneck(part, direction, scenario) {
         bottleneck @ Bottleneck::SinglePoint(_) => bottleneck,
         _ if has_one_copy => Bottleneck::SingleCopy,
         bottleneck => bottleneck,
@@ -231,6 +244,9 @@ fn takeover_delay_keys(scenario: &Scenario, cut_off_at: &dyn Fn(Span) -> f64) ->
             .iter()
             .map(|(_, balancer)| ("health-check-delay", balancer.health_check_delay)),
     );
+    let trunk_checks =
+        (0..scenario.trunks.len()).filter_map(|trunk| scenario.trunk_check_delay(trunk.into()));
+    delays.extend(trunk_checks.map(|delay| ("health-check-delay", delay)));
     delays.push(("failover-time", scenario.failover_time()));
     delays.extend(scenario.reroute_time().map(|time| ("reroute-time", time)));
     delays.retain(|&(_, delay)| {
@@ -240,15 +256,20 @@ fn takeover_delay_keys(scenario: &Scenario, cut_off_at: &dyn Fn(Span) -> f64) ->
     delays.into_iter().map(|(key, _)| key).collect()
 }
 
-fn to_bottleneck(obstacle: Obstacle, scenario: &Scenario) -> Bottleneck {
+fn to_bottleneck(
+    obstacle: Obstacle,
+    direction: Option<Direction>,
+    scenario: &Scenario,
+) -> Bottleneck {
     match obstacle {
-        Obstacle::Outage(part) => outage_bottleneck(part, scenario),
-        Obstacle::HeldBy(part) => held_fax_bottleneck(part, scenario),
-        Obstacle::DroppedBy(part) => match outage_bottleneck(part, scenario) {
+        Obstacle::Outage(part) => outage_bottleneck(part, direction, scenario),
+        Obstacle::HeldBy(part) => held_fax_bottleneck(part, direction, scenario),
+        Obstacle::DroppedBy(part) => match outage_bottleneck(part, direction, scenario) {
             Bottleneck::Outage(component) => Bottleneck::DroppedCallers(component),
             bottleneck => bottleneck,
         },
         Obstacle::NoFailover => Bottleneck::NoFailover,
+        Obstacle::NumberWithoutTrunk => Bottleneck::NumberWithoutTrunk,
         Obstacle::Lines(server) => {
             Bottleneck::Lines(server.map(|it| scenario.server_name(it).to_owned()))
         }

@@ -116,6 +116,7 @@ impl CapacityRequest {
             formula::analytic_estimate(baseline, &self.resource, claims, &situations[0])
         });
         let mut caveats = Scenario::warnings_of(&[baseline]);
+        caveats.extend(super::outage_notes(&self.situations));
         let mut assessments = situations.iter().map(|it| &it.at_current_capacity);
         caveats.extend(assessments.find_map(|it| super::dead_trunk_note(baseline, it)));
         CapacityPlan {

@@ -138,7 +138,7 @@ impl SizedResource {
     }
 
     /// Returns the smallest valid capacity. It is at least 1, and must cover the channels reserved
-    /// for one direction or the lines that a server reserves for its own clients.
+    /// for one direction or the lines that a server reserves for callers or its own clients.
     pub(crate) fn min_capacity(&self, scenario: &Scenario) -> u32 {
         let reserved = match self {
             Self::Channels(trunk) => {
@@ -146,7 +146,12 @@ impl SizedResource {
                 trunk.incoming_only + trunk.outgoing_only
             }
             Self::Lines(servers) => {
-                servers.iter().map(|server| scenario.servers[*server].own_lines).max().unwrap_or(0)
+                let reserved = |&server: &usize| {
+                    scenario.servers[server]
+                        .own_lines
+                        .max(scenario.line_use(server.into()).incoming_only)
+                };
+                servers.iter().map(reserved).max().unwrap_or(0)
             }
             Self::Trunks(sized) => {
                 let smallest = scenario.trunks.iter().zip(sized).filter(|(_, it)| it.floor == 0);

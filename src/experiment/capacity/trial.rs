@@ -15,6 +15,7 @@ use crate::experiment::evaluation::{
     CaseRun, Evaluator, Extent, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
 };
 use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
+use crate::ids::parts::Part;
 use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
@@ -22,7 +23,7 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::{LoadedScenario, MetricClaim, Part, Scenario};
+use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
 use crate::simulation::{self, RunStopped};
 use crate::units::{Span, Time};
 
@@ -130,6 +131,10 @@ pub(crate) struct Situation {
 }
 
 impl Situation {
+    pub(super) fn all_cases(&self) -> impl Iterator<Item = &Case> {
+        self.cases.iter().chain(&self.identical_cases)
+    }
+
     pub(crate) fn new(
         kind: SituationKind,
         mut scenario: Scenario,
@@ -315,7 +320,11 @@ impl<'s> Trial<'s> {
         };
         let mut evaluator = Evaluator::new(&situation.criteria, cases.len(), judge);
         evaluator.use_excerpts(situation.excerpts.as_ref().map(|excerpts| &excerpts.criteria));
-        Self { situation, cases: cases.map(changed).collect(), evaluator }
+        let cases: Vec<_> = cases.map(changed).collect();
+        for (index, (_, scenario)) in cases.iter().enumerate() {
+            evaluator.skip_checks_without_senders(index, scenario);
+        }
+        Self { situation, cases, evaluator }
     }
 
     pub(super) fn scenario(&self, case: usize) -> &Scenario {

@@ -4,9 +4,10 @@
 //! - `requirements` lists the situations (operating conditions) with their targets, and `situations`
 //!   parses their descriptions.
 //! - `parts` chooses what fails, and `times` when.
-//! - `outage` adds the result to a scenario.
+//! - `outage` adds the result to a scenario, and `moved_numbers` finds what it asks of the carriers.
 
 mod error;
+mod moved_numbers;
 mod outage;
 mod parts;
 mod requirements;
@@ -14,15 +15,15 @@ mod situations;
 pub(crate) mod times;
 
 pub(crate) use self::error::CaseError;
+pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::Requirements;
 use super::criteria::Period;
+use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
-use crate::scenario::{
-    Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Part, Scenario, Traffic,
-};
+use crate::scenario::{Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Scenario, Traffic};
 use crate::units::Span;
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
@@ -87,7 +88,7 @@ pub(crate) fn split_identical(
 ) -> [Vec<Case>; 2] {
     let scenario = &loaded.scenario;
     // The graph knows neither the scenario's own incidents nor the targets.
-    let has_incidents = scenario.faults.iter().any(|it| it.active)
+    let has_incidents = scenario.has_faults()
         || scenario.drains.iter().any(|it| it.active)
         || scenario.disturbances.iter().any(|it| it.active);
     if cases.len() < 2 || has_incidents {

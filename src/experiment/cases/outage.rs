@@ -2,9 +2,10 @@
 
 use std::fmt::Write as _;
 
+use crate::ids::parts::Part;
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
-use crate::scenario::{Fault, FaultSchedule, Part, Scenario};
+use crate::scenario::{FaultSchedule, Scenario, SiteFault};
 use crate::units::{Span, Time};
 
 /// Parts that fail together, and are repaired together.
@@ -46,15 +47,17 @@ impl Outage {
         let more_crews = lines.len() - usize::from(others.is_empty());
         scenario.repair_crews = scenario.repair_crews.map(|crews| crews + more_crews as u32);
         let name = format!("{} stops", first.owner(scenario));
-        scenario.faults.extend(others.into_iter().chain(lines).map(|part| Fault {
+        let mut faults = scenario.site_faults();
+        faults.extend(others.into_iter().chain(lines).map(|part| SiteFault {
             name: name.clone(),
             part,
             active: true,
             when: FaultSchedule::At { instants: vec![self.at], repair_after: self.duration },
             lines: 1,
-            hangs: false,
+            hangs: scenario.fails_silently(part),
             slows_to: None,
         }));
+        scenario.set_faults(faults);
     }
 
     /// Returns the text that adds the outage to the end of the file of `scenario`.
@@ -63,6 +66,9 @@ impl Outage {
         for name in &self.names {
             let at = format_time(scenario, self.at);
             let _ = write!(text, "\n[[faults]]\npart = \"{name}\"\nat = \"{at}\"\n");
+            if is_silent_trunk(scenario, name) {
+                text += "hangs = true\n";
+            }
             if let Some(duration) = self.duration {
                 let _ = writeln!(text, "repair-after = \"{duration}\"");
             }
@@ -75,7 +81,10 @@ impl Outage {
     pub(crate) fn replacing_options(&self, scenario: &Scenario) -> Vec<String> {
         let at = format_time(scenario, self.at);
         let repair = self.duration.map(|it| format!(",repair-after='{it}'")).unwrap_or_default();
-        let fault = |name: &String| format!("{{part='{name}',at='{at}'{repair}}}");
+        let fault = |name: &String| {
+            let hangs = if is_silent_trunk(scenario, name) { ",hangs=true" } else { "" };
+            format!("{{part='{name}',at='{at}'{repair}{hangs}}}")
+        };
         let faults: Vec<_> = self.names.iter().map(fault).collect();
         let options = [
             (scenario.drains.iter().any(|it| it.active), "drains=[]"),
@@ -87,6 +96,11 @@ impl Outage {
         let needed = needed.map(|(_, option)| option.to_owned());
         needed.chain([format!("faults=[{}]", faults.join(","))]).collect()
     }
+}
+
+fn is_silent_trunk(scenario: &Scenario, name: &str) -> bool {
+    let index = scenario.trunks.iter().position(|trunk| trunk.name == name);
+    index.is_some_and(|index| scenario.fails_silently(Part::Trunk(index.into())))
 }
 
 /// Formats `time` for a scenario file: as a time of day if that is exact, or else as a duration.
@@ -119,8 +133,8 @@ mod tests {
             let policy = ["conventional", "hardened", "shared-queue"].choose(&mut random).unwrap();
             let text = format!(
                 "rules = '{policy}'\nstart = 'Tue 23:00'\nlength = '3 h'\nlans.lan = {{}}\n\
-                 servers.fax = {{ count = 2, lines = 2 }}\ntrunks.sip.channels = 3\n\
-                 failure-domains.rack.parts = ['fax2', 'sip']\n\
+                 servers.fax = {{ count = 2, lines = 2 }}\ntrunks.sip = {{ channels = 3, health-check-delay = '2 min' }}\n\
+                 failure-domains.rack.parts = ['clients2', 'fax2', 'sip']\n\
                  traffic = [{{ rate = '30 /h' }}, {{ from = 'remote', rate = '30 /h' }}]\n"
             );
             let load =

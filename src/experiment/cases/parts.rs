@@ -2,8 +2,9 @@
 //! combinations to simulate.
 
 use super::error::CaseError;
+use crate::ids::parts::Part;
 use crate::record::capacity::{OutageSubject, PartSelection};
-use crate::scenario::{LoadedScenario, Part, Scenario};
+use crate::scenario::{LoadedScenario, Scenario};
 
 /// The most combinations of several failed parts in one situation.
 const MAX_COMBINATIONS: usize = 120;

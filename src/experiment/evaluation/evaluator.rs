@@ -7,6 +7,7 @@ use crate::experiment::criteria::Criteria;
 use crate::experiment::excerpts::CorrectedEstimate;
 use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::Scenario;
 
 /// A check that excerpts can measure gets up to this many of them for each full run.
 const EXCERPTS_PER_RUN: u32 = 10;
@@ -30,6 +31,8 @@ pub(crate) struct Evaluator<'c, R> {
     exact_cases: Vec<bool>,
     /// Indexed by case, then by check.
     verdicts: Vec<Vec<TargetVerdict>>,
+    /// Each `(case, check)` that does not apply.
+    skipped: Vec<(usize, usize)>,
     /// Whether a missed target leaves the others to be decided.
     settles_each_target: bool,
     /// The evaluator of some of the checks on excerpts alone, if the scenario has any.
@@ -45,6 +48,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             runs: (0..cases).map(|_| Vec::new()).collect(),
             exact_cases: vec![false; cases],
             verdicts: vec![vec![TargetVerdict::Undecided; criteria.checks.len()]; cases],
+            skipped: Vec::new(),
             settles_each_target: false,
             excerpts: None,
         }
@@ -55,6 +59,19 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         let excerpts = criteria.map(|criteria| Self::new(criteria, self.runs.len(), self.judge));
         self.excerpts =
             excerpts.map(|excerpts| Box::new(Self { extent: Extent::Excerpt, ..excerpts }));
+    }
+
+    /// Leaves out the checks whose senders are all down in `case`, like any window without traffic.
+    pub(crate) fn skip_checks_without_senders(&mut self, case: usize, scenario: &Scenario) {
+        for check in (0..self.criteria.checks.len())
+            .filter(|&check| self.criteria.lacks_senders(check, scenario))
+        {
+            self.skipped.push((case, check));
+            self.verdicts[case][check] = TargetVerdict::Yes;
+        }
+        if let Some(excerpts) = &mut self.excerpts {
+            excerpts.skip_checks_without_senders(case, scenario);
+        }
     }
 
     /// Lets sampling go on after a miss, for a report that shows the verdict of every target.
@@ -115,7 +132,11 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         }
         for count in judge.checkpoints() {
             let mut cases = self.cases();
-            cases.retain(|&case| self.open_checks(case).next().is_some());
+            // Reports describe the runs even of a case whose checks are all skipped.
+            cases.retain(|&case| {
+                self.open_checks(case).next().is_some()
+                    || !self.skipped.is_empty() && self.runs[case].is_empty()
+            });
             if cases.is_empty() {
                 break;
             }
@@ -144,9 +165,11 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Returns whether the value of every check is on the passing side of its limit, in the excerpts
     /// if there are any and otherwise in the full runs. This is no test of significance.
     pub(crate) fn values_meet_targets(&self) -> bool {
-        for runs in &self.excerpts.as_deref().unwrap_or(self).runs {
+        for (case, runs) in self.excerpts.as_deref().unwrap_or(self).runs.iter().enumerate() {
             for check in 0..self.criteria.checks.len() {
-                if self.evidence_from(check, runs).slack() < 0.0 {
+                if self.evidence_from(check, runs).slack() < 0.0
+                    && !self.skipped.contains(&(case, check))
+                {
                     return false;
                 }
             }
@@ -232,7 +255,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                     TargetVerdict::Yes => evidence.slack() < 0.0,
                     TargetVerdict::No => false,
                 };
-                if is_open {
+                if is_open && !self.skipped.contains(&(case, check)) {
                     self.verdicts[case][check] = self.judge.verdict(&evidence);
                 }
             }
@@ -310,7 +333,9 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Returns each `(case, check)` of `target`.
     fn pairs_of(&self, target: usize) -> impl Iterator<Item = (usize, usize)> {
         let checks = self.criteria.checks_of(target);
-        (0..self.runs.len()).flat_map(move |case| std::iter::repeat(case).zip(checks.clone()))
+        (0..self.runs.len())
+            .flat_map(move |case| std::iter::repeat(case).zip(checks.clone()))
+            .filter(|pair| !self.skipped.contains(pair))
     }
 
     /// Returns the `(case, check)` with the worst result for `target`, if it has any checks.

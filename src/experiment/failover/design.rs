@@ -62,7 +62,7 @@ pub(crate) struct CaseChoice<'c> {
 pub(crate) struct FailoverDesign<'a> {
     source: ScenarioFile<'a>,
     /// One for each outage time, starting with the busy hour.
-    pub(super) measurements: Vec<Measurement>,
+    pub(crate) measurements: Vec<Measurement>,
     pub(super) failures: Vec<Failure>,
     /// Whether the user chose the parts.
     pub(super) has_chosen_parts: bool,
@@ -285,6 +285,19 @@ impl<'a> FailoverDesign<'a> {
         names.filter(|name| !tried.contains(name)).collect()
     }
 
+    /// Returns the load balancers that are not tried alone, although the file does not call them redundant.
+    pub(super) fn untried_balancers(&self) -> Vec<String> {
+        let (scenario, declared) = (self.baseline(), self.assumed_redundant());
+        let names = scenario.hunt_groups.iter().map(|group| group.name.clone());
+        names
+            .filter(|name| {
+                !scenario.is_single_balancer(name)
+                    && self.find_failure(name).is_none()
+                    && !declared.contains(name)
+            })
+            .collect()
+    }
+
     /// Returns the remedies for the failure at `index` in the first policy's list.
     pub(super) fn remedies_of(&self, index: usize) -> &[RemedyCases] {
         &self.remedies[self.policies[0].failures[index].0]
@@ -444,7 +457,7 @@ fn list_failures(
             let problem = message.split_once("}]: ").map_or(&*message, |(_, problem)| problem);
             invalid(CaseError::Syntax(problem.to_owned()))
         })?;
-        let parts = loaded.scenario.faults.iter().map(|fault| fault.part).collect();
+        let parts = loaded.scenario.site_faults().iter().map(|fault| fault.part).collect();
         let failure = Failure::new(name.clone(), parts, scenario);
         if !applies(&failure) {
             return Err(invalid(CaseError::QueueOfOtherPolicy));

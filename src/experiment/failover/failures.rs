@@ -1,8 +1,9 @@
 //! Lists the failures to try, with one representative for each set of identical ones.
 
+use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
-use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
+use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 
 const PAIR: &str = "pair";
 
@@ -56,14 +57,16 @@ impl Failure {
 }
 
 /// Returns the failure of each server, disk, fax unit, trunk, LAN, bridge and failure domain, and
-/// those of the shared queue.
+/// those of the shared queue and of the load balancers that have a place.
 pub(super) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
     let servers = (0..scenario.servers.len()).flat_map(|index| {
         [Part::Server(index.into()), Part::Storage(index.into()), Part::Unit(index.into())]
     });
+    let groups = (0..scenario.hunt_groups.len() as u32).map(Part::Balancer);
     let parts = servers
         .chain([Part::Server(scenario.queue_id()), Part::Storage(scenario.queue_id())])
         .chain((0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())))
+        .chain(groups.filter(|group| scenario.is_single_balancer(group.owner(scenario))))
         .chain((0..scenario.lans.len()).map(|index| Part::Lan(index.into())))
         .chain((0..scenario.bridges.len()).map(|index| Part::Bridge(index.into())));
     let single = |part| Failure::new(scenario.component(part).path(), vec![part], scenario);

@@ -15,9 +15,9 @@ use crate::units::{Span, Time};
 pub(super) const BACKLOG_INTERVALS: usize = 288;
 
 /// The counts that follow those of [`HarmEstimates::NAMES`]: the received faxes that nobody can read,
-/// and for each direction those that are offered and get through during the outage.
-pub(super) const FURTHER_COUNTS: [&str; 4] =
-    ["unreadable", "outgoing-through", "incoming-through", "internal-through"];
+/// for each direction those that are offered and get through during the outage, and those not submitted.
+pub(super) const FURTHER_COUNTS: [&str; 5] =
+    ["unreadable", "outgoing-through", "incoming-through", "internal-through", "not-submitted"];
 
 pub(super) type HarmCounts = [u32; HarmEstimates::NAMES.len() + FURTHER_COUNTS.len()];
 
@@ -51,6 +51,10 @@ impl Observer for &RefCell<HarmTally> {
                 let [_, _, _, duplicated, ..] = &mut self.borrow_mut().counts;
                 *duplicated += 1;
             }
+            AnnotationKind::NotSubmitted => {
+                let [.., not_submitted] = &mut self.borrow_mut().counts;
+                *not_submitted += 1;
+            }
             AnnotationKind::Backlog(level) => self.borrow_mut().backlog.set(now, level),
             _ => {}
         }
@@ -60,7 +64,7 @@ impl Observer for &RefCell<HarmTally> {
         let mut tally = self.borrow_mut();
         let harm = classify_harm(job, breakdown, tally.late_after).map(|(kind, _)| kind);
         let (outage, end) = (tally.outage, tally.backlog.window.until);
-        let [missed, late, lost, _, unfinished, unreadable, through @ ..] = &mut tally.counts;
+        let [missed, late, lost, _, unfinished, unreadable, through @ .., _] = &mut tally.counts;
         *missed += u32::from(matches!(harm, Some(HarmKind::Failed | HarmKind::Lost)));
         *late += u32::from(harm == Some(HarmKind::Late));
         *lost += u32::from(harm == Some(HarmKind::Lost));

@@ -112,7 +112,7 @@ impl Measurement {
 
     /// Returns the mean of the count at `index` of [`FURTHER_COUNTS`], or 0 if `runs` lack it.
     fn further_count(&self, index: usize, runs: &[RunValues]) -> f64 {
-        if self.further_counts.is_empty() {
+        if index >= self.further_counts.len() {
             return 0.0;
         }
         let column = self.probes().len() + HarmEstimates::NAMES.len() + index;
@@ -183,6 +183,8 @@ impl Measurement {
             totals,
             outage: self.outage,
             unreadable: self.further_count(0, runs),
+            not_submitted: self.further_count(4, runs),
+            moved_numbers: Vec::new(),
             faxes: HarmEstimates { missed, late, lost, duplicated, unfinished },
             stopped,
             service_stop: downtimes[2],

@@ -23,6 +23,8 @@ pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery};
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::measurement::{Measurement, RunValues};
 use super::evaluation::{CaseRun, Evaluator, Judge, Measured, RunLimit, RunSource};
+use crate::experiment::cases::moved_numbers;
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
@@ -31,7 +33,7 @@ use crate::record::failover::{
 };
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Part, Scenario};
+use crate::scenario::Scenario;
 use crate::simulation::ServiceModel;
 
 /// The number of runs of each case, unless the user chooses it.
@@ -76,7 +78,7 @@ pub(crate) fn analyse<E>(
         caveats: design.caveats.clone(),
 
         assumed_redundant: design.assumed_redundant(),
-        load_balancers: scenario.hunt_groups.iter().map(|group| group.name.clone()).collect(),
+        load_balancers: design.untried_balancers(),
         year: None,
     };
 
@@ -176,16 +178,18 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     fn impact_of_case(&mut self, case: usize, baseline: Option<usize>) -> Result<Impact, E> {
         let (runs, baseline) =
             (self.runs_of(case)?, baseline.map(|it| self.runs_of(it)).transpose()?);
-        let targets = self.judge_case(case)?;
+        let scenario = self.design.scenario(case).expect("only valid cases are run");
+        let targets = self.judge_case(case, &scenario)?;
         let mut impact =
             self.design.measurement(case).summarise(&runs, baseline.as_deref(), targets);
         if impact.service_stop > 0.0 && !impact.stops_service() {
-            let scenario = self.design.scenario(case).expect("only valid cases are run");
             let age = impact.outage.length();
-            let down: Vec<_> = scenario.faults.iter().map(|fault| (fault.part, age)).collect();
+
             let model = ServiceModel::new(&scenario);
-            impact.cut_off_at_end = model.cut_off(model.served_after(&down, &[]));
+            impact.cut_off_at_end = model.cut_off(model.served_in_own_faults(age));
         }
+        let down: Vec<_> = scenario.active_faults().map(|fault| fault.part).collect();
+        impact.moved_numbers = moved_numbers(&scenario, &down);
         Ok(impact)
     }
 
@@ -251,7 +255,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     }
 
     /// Returns the result of each target in `case`, after as many further runs as it needs.
-    fn judge_case(&mut self, case: usize) -> Result<Vec<TargetResult>, E> {
+    fn judge_case(&mut self, case: usize, scenario: &Scenario) -> Result<Vec<TargetResult>, E> {
         let (criteria, first_column) =
             (self.design.criteria(case), self.design.columns(case).start);
         let (mut count, mut limit) = (self.replications, self.limit);
@@ -266,6 +270,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             self.fetch(case, runs.iter().map(|run| run.replication), probes)
         };
         let mut evaluator = Evaluator::new(criteria, 1, Judge::new(limit, criteria.checks.len()));
+        evaluator.skip_checks_without_senders(0, scenario);
         evaluator.settle_each_target();
         evaluator.extend(count, (&mut source, ""))?;
         evaluator.decide((&mut source, ""))?;

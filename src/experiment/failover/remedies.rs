@@ -4,8 +4,10 @@
 use super::failures::Failure;
 use crate::experiment::design::path_of;
 use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::record::failover::TWO_COPIES;
-use crate::scenario::{LoadedScenario, Part, Scenario};
+use crate::scenario::{LoadedScenario, Scenario};
+use crate::simulation::Access;
 use crate::units::Span;
 
 pub(super) const FAILOVER: &str = "failover=true";
@@ -76,7 +78,10 @@ impl Remedy {
             let Ok(changed) = loaded.with_overrides(&self.set) else { break };
             let mut placed =
                 changed.scenario.failure_domains().iter().flat_map(|domain| &domain.parts);
-            if placed.all(|part| part.owner(&changed.scenario) != name) {
+            let mut lans = changed.scenario.place_of(name).iter();
+            let can_join = domain.parts.contains(&failure.parts[0])
+                || lans.all(|&lan| domain.parts.contains(&Part::Lan(lan)));
+            if can_join && placed.all(|part| part.owner(&changed.scenario) != name) {
                 self.set.retain(|option| path_of(option) != path);
                 self.set.push(changed.append_option(&path, &[name]));
             }
@@ -173,8 +178,9 @@ fn client_settings(scenario: &Scenario, parts: &[Part], has_survivors: bool) -> 
     let running = (0..scenario.servers.len())
         .map(ServerId::from)
         .filter(|&server| !parts.contains(&Part::Server(server)));
+    let access = Access::settled(scenario, parts);
     let (working, impaired): (Vec<_>, Vec<_>) =
-        running.partition(|&server| scenario.failed_service_part(server, parts).is_none());
+        running.partition(|&server| access.failed_service_part(server).is_none());
     if !working.is_empty()
         && !impaired.is_empty()
         && !scenario.has_service_check()

@@ -60,13 +60,14 @@ pub(super) fn ignored_effects(
             scenario.active_traffic().any(|traffic| traffic.batch.mean() > 1.0),
             "faxes that arrive in batches",
         ),
-        (scenario.faults.iter().any(|fault| fault.active), "the faults in the scenario"),
+        (scenario.has_faults(), "the faults in the scenario"),
         (trunk.is_none() && !scenario.trunks.is_empty(), "the limit on channels"),
         (trunk.is_some() && scenario.trunks.len() > 1, "the overflow between trunks"),
         (
             trunk.is_some_and(|trunk| trunk.incoming_only + trunk.outgoing_only > 0),
             "channels reserved for one direction",
         ),
+        (scenario.incoming_only_lines() > 0, "lines reserved for callers"),
         (load.has_partial_access, "calls that can use only some of the pooled servers"),
         (load.has_other_calls, "the other servers"),
     ];

@@ -6,11 +6,12 @@
 //! enumeration of Billinton and Allan, Reliability Evaluation of Engineering Systems (1992).
 
 use std::collections::BinaryHeap;
-use std::ops::Range;
 
+use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::year::Obstacle;
-use crate::scenario::{FaultSchedule, Part, Scenario};
+use crate::scenario::SiteFault;
+use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
 
 /// States that are less likely than this, relative to the one without failures, are not visited.
@@ -29,11 +30,11 @@ pub(super) struct FaultProcess {
     /// The name of its part or failure domain.
     pub(super) name: String,
     /// Its entries in the scenario's faults.
-    pub(super) faults: Range<usize>,
+    pub(super) faults: Vec<SiteFault>,
     /// The parts that it takes out of service. None, for one that only slows a part.
     pub(super) parts: Vec<Part>,
-    /// Whether its parts are lines that hang, and so still get calls.
-    hangs_lines: bool,
+    /// Those of them that hang, and so still get calls.
+    hung: Vec<Part>,
     /// Failures per second of uptime.
     pub(super) failure_rate: f64,
     /// Repairs per second of repair work.
@@ -82,13 +83,14 @@ pub(super) struct FaultChain {
 
 impl FaultChain {
     pub(super) fn new(scenario: &Scenario, model: &ServiceModel) -> Self {
+        let all = scenario.site_faults();
         let process = |index: usize| {
-            let (fault, faults) = (&scenario.faults[index], scenario.joint_faults(index));
+            let (fault, faults) = (&all[index], SiteFault::joint_range(&all, index));
             let FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair } = fault.when
             else {
                 return None;
             };
-            let listed: Vec<_> = scenario.faults[faults.clone()].iter().map(|it| it.part).collect();
+            let listed: Vec<_> = all[faults.clone()].iter().map(|it| it.part).collect();
             let mut parts: Vec<_> = listed.iter().copied().filter(|&it| model.has(it)).collect();
             if !fault.active || faults.start != index || parts.is_empty() {
                 return None;
@@ -98,6 +100,8 @@ impl FaultChain {
                 _ if fault.slows_to.is_some() => parts.clear(),
                 _ => {}
             }
+            let faults = all[faults].to_vec();
+            let hung: Vec<_> = faults.iter().filter_map(SiteFault::hung_part).collect();
             let mut domains = scenario.failure_domains().iter();
             let domain = domains.find(|it| listed.len() > 1 && it.parts == listed);
             Some(FaultProcess {
@@ -105,13 +109,13 @@ impl FaultChain {
                     .map_or_else(|| scenario.component(fault.part).path(), |it| it.name.clone()),
                 faults,
                 parts,
-                hangs_lines: fault.hangs && matches!(fault.part, Part::Line(_)),
+                hung: hung.repeat(fault.lines as usize),
                 failure_rate: 1.0 / mean_time_to_failure.as_secs_f64(),
                 repair_rate: 1.0 / mean_time_to_repair.as_secs_f64(),
                 needs_crew: !model.pauses_server(fault),
             })
         };
-        let processes: Vec<_> = (0..scenario.faults.len()).filter_map(process).collect();
+        let processes: Vec<_> = (0..all.len()).filter_map(process).collect();
         let repairs = processes.iter().filter(|it| it.needs_crew).count();
         let crews = scenario.repair_crews.map(|it| it as usize).filter(|&crews| crews < repairs);
         Self { processes, crews }
@@ -127,9 +131,9 @@ impl FaultChain {
         processes.flat_map(|it| self.processes[it].parts.iter().copied()).collect()
     }
 
-    /// Returns the lines that `processes` hang.
-    pub(super) fn hung_lines(&self, processes: impl Iterator<Item = usize>) -> Vec<Part> {
-        self.parts_of(processes.filter(|&it| self.processes[it].hangs_lines))
+    /// Returns the lines and trunks that `processes` hang.
+    pub(super) fn hung_parts(&self, processes: impl Iterator<Item = usize>) -> Vec<Part> {
+        processes.flat_map(|process| self.processes[process].hung.iter().copied()).collect()
     }
 
     /// Returns the processes that can fail next.

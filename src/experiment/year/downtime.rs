@@ -45,8 +45,8 @@ pub(super) fn served(
     let parts_of = |(process, age): AgedFault| {
         chain.processes[process].parts.iter().map(move |&part| (part, age))
     };
-    let hung_lines = chain.hung_lines(faults.clone().map(|(process, _)| process));
-    model.served_after(&faults.flat_map(parts_of).collect::<Vec<_>>(), &hung_lines)
+    let hung_parts = chain.hung_parts(faults.clone().map(|(process, _)| process));
+    model.served_after(&faults.flat_map(parts_of).collect::<Vec<_>>(), &hung_parts)
 }
 
 /// Returns the downtime, and sets the failures and downtime in each process's entry of `shares`.

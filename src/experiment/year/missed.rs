@@ -9,7 +9,7 @@ use crate::record::service::is_unrecovered;
 use crate::record::year::{Obstacle, PartShare, YEAR, YearlyMissed};
 use crate::scenario::calendar::{DAY, Moment, WEEK};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::{Arrivals, Fault, FaultSchedule, RateStage, Scenario};
+use crate::scenario::{Arrivals, FaultSchedule, RateStage, Scenario, SiteFault};
 use crate::simulation::ServiceModel;
 use crate::simulation::{self, RunStopped};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
@@ -81,7 +81,7 @@ pub(super) fn plan<'a>(
         (run.seed, run.length) =
             (random.next_u64() >> 1, Span::from_secs_f64(lead + outage.duration + tail));
         plan.runs.push(run.clone());
-        run.faults = scheduled_faults(scenario, chain, &outage, lead);
+        run.set_faults(scheduled_faults(chain, &outage, lead));
         plan.runs.push(run);
         plan.outages.push(outage);
     }
@@ -142,12 +142,7 @@ fn rotate(stages: &[RateStage], period: Span, offset: Span) -> Vec<RateStage> {
 }
 
 /// Returns the failures of `outage` as faults at fixed times, `lead` seconds into a run.
-fn scheduled_faults(
-    scenario: &Scenario,
-    chain: &FaultChain,
-    outage: &Outage,
-    lead: f64,
-) -> Vec<Fault> {
+fn scheduled_faults(chain: &FaultChain, outage: &Outage, lead: f64) -> Vec<SiteFault> {
     let mut faults = Vec::new();
     for (number, failure) in outage.failures.iter().enumerate() {
         let when = FaultSchedule::At {
@@ -156,8 +151,8 @@ fn scheduled_faults(
                 Span::from_secs_f64(failure.until - failure.from).max(Span::from_millis(1)),
             ),
         };
-        for fault in &scenario.faults[chain.processes[failure.process].faults.clone()] {
-            faults.push(Fault {
+        for fault in &chain.processes[failure.process].faults {
+            faults.push(SiteFault {
                 name: format!("failure{number}"),
                 when: when.clone(),
                 ..fault.clone()

@@ -53,9 +53,9 @@ pub(crate) fn analyse<E>(scenario: &Scenario, source: YearRuns<'_, E>) -> Result
             Err(obstacle) => Err(obstacle),
         },
     };
-    let faults = scenario.faults.iter().filter(|fault| fault.active);
+    let faults = scenario.active_faults();
     let scheduled = faults.filter(|fault| !matches!(fault.when, FaultSchedule::Random { .. }));
-    let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name.clone()).collect();
+    let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name).collect();
     scheduled_faults.dedup();
     Ok(Some(Year {
         downtime,

@@ -127,9 +127,10 @@ impl Replayer<'_> {
                 down.remove(&process);
             }
             let parts = self.chain.parts_of(down.keys().copied());
+            let hung = self.chain.hung_parts(down.keys().copied());
             let mut remaining = changes.get(index + 1).map_or(f64::INFINITY, |next| next.0 - at);
             while remaining > 0.0 {
-                let (reactions, next_reaction) = replay.advance(now, &parts);
+                let (reactions, next_reaction) = replay.advance(now, &parts, &hung);
                 let next_class = down.values().filter_map(|&it| self.classes.next_change(it, now));
                 let next = next_class.chain(next_reaction).min();
                 let seconds = next.map_or(remaining, |it| it.since(now).as_secs_f64());
@@ -158,7 +159,7 @@ impl Replayer<'_> {
         let (chain, model, phases) = (self.chain, self.model, &mut self.phases);
         let index = *self.indices.entry(key).or_insert_with_key(|key| {
             let processes = key.faults.iter().map(|it| it.0);
-            let (parts, hung) = (chain.parts_of(processes.clone()), chain.hung_lines(processes));
+            let (parts, hung) = (chain.parts_of(processes.clone()), chain.hung_parts(processes));
             phases.push(Phase {
                 computed: downtime::served(chain, model, key.faults.iter().copied()),
                 actual: model.served_with(&parts, &hung, &key.reactions),

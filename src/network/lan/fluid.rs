@@ -36,7 +36,8 @@ use super::paths::PathTable;
 use super::sharing::{SharedResource, octets_to_work, work_to_octets};
 use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
 use crate::engine::FastMap;
-use crate::ids::{BridgeId, LanId, Part};
+use crate::ids::parts::Part;
+use crate::ids::{BridgeId, LanId};
 use crate::units::{BitRate, Octets, Span, Time};
 
 #[doc(hidden)]

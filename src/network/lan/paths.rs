@@ -3,7 +3,8 @@
 use std::collections::VecDeque;
 
 use super::{BridgeConfig, LanConfig};
-use crate::ids::{BridgeId, LanId, Part};
+use crate::ids::parts::Part;
+use crate::ids::{BridgeId, LanId};
 use crate::units::Span;
 
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.

@@ -7,7 +7,7 @@ use super::{
     RunClock, TargetLabels, capacity_scope, costs, describe_condition, format_capacity,
     format_volume, is_or_are, name_parts,
 };
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::record::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, JointCapacity, Remedy,
     RequiredCapacity, SituationKind, SituationResult, TargetResult,
@@ -287,6 +287,9 @@ Bottleneck::QueueCutOff(part) => format!(
         ),
         Bottleneck::NoFailover => {
             "calls and faxes still go to the failed server; set `failover = true`".to_owned()
+        }
+        Bottleneck::NumberWithoutTrunk => {
+            "callers dial a number that no trunk delivers; add it to the `numbers` of a trunk".to_owned()
         }
         Bottleneck::Lines(Some(server)) => {
             format!("the lines of server {server} are the bottleneck")

@@ -43,6 +43,8 @@ pub(super) fn texts(
     }
     add("falls back to", Relation::FallsBackTo);
     add("standby for", Relation::StandbyFor);
+    add("on", Relation::StandsOn);
+    add("delivers calls for", Relation::Delivers);
     add("in", Relation::InDomain);
     add("disk in", Relation::DiskInDomain);
     add("modem in", Relation::ModemInDomain);

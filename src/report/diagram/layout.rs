@@ -267,8 +267,11 @@ fn assign_rows(groups: &Groups<'_>, framed: &[usize]) -> Vec<Row> {
         Kind::Balancer,
     ];
     for group in kinds.into_iter().flat_map(|kind| groups.of_kind(kind)) {
-        let wired: Vec<_> =
-            groups.targets(group, Relation::Wire).iter().map(|&it| row_of[it]).collect();
+        let mut neighbours = groups.targets(group, Relation::StandsOn);
+        if neighbours.is_empty() {
+            neighbours = groups.targets(group, Relation::Wire);
+        }
+        let wired: Vec<_> = neighbours.iter().map(|&neighbour| row_of[neighbour]).collect();
         let last_row = rows.len() - 1;
         let [first, last] =
             [wired.iter().min(), wired.iter().max()].map(|it| *it.unwrap_or(&last_row));

@@ -1,9 +1,11 @@
 //! The elements of a site and the links between them.
 
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::record::Record;
 use crate::record::time_series::NetworkLayout;
-use crate::scenario::{Name, PhoneNumber, Routing, Scenario};
+use crate::scenario::FaxNumber;
+use crate::scenario::{Name, Routing, Scenario};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::report) enum Kind {
@@ -42,6 +44,10 @@ pub(super) enum Relation {
     FallsBackTo,
     ReceivesVia,
     StandbyFor,
+    /// From a trunk or balancer to the LANs of its place.
+    StandsOn,
+    /// From a trunk to the owners of its `numbers`.
+    Delivers,
     /// From a client to a failure domain that has its LAN.
     CutOffBy,
     InDomain,
@@ -67,6 +73,8 @@ struct Offsets {
     bridges: usize,
     servers: usize,
     trunks: usize,
+    balancers: usize,
+    clients: usize,
 }
 
 impl Offsets {
@@ -75,6 +83,8 @@ impl Offsets {
             Part::Lan(id) => Some(id.index()),
             Part::Bridge(id) => Some(self.bridges + id.index()),
             Part::Trunk(id) => Some(self.trunks + id.index()),
+            Part::Balancer(index) => Some(self.balancers + index as usize),
+            Part::Client(id) => Some(self.clients + id.index()),
             // Under most policies there is no queue.
             _ => part
                 .server()
@@ -109,8 +119,17 @@ impl Wiring {
             let primaries = scenario.standby(index.into()).into_iter().flat_map(|it| &it.primaries);
             wiring.link(element, Relation::StandbyFor, primaries.map(|it| servers + it.index()));
         }
-        let offsets = Offsets { bridges, servers, trunks: wiring.elements.len() };
-        wiring.add_trunks(scenario, offsets);
+        let trunks = wiring.elements.len();
+        wiring.add_trunks(scenario, servers);
+        let balancers = wiring.elements.len();
+        let offsets = Offsets {
+            bridges,
+            servers,
+            trunks,
+            balancers,
+            clients: balancers + scenario.hunt_groups.len(),
+        };
+        wiring.add_numbers_of_trunks(scenario, offsets);
         wiring.add_clients_and_balancers(scenario, offsets);
         wiring.flag_servers_without_callers(scenario, offsets);
         wiring.add_domains(scenario, offsets);
@@ -166,15 +185,22 @@ impl Wiring {
         self.links.extend(to.into_iter().map(|to| (from, relation, to)));
     }
 
-    fn add_trunks(&mut self, scenario: &Scenario, offsets: Offsets) {
+    fn add_trunks(&mut self, scenario: &Scenario, first_server: usize) {
+        let first_trunk = self.elements.len();
         for trunk in &scenario.trunks {
             let element = self.add(Kind::Trunk, &trunk.name, Some(trunk.channels));
             self.elements[element].warning = Some("unused");
+            self.link(
+                element,
+                Relation::StandsOn,
+                scenario.place_of(&trunk.name).iter().map(|lan| lan.index()),
+            );
         }
         let mut without_trunk = Vec::new();
         for server in 0..scenario.servers.len() {
-            let element = offsets.servers + server;
-            for trunk in scenario.trunks_of(server.into()).map(|it| offsets.trunks + it.index()) {
+            let element = first_server + server;
+            for trunk in scenario.trunks_of(server.into()).map(|trunk| first_trunk + trunk.index())
+            {
                 self.link(trunk, Relation::Wire, [element]);
                 self.elements[trunk].warning = None;
             }
@@ -190,12 +216,28 @@ impl Wiring {
         }
     }
 
+    fn add_numbers_of_trunks(&mut self, scenario: &Scenario, offsets: Offsets) {
+        for trunk in 0..scenario.trunks.len() {
+            let Some(numbers) = scenario.numbers_of_trunk(trunk.into()) else { continue };
+            let owners = numbers.iter().filter_map(|number| offsets.element_of(number.owner()));
+            self.link(offsets.trunks + trunk, Relation::Delivers, owners);
+            self.elements[offsets.trunks + trunk].note =
+                numbers.is_empty().then_some("outgoing only");
+        }
+    }
+
     fn add_clients_and_balancers(&mut self, scenario: &Scenario, offsets: Offsets) {
         let server = |id: ServerId| offsets.servers + id.index();
-        let first_balancer = self.elements.len();
+
         for group in &scenario.hunt_groups {
             let element = self.add(Kind::Balancer, &group.name, None);
-            self.link(element, Relation::Redundant, [element]);
+            let place = scenario.place_of(&group.name);
+            self.link(element, Relation::StandsOn, place.iter().map(|lan| lan.index()));
+            self.link(
+                element,
+                Relation::Redundant,
+                (!scenario.is_single_balancer(&group.name)).then_some(element),
+            );
             let balancer = scenario.load_balancers().iter().find(|(name, _)| *name == group.name);
             let routing = balancer.map_or(Routing::Ordered, |(_, it)| it.routing);
             let name = Routing::NAMES.iter().find(|(_, it)| *it == routing);
@@ -203,7 +245,7 @@ impl Wiring {
             self.elements[element].warning = Some("unused: no client has this number");
             self.link(element, Relation::Wire, group.servers.iter().map(|it| server(it.id())));
         }
-        let mut used_groups = Vec::new();
+        let mut numbers = Vec::new();
         for (index, client) in scenario.terminals.iter().enumerate() {
             let element = self.add(Kind::Client, &client.name, None);
             self.link(element, Relation::Wire, [client.lan.id().index()]);
@@ -213,21 +255,17 @@ impl Wiring {
                 Relation::FallsBackTo,
                 client.servers[1..].iter().copied().map(server),
             );
-            let balancer = scenario.balancer_of_terminal(index.into());
-            let groups = hunt_groups_of(scenario, &client.number, balancer);
-            let number = groups.first().map(|group| first_balancer + group);
-            let number = number.unwrap_or_else(|| server(client.number.servers[0]));
-            self.link(element, Relation::ReceivesVia, [number]);
-            used_groups.extend(groups);
+            let number = scenario.number_of_client(index.into());
+            self.link(element, Relation::ReceivesVia, offsets.element_of(number.owner()));
+            numbers.push(number);
         }
-        for (index, traffic) in scenario.traffic.iter().enumerate() {
-            let balancers = scenario.balancers_of_traffic(index);
-            for (number, balancer) in traffic.other_numbers.iter().zip(balancers) {
-                used_groups.extend(hunt_groups_of(scenario, number, balancer));
+        numbers.extend(
+            (0..scenario.traffic.len()).flat_map(|source| scenario.numbers_of_traffic(source)),
+        );
+        for number in numbers {
+            if let FaxNumber::Balancer(index) = number {
+                self.elements[offsets.balancers + index as usize].warning = None;
             }
-        }
-        for group in used_groups {
-            self.elements[first_balancer + group].warning = None;
         }
     }
 
@@ -251,12 +289,13 @@ impl Wiring {
     }
 
     fn add_domains(&mut self, scenario: &Scenario, offsets: Offsets) {
-        let first_client = self.elements.len() - scenario.terminals.len();
         for domain in scenario.failure_domains() {
             let element = self.add(Kind::Domain, &domain.name, None);
             for (index, client) in scenario.terminals.iter().enumerate() {
-                if domain.parts.contains(&Part::Lan(client.lan.id())) {
-                    self.link(first_client + index, Relation::CutOffBy, [element]);
+                if domain.parts.contains(&Part::Lan(client.lan.id()))
+                    && !domain.parts.contains(&Part::Client(index.into()))
+                {
+                    self.link(offsets.clients + index, Relation::CutOffBy, [element]);
                 }
             }
             for &part in &domain.parts {
@@ -271,22 +310,4 @@ impl Wiring {
             }
         }
     }
-}
-
-/// Returns the indices of the hunt groups that `number` may be. `balancer` is its index in
-/// [`Scenario::load_balancers`], if it has one. Other numbers are known only by their servers.
-fn hunt_groups_of(
-    scenario: &Scenario,
-    number: &PhoneNumber,
-    balancer: Option<usize>,
-) -> Vec<usize> {
-    let balancers = scenario.load_balancers();
-    let mut matching = Vec::new();
-    for (index, group) in scenario.hunt_groups.iter().enumerate() {
-        let has_servers = group.servers.iter().map(Name::id).eq(number.servers.iter().copied());
-        if has_servers && balancers.iter().position(|(name, _)| *name == group.name) == balancer {
-            matching.push(index);
-        }
-    }
-    matching
 }

@@ -95,7 +95,11 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
         ]
         .concat(),
         Item::Trunk => {
-            format!("with {size} channel{plural} for the faxes of {}", names(connections))
+            format!(
+                "with {size} channel{plural}{} for the faxes of {}",
+                clause(" on", lans),
+                names(connections)
+            )
         }
         _ => format!("between {}", names(lans)),
     };

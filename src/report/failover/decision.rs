@@ -134,9 +134,20 @@ fn describe_failover(scenario: &Scenario) -> String {
     sentences.extend(scenario.reroute_time().map(|time| format!("Routes change {}.", after(time))));
     let delays = scenario.load_balancers().iter().map(|(_, it)| it.health_check_delay);
     let uses_balancers = scenario.rules_of(scenario.rules).is_some_and(|it| !it.are_ideal());
-    sentences.extend(delays.max().filter(|_| uses_balancers).map(|delay| {
-        format!("Load balancers never fail, and notice a failed server {}.", after(delay))
-    }));
+    sentences.extend(
+        delays
+            .max()
+            .filter(|_| uses_balancers)
+            .map(|delay| format!("Load balancers notice a failed server {}.", after(delay))),
+    );
+    let trunk_delays = (0..scenario.trunks.len())
+        .map(|trunk| scenario.trunk_check_delay(trunk.into()).unwrap_or_default());
+    sentences.extend(
+        trunk_delays
+            .max()
+            .filter(|_| scenario.trunks.len() > 1)
+            .map(|delay| format!("Calls avoid a failed trunk {}.", after(delay))),
+    );
     let standbys = (0..scenario.servers.len()).filter_map(|it| scenario.standby(it.into()));
     let switchover = standbys.map(|it| it.switchover_time).max();
     sentences.extend(switchover.map(|time| format!("A standby takes over {}.", after(time))));

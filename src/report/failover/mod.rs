@@ -22,8 +22,8 @@ use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
-    ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, PolicyFindings, TWO_COPIES,
-    failure_name, is_above_zero,
+    ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings,
+    TWO_COPIES, failure_name, is_above_zero,
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -129,8 +129,8 @@ fn baseline_window(findings: &FailoverFindings) -> Option<String> {
     })
 }
 
-/// Names every part on whose own redundancy the verdict rests.
-fn describe_assumptions(findings: &FailoverFindings) -> Option<String> {
+/// Names every part on whose own redundancy the verdict rests, and the numbers that must move.
+fn describe_assumptions(findings: &FailoverFindings) -> impl Iterator<Item = String> {
     let mut names = findings.assumed_redundant.clone();
     match &findings.load_balancers[..] {
         [] => {}
@@ -139,7 +139,16 @@ fn describe_assumptions(findings: &FailoverFindings) -> Option<String> {
     }
     (!names.is_empty())
         .then(|| format!("Assumed to be redundant, and not tested: {}.", join_with_and(&names)))
+        .into_iter()
+        .chain(describe_moved_numbers(&findings.policies))
 }
+
+fn describe_moved_numbers(policies: &[PolicyFindings]) -> Option<String> {
+    let failures = policies.iter().flat_map(|policy| &policy.failures);
+    MovedNumber::describe(&mut failures.flat_map(|failure| &failure.impact.moved_numbers))
+}
+
+const NOT_SUBMITTED: &str = "faxes are not submitted, because their clients are down,";
 
 /// Fewer faxes than this in a run are not named beside a verdict.
 pub(super) const MIN_NAMED_FAXES: f64 = 0.05;
@@ -186,6 +195,7 @@ fn describe_uncounted(policy: &PolicyFindings) -> Vec<String> {
         if impact.verdict() == Some(TargetVerdict::No) { 0.0 } else { impact.faxes.lost.value }
     });
     describe("received faxes cannot be read for a time", |impact| impact.unreadable);
+    describe(NOT_SUBMITTED, |impact| impact.not_submitted);
     let undelivered = policy.baseline.faxes.missed.value;
     if undelivered >= MIN_NAMED_FAXES {
         sentences.push(format!(
@@ -363,9 +373,20 @@ pub(super) fn set_options(set: &[String]) -> String {
     options.join(" ")
 }
 
+/// Returns the conditions and drawbacks of the remedies for `failure`.
+pub(super) fn remedy_notes(failure: &FailureFinding) -> impl Iterator<Item = String> {
+    let mut moved = failure
+        .remedies
+        .iter()
+        .flatten()
+        .flat_map(|remedy| &remedy.impact.moved_numbers)
+        .filter(|moved| !failure.impact.moved_numbers.contains(moved));
+    second_copy_note(failure).into_iter().chain(MovedNumber::describe(&mut moved))
+}
+
 /// Returns the explanation, if a second copy is among the remedies of `failure` and stops the service
 /// for longer than the failure does without it.
-pub(super) fn second_copy_note(failure: &FailureFinding) -> Option<String> {
+fn second_copy_note(failure: &FailureFinding) -> Option<String> {
     // Any protocol stops for a moment, until it has noticed the failure.
     const NOTABLE_STOP_SECONDS: f64 = 120.0;
     let mut remedies = failure.remedies.iter().flatten();

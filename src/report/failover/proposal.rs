@@ -92,6 +92,7 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
     if !proposal.changes.is_empty() {
         let state = "faxes are still lost for good";
         sentences.extend(describe_count(outcome, state, |impact| impact.faxes.lost.value));
+        sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     if findings.has_chosen_parts {
         let singles = findings.main().failures.iter().filter(|failure| !failure.is_pair());

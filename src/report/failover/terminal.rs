@@ -7,7 +7,7 @@ use anstyle::Style;
 
 use super::tables::{self, TextTable};
 use super::{
-    changes, describe_assumptions, method, notes, proposal, replay_command, second_copy_note,
+    changes, describe_assumptions, method, notes, proposal, remedy_notes, replay_command,
     set_options, summary,
 };
 use crate::record::decision::Decision;
@@ -99,7 +99,7 @@ pub(crate) fn render_text(
         for remedy in remedies {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));
         }
-        if let Some(note) = second_copy_note(failure) {
+        for note in remedy_notes(failure) {
             let _ = writeln!(text, "{note}");
         }
     }

@@ -170,6 +170,8 @@ fn impact_json(impact: &Impact) -> Json {
         "intervals": intervals,
         "outage_s": window_json(impact.outage),
         "unreadable": round_portably(impact.unreadable),
+        "not_submitted": round_portably(impact.not_submitted),
+        "moved_numbers": impact.moved_numbers.iter().map(|moved| json!({ "number": moved.number, "trunk": moved.trunk })).collect::<Json>(),
         "uncleared_runs": impact.uncleared_runs,
         "single_point": impact.stops_service(),
         "stopped": impact.stopped.iter().map(|direction| direction.name()).collect::<Json>(),

@@ -284,6 +284,7 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
         Bottleneck::SlowTakeover(part, _) => ("switchover", Some(part.path())),
         Bottleneck::NoOverflow(part) => ("overflow", Some(part.path())),
         Bottleneck::NoFailover => ("failover", None),
+        Bottleneck::NumberWithoutTrunk => ("numbers", None),
         Bottleneck::Lines(server) => ("lines", server.clone()),
         Bottleneck::Channels(trunk) => ("channels", trunk.clone()),
         Bottleneck::Disk(server) => ("disk", Some(server.clone())),

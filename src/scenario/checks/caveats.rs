@@ -1,11 +1,12 @@
 //! The reasons to doubt a scenario's results: the records and measurements behind it, servers
 //! that bypass its trunks, and events that never happen.
 
+use crate::scenario::SiteFault;
 use crate::scenario::calendar::WEEK;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::syntax::parsers::{one_or_many, text};
 use crate::scenario::syntax::section::section;
-use crate::scenario::{Arrivals, Fault, FaultSchedule};
+use crate::scenario::{Arrivals, FaultSchedule};
 use crate::units::Time;
 
 const NO_SUBMISSIONS: &str = "The replayed log has no submission times, so outgoing faxes are \
@@ -69,7 +70,7 @@ impl Scenario {
 
     /// Returns whether the metric `untriggered_faults` can be above 0.
     pub(crate) fn has_triggered_faults(&self) -> bool {
-        self.faults.iter().any(Fault::needs_trigger)
+        self.active_faults().any(|fault| fault.needs_trigger())
     }
 
     /// Returns a warning if `untriggered_faults` was above 0 in `runs_without_it` of the `runs`.
@@ -81,8 +82,8 @@ impl Scenario {
         if runs_without_it == 0 || !self.has_triggered_faults() {
             return None;
         }
-        let faults = self.faults.iter().filter(|fault| fault.needs_trigger());
-        let names: Vec<_> = faults.map(|fault| fault.name.clone()).collect();
+        let faults = self.active_faults().filter(SiteFault::needs_trigger);
+        let names: Vec<_> = faults.map(|fault| fault.name).collect();
         let subject = if names.len() == 1 { "Fault" } else { "At least one of the faults" };
         let extent =
             if runs > 1 { format!(" in {runs_without_it} of {runs} runs") } else { String::new() };
@@ -115,7 +116,7 @@ impl Scenario {
     pub(crate) fn late_events_caveat(&self) -> Option<String> {
         let end = Time::ZERO + self.length;
         let mut late = Vec::new();
-        for fault in self.faults.iter().filter(|fault| fault.active) {
+        for fault in self.active_faults() {
             match fault.when {
                 FaultSchedule::At { ref instants, .. } => {
                     late.extend(self.late_starts(&fault.name, instants, end));
@@ -189,7 +190,7 @@ impl Scenario {
     }
 }
 
-fn short_list(mut items: Vec<String>) -> String {
+pub(crate) fn short_list(mut items: Vec<String>) -> String {
     const MAX_ITEMS: usize = 8;
     // The fault of a failure domain appears once for each part.
     items.dedup();

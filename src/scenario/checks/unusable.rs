@@ -6,6 +6,7 @@
 
 use crate::ids::{ServerId, TerminalId};
 use crate::ordering::CompactSet;
+use crate::scenario::FaxNumber;
 use crate::scenario::sections::extensions::named_tables;
 use crate::scenario::sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
 use crate::scenario::sections::root::Scenario;
@@ -31,8 +32,10 @@ pub(in crate::scenario) struct UnusablePart {
 /// Returns the unusable parts of a valid `scenario`. One without traffic describes only a network,
 /// and has none.
 pub(in crate::scenario) fn find(scenario: &Scenario, reader: &ScenarioReader) -> Vec<UnusablePart> {
-    let has_candidates =
-        !scenario.hunt_groups.is_empty() || !scenario.trunks.is_empty() || scenario.has_standby();
+    let has_candidates = !scenario.hunt_groups.is_empty()
+        || !scenario.trunks.is_empty()
+        || scenario.has_standby()
+        || scenario.incoming_only_lines() > 0;
     if !has_candidates || !scenario.traffic.iter().any(offers_faxes) {
         return Vec::new();
     }
@@ -46,14 +49,18 @@ pub(in crate::scenario) fn find(scenario: &Scenario, reader: &ScenarioReader) ->
         }
     };
     let tables = |kind| named_tables(reader.root, kind);
-    for (group, entry) in scenario.hunt_groups.iter().zip(tables(EntityKind::HuntGroup)) {
-        add("load balancer", entry, usage.hunt_group_problem(&group.name, group));
+    for (index, entry) in tables(EntityKind::HuntGroup).enumerate() {
+        let group = &scenario.hunt_groups[index];
+        let unwired = usage.number_problem(FaxNumber::Balancer(index as u32));
+        add("load balancer", entry, unwired.or(usage.hunt_group_problem(&group.name, group)));
     }
     for (trunk, entry) in scenario.trunks.iter().zip(tables(EntityKind::Trunk)) {
         add("trunk", entry, usage.trunk_problem(trunk));
     }
     for (index, entry) in tables(EntityKind::Server).enumerate() {
+        add("outgoing service of", entry, usage.sending_problem(index.into()));
         add("standby", entry, usage.standby_problem(index.into()));
+        add("number of", entry, usage.number_problem(FaxNumber::Server(index.into())));
     }
     parts
 }
@@ -257,6 +264,28 @@ impl<'s> Usage<'s> {
         let reason = "the trunks of its servers have no channel for incoming calls; reduce \
                       `outgoing-only`";
         (is_cut_off && !may_be_replaced).then(|| reason.to_owned())
+    }
+
+    fn number_problem(&self, number: FaxNumber) -> Option<String> {
+        let scenario = self.scenario;
+        if scenario.is_delivered(number) {
+            return None;
+        }
+        let name = number.owner().owner(scenario);
+        let advice = format!("add \"{name}\" to the `numbers` of a trunk");
+        let is_dialled = scenario.dialled_numbers().contains(&number);
+        is_dialled.then(|| format!("callers dial it, but no trunk delivers its calls; {advice}"))
+    }
+
+    fn sending_problem(&self, server: ServerId) -> Option<String> {
+        let scenario = self.scenario;
+        let is_stuck = scenario.line_use(server).incoming_only > 0
+            && self.servers[server.index()].outbound.is_some()
+            && scenario.incoming_only_lines()
+                == scenario.servers.iter().map(|spec| spec.lines).sum::<u32>();
+        is_stuck.then(|| {
+            "clients send faxes, but every line is `incoming-only`; reserve fewer".to_owned()
+        })
     }
 
     /// Returns whether `server` has trunks, and all their channels are for outgoing calls.

@@ -3,16 +3,19 @@
 
 use super::notes::Notes;
 use crate::ids::LanId;
+use crate::ids::parts::Part;
+use crate::scenario::SiteFault;
 use crate::scenario::limits;
 use crate::scenario::peers::{self, PeerTopology};
 use crate::scenario::sections::extensions::Extensions;
-use crate::scenario::sections::faults::Part;
+use crate::scenario::sections::faults::FaultKeys;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::topology::{BridgeSpec, ServerSpec};
 use crate::scenario::sections::{failure_domains, standby};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::Section as _;
 use crate::scenario::syntax::tree::Table;
 
 /// Checks the constraints that no single section can check.
@@ -44,11 +47,13 @@ pub(in crate::scenario) fn check_scenario(
     check_peer_lists(&scenario, table, reader)?;
     check_proxies(&scenario, table, reader)?;
     check_queue(&scenario, table, reader)?;
-    check_line_faults(&scenario, table, reader)?;
+    let faults = table.tables("faults").map(|fault| FaultKeys::read(fault, reader));
+    let faults = faults.collect::<Result<Vec<_>, _>>()?;
+    check_line_faults(&scenario, &faults, table, reader)?;
     check_connectivity(&scenario, table, reader)?;
     standby::check_standbys(&scenario, table, reader)?;
     scenario.settings.extensions.notes = Notes::collect(&scenario, reader);
-    failure_domains::expand_faults(&mut scenario, table, reader);
+    failure_domains::expand_faults(&mut scenario, faults, reader);
     Ok(scenario)
 }
 
@@ -166,10 +171,11 @@ fn check_queue(
 /// Checks that no fault takes down more lines than its server has.
 fn check_line_faults(
     scenario: &Scenario,
+    faults: &[SiteFault],
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    for (fault, fault_table) in scenario.faults.iter().zip(table.tables("faults")) {
+    for (fault, fault_table) in faults.iter().zip(table.tables("faults")) {
         if let Part::Line(server_id) = fault.part {
             let server = &scenario.servers[server_id.index()];
             if fault.lines > server.lines {
@@ -184,8 +190,8 @@ fn check_line_faults(
     Ok(())
 }
 
-/// Checks that all servers and the queue can reach each other over the LANs, and that each terminal
-/// (client PC) can reach its primary server.
+/// Checks that all servers, trunks, load balancers and the queue can reach each other, and that each
+/// terminal (client PC) can reach its primary server.
 fn check_connectivity(
     scenario: &Scenario,
     table: &Table,
@@ -198,22 +204,33 @@ fn check_connectivity(
     // Each route is a tuple of an entity's section key, its name, its LAN, and the server that it
     // must reach. Servers and the queue can all reach each other if each can reach the first
     // server.
-    let server_routes =
-        scenario.servers.iter().map(|server| ("servers", &server.name, &server.lan, first_server));
+    let server_routes = scenario
+        .servers
+        .iter()
+        .map(|server| ("servers", &server.name, server.lan.id(), first_server));
     let terminal_routes = scenario.terminals.iter().map(|terminal| {
         let server = &scenario.servers[terminal.servers[0].index()];
-        ("terminals", &terminal.name, &terminal.lan, server)
+        ("terminals", &terminal.name, terminal.lan.id(), server)
     });
     let queue_routes = scenario.queues.iter().filter_map(|queue| {
         let lan = queue.lan.as_ref()?;
-        Some(("queues", &queue.name, lan, first_server))
+        Some(("queues", &queue.name, lan.id(), first_server))
     });
-    let mut routes = server_routes.chain(terminal_routes).chain(queue_routes);
+    let mut place_routes = Vec::new();
+    let trunks = scenario.trunks.iter().map(|trunk| ("trunks", &trunk.name));
+    for (section, name) in
+        trunks.chain(scenario.hunt_groups.iter().map(|group| ("hunt-groups", &group.name)))
+    {
+        place_routes
+            .extend(scenario.place_of(name).iter().map(|&lan| (section, name, lan, first_server)));
+    }
+    let mut routes = server_routes.chain(terminal_routes).chain(queue_routes).chain(place_routes);
     let Some((section, name, lan, server)) =
-        routes.find(|(_, _, lan, server)| are_disconnected(lan.id(), server.lan.id()))
+        routes.find(|(_, _, lan, server)| are_disconnected(*lan, server.lan.id()))
     else {
         return Ok(());
     };
+    let lan = &scenario.lans[lan.index()].name;
     let message = format!(
         "`{name}` on `{lan}` cannot reach `{}` on `{}`; add a bridge that joins these LANs",
         server.name, server.lan

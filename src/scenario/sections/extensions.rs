@@ -8,17 +8,19 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use super::batch_spacing::BatchSpacing;
+use super::call_paths::CallPaths;
 use super::day_variation::DayVariation;
 use super::failure_domains::{FailureDomain, FailureDomains};
 use super::load_balancers::LoadBalancers;
 use super::redundancy::{AssumedParts, FailoverKeys};
 use super::root::Scenario;
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
+use super::site_faults::SiteFault;
 use super::standby::{Standby, StandbyKeys};
 use super::targets::TargetKeys;
 use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::window::Window;
 use crate::scenario::checks::caveats::FitWarnings;
@@ -87,6 +89,9 @@ pub(crate) struct Extensions {
     pub(in crate::scenario) notes: Notes,
     pub(super) targets: Vec<String>,
     pub(super) failover: FailoverKeys,
+    pub(super) call_paths: CallPaths,
+    /// The faults of load balancers and clients.
+    pub(super) private_faults: Vec<SiteFault>,
     pub(super) assumed_redundant: Vec<Part>,
     /// Not a key: the warnings about replayed logs that can be read in two ways.
     pub(in crate::scenario) log_warnings: Vec<String>,
@@ -94,7 +99,8 @@ pub(crate) struct Extensions {
 
 has_content!(struct Extensions {
     replays, server_behaviour, server_v34, facsimile_v34, remote_behaviour, trunk_v34, trunk_quality,
-    call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover
+    call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover,
+    call_paths, private_faults
 } ignoring fit_warnings, notes, targets, assumed_redundant, log_warnings);
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
@@ -120,6 +126,8 @@ impl fmt::Debug for Extensions {
             notes,
             targets,
             failover,
+            call_paths,
+            private_faults,
             // No run depends on these.
             assumed_redundant: _,
             log_warnings: _,
@@ -147,6 +155,9 @@ impl fmt::Debug for Extensions {
         }
         if *failover != FailoverKeys::default() {
             output.field("failover", failover);
+        }
+        if call_paths.has_keys() || !private_faults.is_empty() {
+            output.field("call_paths", call_paths).field("private_faults", private_faults);
         }
         output.finish()
     }
@@ -193,6 +204,8 @@ impl Extensions {
             call_limits: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             day_variation: read_each(traffic_tables.clone(), reader)?,
             batch_spacing: read_each(traffic_tables, reader)?,
+            call_paths: CallPaths::read(scenario, reader)?,
+            private_faults: Vec::new(),
             excerpt: Vec::new(),
             notes: Notes::default(),
             targets: TargetKeys::read_fields(root, reader)?.targets.unwrap_or_default(),

@@ -1,12 +1,12 @@
 //! Failure domains: named sets of parts that fail together, such as a data centre.
 //!
-//! A [`Fault`] has one part, so a fault of a domain is stored as consecutive faults, one for each
-//! part, with the same name and schedule. [`Scenario::joint_faults`] finds them again.
+//! A [`SiteFault`] has one part, so a fault of a domain is stored as consecutive faults, one for each
+//! part, with the same name and schedule. [`SiteFault::joint_range`] finds them again.
 
-use std::ops::Range;
-
-use super::faults::{ComponentParser, Fault, Part};
+use super::faults::ComponentParser;
 use super::root::Scenario;
+use super::site_faults::SiteFault;
+use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
@@ -27,9 +27,9 @@ section! {
 section! {
     /// Parts that fail together, such as a data centre, a rack or a virtualisation host.
     pub(crate) struct FailureDomain => Self, check_domain {
-        /// The group of parts that fail together, as in a data centre or rack: anything that a
+        /// The group of parts that fail together, as in an office, data centre or SBC: anything that a
         /// fault's `part` can name, except `.line` and `.hook`. A fault of the domain fails and
-        /// repairs them all at the same instants.
+        /// repairs them all at the same instants. Its clients submit and read nothing meanwhile.
         parts: Vec<Part> = list(ComponentParser).at_least(1), required;
     }
 }
@@ -57,34 +57,17 @@ impl Scenario {
     /// Returns the name of the failure domain with which `part` fails, if all of its faults are
     /// those of that one domain.
     pub(crate) fn failed_domain_of(&self, part: Part) -> Option<&str> {
+        let faults = self.site_faults();
         let domain_of_fault = |index: usize| {
-            let joint = &self.faults[self.joint_faults(index)];
+            let joint = &faults[SiteFault::joint_range(&faults, index)];
             let mut domains = self.failure_domains().iter().filter(|it| it.parts.len() > 1);
             let domain = domains.find(|it| it.parts.iter().eq(joint.iter().map(|it| &it.part)));
             domain.map(|it| it.name.as_str())
         };
-        let faults = self.faults.iter().enumerate().filter(|(_, it)| it.active && it.part == part);
+        let faults = faults.iter().enumerate().filter(|(_, it)| it.active && it.part == part);
         let mut names = faults.map(|(index, _)| domain_of_fault(index));
         let first = names.next()??;
         names.all(|it| it == Some(first)).then_some(first)
-    }
-
-    /// Returns the indices of the faults that make up one fault together with the one at `index`.
-    /// Unless parts fail together, as those of a failure domain do, the range holds only `index`.
-    pub(crate) fn joint_faults(&self, index: usize) -> Range<usize> {
-        let fault = &self.faults[index];
-        let is_plain = |it: &Fault| {
-            !matches!(it.part, Part::Line(_) | Part::Hook(_)) && !it.hangs && it.slows_to.is_none()
-        };
-        if !is_plain(fault) {
-            return index..index + 1;
-        }
-        let is_joint = |other: &&Fault| {
-            (&other.name, &other.when, other.active) == (&fault.name, &fault.when, fault.active)
-                && is_plain(other)
-        };
-        let before = self.faults[..index].iter().rev().take_while(is_joint).count();
-        index - before..index + self.faults[index..].iter().take_while(is_joint).count()
     }
 }
 
@@ -108,30 +91,41 @@ pub(super) fn check_fault(table: &Table, reader: &ScenarioReader) -> Result<(), 
     }
     let keys = ["before-output", "lines", "hangs", "slows-to"];
     let Some(key) = keys.into_iter().find(|key| table.get(key).is_some()) else { return Ok(()) };
-    let message = format!("`{key}` applies to a single part, not to a failure domain; remove it");
+    let advice = if key == "hangs" {
+        " (its trunks fail silently if they have a `health-check-delay`)"
+    } else {
+        ""
+    };
+    let message =
+        format!("`{key}` applies to a single part, not to a failure domain{advice}; remove it");
     Err(reader.error_at_keys(table, &[key], &message))
 }
 
-/// Replaces each fault of a domain with one fault for each of its parts.
+/// Stores `faults`, one for each table, in `scenario`. That of a domain becomes one for each of its parts.
 pub(in crate::scenario) fn expand_faults(
     scenario: &mut Scenario,
-    root: &Table,
+    faults: Vec<SiteFault>,
     reader: &ScenarioReader,
 ) {
-    let faults = std::mem::take(&mut scenario.faults);
-    for (fault, table) in faults.into_iter().zip(root.tables(EntityKind::Fault.key())) {
-        match table.get("part").and_then(|node| domain_index(node, reader)) {
-            Some(index) => {
-                let parts = &scenario.settings.extensions.failure_domains[index].parts;
-                scenario.faults.extend(parts.iter().map(|&part| Fault { part, ..fault.clone() }));
-            }
-            None => scenario.faults.push(fault),
+    let mut expanded = Vec::new();
+    for (fault, table) in faults.into_iter().zip(reader.root.tables(EntityKind::Fault.key())) {
+        let Some(index) = table.get("part").and_then(|node| domain_index(node, reader)) else {
+            expanded.push(fault);
+            continue;
+        };
+        for &part in &scenario.failure_domains()[index].parts {
+            expanded.push(SiteFault {
+                part,
+                hangs: scenario.fails_silently(part),
+                ..fault.clone()
+            });
         }
     }
+    scenario.set_faults(expanded);
 }
 
 fn check_domain(
-    domain: FailureDomain,
+    mut domain: FailureDomain,
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<FailureDomain, ScenarioError> {
@@ -149,5 +143,7 @@ fn check_domain(
         };
         return Err(reader.error_at(&node.location, message));
     }
+    // This is the order of `Scenario::site_faults`.
+    domain.parts.stable_sort_by_key(|part| part.public().is_none());
     Ok(domain)
 }

@@ -3,8 +3,10 @@
 use serde_json::{Value as Json, json};
 
 use super::failure_domains;
-pub use crate::ids::Part;
+use super::site_faults::SiteFault;
+use crate::ids::Part as PublicPart;
 use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::findings::Component;
 use crate::record::synonyms::WordKind;
@@ -25,10 +27,10 @@ section! {
     /// A component that fails: at fixed times (`at`), once at a random time (`between`), repeatedly
     /// at random (`mean-time-to-failure` and `mean-time-to-repair`), or in the middle of an
     /// operation (`before-output`).
-    pub(in crate::scenario) struct FaultKeys => Fault, resolve_fault {
+    pub(in crate::scenario) struct FaultKeys => SiteFault, resolve_fault {
         /// Its name. Default: fault1, fault2 and so on.
         name: String = text(), filled;
-        /// The component that fails: a server, LAN, bridge, trunk or remote fax machine, or a server component:
+        /// The component that fails: a server, LAN, bridge, trunk, load balancer, client or remote fax machine, or a server component:
         /// `server14.modem`, `.line`, `.disk` or `.imaging` (rendering). With
         /// `.hook`, the next line to end a call stays busy until repaired. The queue and its
         /// `.disk` fail only under a policy that has one. A failure domain fails all its parts.
@@ -54,7 +56,8 @@ section! {
         lines: Option<u32> = integer(1, 10_000), optional;
         /// For a `.line`: its modem hangs, so incoming calls ring unanswered and it cannot dial.
         /// For a server: it pauses, as in a VM migration or a long garbage collection, then resumes
-        /// with its memory intact.
+        /// with its memory intact. For a trunk: it fails silently, so outgoing calls time out after 32 s
+        /// and incoming ones fail, until its `health-check-delay` has passed.
         hangs: Option<bool> = boolean(), optional;
         /// For `.imaging`: rendering continues at this fraction of its rate. Default: it fails
         /// completely.
@@ -62,13 +65,14 @@ section! {
     }
 }
 
-/// A component failure and its schedule.
+/// A component failure and its schedule. A scenario holds the faults of load balancers and clients
+/// privately; override `faults` to change them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Fault {
     /// The name of the fault.
     pub name: String,
     /// The component that fails.
-    pub part: Part,
+    pub part: PublicPart,
     /// Whether the fault is enabled.
     pub active: bool,
     /// When the component fails and is repaired.
@@ -76,42 +80,27 @@ pub struct Fault {
     /// For a line fault, the number of lines that fail together.
     pub lines: u32,
     /// Whether the component hangs instead of failing outright: a line lets incoming calls ring
-    /// unanswered, and a server pauses instead of crashing.
+    /// unanswered, a server pauses instead of crashing, and a trunk fails silently.
     pub hangs: bool,
     /// For a fault of the image rendering (`.imaging`), the fraction of the normal rate at which
     /// rendering continues. If `None`, rendering fails completely.
     pub slows_to: Option<f64>,
 }
 
-impl Fault {
-    /// Returns whether the fault is enabled and scheduled, but strikes only on an event that a run
-    /// may lack: a numbered output, or the end of a call.
-    pub(crate) const fn needs_trigger(&self) -> bool {
-        self.active
-            && match self.when {
-                FaultSchedule::Outputs { .. } => true,
-                FaultSchedule::Random { .. } => false,
-                FaultSchedule::At { .. } | FaultSchedule::Between { .. } => {
-                    matches!(self.part, Part::Hook(_))
-                }
-            }
-    }
-
-    /// Returns the server that this fault pauses, if it is a hang of a whole server. A paused
-    /// server keeps its memory and later resumes.
-    pub(crate) const fn paused_server(&self) -> Option<ServerId> {
-        match self.part {
-            Part::Server(server) if self.hangs => Some(server),
-            _ => None,
-        }
+impl PublicPart {
+    /// Returns the name of the component. For a part of a server, such as a line, returns the name
+    /// of that server.
+    pub fn owner(self, scenario: &Scenario) -> &str {
+        Part::of(self).owner(scenario)
     }
 }
 
 impl Part {
-    /// Returns the name of the component. For a part of a server, such as a line, returns the name
-    /// of that server.
-    pub fn owner(self, scenario: &Scenario) -> &str {
+    /// See [`PublicPart::owner`].
+    pub(crate) fn owner(self, scenario: &Scenario) -> &str {
         match self {
+            Self::Balancer(index) => &scenario.hunt_groups[index as usize].name,
+            Self::Client(id) => &scenario.terminals[id.index()].name,
             Self::Lan(id) => &scenario.lans[id.index()].name,
             Self::Bridge(id) => &scenario.bridges[id.index()].name,
             Self::Trunk(id) => &scenario.trunks[id.index()].name,
@@ -210,7 +199,7 @@ impl ValueParser for ComponentParser {
     }
 
     fn expected(&self) -> String {
-        "a server, LAN, bridge, trunk or remote fax machine, or a component such as \
+        "a server, LAN, bridge, trunk, load balancer, client or remote fax machine, or a component such as \
          \"server14.modem\""
             .to_owned()
     }
@@ -256,12 +245,14 @@ impl ValueParser for FaultTargetParser {
 }
 
 /// The kinds of entity that can fail as a whole.
-const WHOLE_PARTS: [EntityKind; 6] = [
+const WHOLE_PARTS: [EntityKind; 8] = [
     EntityKind::Server,
     EntityKind::Lan,
     EntityKind::Bridge,
     EntityKind::Queue,
     EntityKind::Trunk,
+    EntityKind::HuntGroup,
+    EntityKind::Terminal,
     EntityKind::Facsimile,
 ];
 
@@ -274,6 +265,8 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
             EntityKind::Bridge => Part::Bridge(index.into()),
             EntityKind::Trunk => Part::Trunk(index.into()),
             EntityKind::Facsimile => Part::Facsimile(index.into()),
+            EntityKind::HuntGroup => Part::Balancer(index as u32),
+            EntityKind::Terminal => Part::Client(index.into()),
             EntityKind::Queue => Part::Server(reader.queue_id()),
             _ => Part::Server(index.into()),
         });
@@ -298,12 +291,12 @@ fn resolve_fault(
     keys: FaultKeys,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<Fault, ScenarioError> {
+) -> Result<SiteFault, ScenarioError> {
     failure_domains::check_fault(table, reader)?;
     let schedule = resolve_schedule(&keys, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = keys;
-    if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_)) {
-        let message = "only a `.line` or a whole server can hang; remove `hangs`";
+    if hangs.is_some() && !matches!(part, Part::Line(_) | Part::Server(_) | Part::Trunk(_)) {
+        let message = "only a `.line`, a whole server or a trunk can hang; remove `hangs`";
         return Err(reader.error_at_keys(table, &["hangs"], message));
     }
     if hangs == Some(true) && matches!(part, Part::Server(_)) {
@@ -330,7 +323,7 @@ fn resolve_fault(
         return Err(reader.error_at_keys(table, &["slows-to"], message));
     }
     let (lines, hangs) = (lines.unwrap_or(1), hangs == Some(true));
-    Ok(Fault { name, part, active, when: schedule, lines, hangs, slows_to })
+    Ok(SiteFault { name, part, active, when: schedule, lines, hangs, slows_to })
 }
 
 /// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and the pair of

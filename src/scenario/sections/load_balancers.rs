@@ -28,7 +28,7 @@ section! {
         /// Whether a call that a server rejects, for lack of a line, a channel or a working fax
         /// modem, overflows to the next servers in the list. If so, it can reach any free port.
         overflow: bool = boolean(), default "true";
-        /// Time until the load balancer's health check notices that a server has crashed, hangs
+        /// Time until the load balancer's health check notices that a server has crashed, hangs, is unreachable
         /// or fails a service check. Until then, calls are still routed to it.
         health_check_delay: Span = quantity("0 s", "30 d"), default r#""0 s""#;
         /// Time until the health check returns a repaired server to the rotation.
@@ -94,8 +94,7 @@ impl LoadBalancer {
 pub(in crate::scenario) struct LoadBalancers {
     /// Each with the name of its hunt group.
     pub(super) all: Vec<(String, LoadBalancer)>,
-    /// The index in `all` for a client's name and 0, or for a traffic source's name and the
-    /// one-based position in its `other-numbers`.
+    /// Indices in `all`; see [`groups_by_number`].
     by_number: CompactMap<(String, usize), usize>,
 }
 
@@ -117,24 +116,8 @@ impl LoadBalancers {
                 all.push((group.name.clone(), balancer));
             }
         }
-        let mut by_number = CompactMap::new();
-        let mut add = |name: &str, position: usize, node: &Node| {
-            let Value::Text(group) = &node.value else { return };
-            if let Some(index) = all.iter().position(|(name, _)| name == group) {
-                by_number.insert((name.to_owned(), position), index);
-            }
-        };
-        for (name, table) in named_tables(root, EntityKind::Terminal) {
-            if let Some(node) = table.get("number") {
-                add(name, 0, node);
-            }
-        }
-        for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
-        {
-            if let Some(Value::List(nodes)) = table.get("other-numbers").map(|node| &node.value) {
-                (1..).zip(nodes).for_each(|(position, node)| add(&traffic.name, position, node));
-            }
-        }
+        let names: Vec<_> = all.iter().map(|(name, _)| name).collect();
+        let by_number = groups_by_number(scenario, root, &names);
         Ok(Self { all, by_number })
     }
 
@@ -144,6 +127,33 @@ impl LoadBalancers {
         let index = *self.by_number.get(&(name.to_owned(), position))?;
         (self.all[index].1.servers == servers).then_some(index)
     }
+}
+
+/// Returns the index in `groups` of each number that is one of them. The key is a client's name and 0, or
+/// a traffic source's name and the one-based position in its `other-numbers`.
+pub(super) fn groups_by_number(
+    scenario: &Scenario,
+    root: &Table,
+    groups: &[&String],
+) -> CompactMap<(String, usize), usize> {
+    let mut by_number = CompactMap::new();
+    let mut add = |name: &str, position: usize, node: &Node| {
+        let Value::Text(group) = &node.value else { return };
+        if let Some(index) = groups.iter().position(|&name| name == group) {
+            by_number.insert((name.to_owned(), position), index);
+        }
+    };
+    for (name, table) in named_tables(root, EntityKind::Terminal) {
+        if let Some(node) = table.get("number") {
+            add(name, 0, node);
+        }
+    }
+    for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key())) {
+        if let Some(Value::List(nodes)) = table.get("other-numbers").map(|node| &node.value) {
+            (1..).zip(nodes).for_each(|(position, node)| add(&traffic.name, position, node));
+        }
+    }
+    by_number
 }
 
 impl Scenario {

@@ -7,6 +7,7 @@
 
 pub(super) mod arrivals;
 mod batch_spacing;
+pub(super) mod call_paths;
 pub(super) mod custom_strategies;
 pub(super) mod day_variation;
 pub(super) mod defaults;
@@ -30,6 +31,7 @@ pub(super) mod root;
 mod sequence;
 pub(super) mod server_behaviour;
 pub(super) mod settings;
+pub(super) mod site_faults;
 pub(super) mod standby;
 pub(super) mod strategy_names;
 pub(super) mod study;

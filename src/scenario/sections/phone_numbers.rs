@@ -2,6 +2,8 @@
 
 use serde_json::{Value as Json, json};
 
+use super::call_paths::FaxNumber;
+use super::extensions::named_tables;
 use super::root::HuntGroupTable;
 use crate::ids::{ServerId, TerminalId};
 use crate::scenario::Scenario;
@@ -72,20 +74,41 @@ impl ValueParser for PhoneNumberParser {
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<PhoneNumber, ScenarioError> {
+        let index = match FaxNumberParser.read(node, reader)? {
+            FaxNumber::Server(server) => return Ok(PhoneNumber { servers: vec![server] }),
+            FaxNumber::Balancer(index) => index as usize,
+        };
+        // The `Scenario` does not exist yet, so read the load balancer from its TOML table.
+        let group = named_tables(reader.root, EntityKind::HuntGroup).nth(index);
+        let (_, group) = group.expect("load balancers are read before their names are used");
+        let servers = HuntGroupTable::read(group, reader)?.servers;
+        Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
+    }
+}
+
+/// Like [`PhoneNumberParser`], but yields the number's owner.
+pub(super) struct FaxNumberParser;
+
+impl ValueParser for FaxNumberParser {
+    type Output = FaxNumber;
+
+    fn schema(&self) -> Json {
+        PhoneNumberParser.schema()
+    }
+
+    fn expected(&self) -> String {
+        PhoneNumberParser.expected()
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<FaxNumber, ScenarioError> {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let found = reader.names.resolve(text, &[EntityKind::Server, EntityKind::HuntGroup]);
-        let (kind, index) = found.map_err(|message| reader.error_at(&node.location, message))?;
-        if kind == EntityKind::Server {
-            return Ok(PhoneNumber { servers: vec![index.into()] });
+        match reader.names.resolve(text, &[EntityKind::Server, EntityKind::HuntGroup]) {
+            Ok((EntityKind::Server, index)) => Ok(FaxNumber::Server(index.into())),
+            Ok((_, index)) => Ok(FaxNumber::Balancer(index as u32)),
+            Err(message) => Err(reader.error_at(&node.location, message)),
         }
-        // The `Scenario` does not exist yet, so read the load balancer from its TOML table.
-        let groups = reader.root.table(EntityKind::HuntGroup.key());
-        let group = groups.and_then(|groups| groups.table(text));
-        let group = group.expect("load balancers are read before their names are used");
-        let servers = HuntGroupTable::read(group, reader)?.servers;
-        Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
     }
 }
 

@@ -1,9 +1,9 @@
 //! The top-level keys on how the network and the clients react to failures, and on the parts that
 //! have redundancy of their own.
 
-use super::faults::{ComponentParser, Part};
+use super::faults::ComponentParser;
 use super::root::Scenario;
-use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{choice, list, quantity};
@@ -88,13 +88,15 @@ impl Scenario {
         scenario
     }
 
-    /// Cuts the delays of clients, routes and load balancers that `keys` name to at most `limit`.
+    /// Cuts the delays of clients, routes and health checks that `keys` name to at most `limit`.
     pub(crate) fn limit_delays(&mut self, keys: &[&str], limit: Span) {
         let extensions = &mut self.settings.extensions;
         let FailoverKeys { failover_time, reroute_time, .. } = &mut extensions.failover;
         let balancers = extensions.load_balancers.all.iter_mut();
-        let checks =
-            balancers.map(|(_, balancer)| ("health-check-delay", &mut balancer.health_check_delay));
+        let checks = balancers
+            .map(|(_, balancer)| &mut balancer.health_check_delay)
+            .chain(extensions.call_paths.check_delays_mut())
+            .map(|delay| ("health-check-delay", delay));
         for (key, delay) in
             checks.chain([("failover-time", failover_time), ("reroute-time", reroute_time)])
         {
@@ -106,31 +108,6 @@ impl Scenario {
 
     pub(crate) fn is_ideal_pool(&self) -> bool {
         self.rules_of(self.rules).is_some_and(|rules| rules.are_ideal())
-    }
-
-    /// Returns a part for which `server` fails the service check, if the scenario has one.
-    #[inline]
-    pub(crate) fn failed_service_check(&self, server: ServerId, down: &[Part]) -> Option<Part> {
-        if down.is_empty() || !self.has_service_check() {
-            return None;
-        }
-        self.failed_service_part(server, down)
-    }
-
-    /// Returns a part that leaves `server` without a modem, a disk or a trunk. `down` lists a server's
-    /// lines once for each that has failed.
-    pub(crate) fn failed_service_part(&self, server: ServerId, down: &[Part]) -> Option<Part> {
-        let failed_lines = down.iter().filter(|&&part| part == Part::Line(server)).count();
-        if failed_lines >= self.servers.get(server.index())?.lines.max(1) as usize {
-            return Some(Part::Line(server));
-        }
-        let has_lost_trunks =
-            self.trunks_of(server).all(|trunk| down.contains(&Part::Trunk(trunk)));
-        let trunk = self.trunks_of(server).next().filter(|_| has_lost_trunks).map(Part::Trunk);
-        [Part::Unit(server), Part::Storage(server)]
-            .into_iter()
-            .find(|part| down.contains(part))
-            .or(trunk)
     }
 
     /// Returns the parts that do not fail alone, in file order.
@@ -149,9 +126,12 @@ fn check_assumed_parts(
     };
     let mut distinct = Vec::new();
     for (part, node) in keys.assume_redundant.into_iter().zip(nodes) {
-        if matches!(part, Part::Line(_) | Part::Hook(_) | Part::Imaging(_) | Part::Facsimile(_)) {
+        if matches!(
+            part,
+            Part::Line(_) | Part::Hook(_) | Part::Imaging(_) | Part::Facsimile(_) | Part::Client(_)
+        ) {
             let message = "`faxsim failover` does not fail this part; name a server, its `.disk` or \
-                `.modem`, a LAN, a bridge, a trunk or a queue";
+                `.modem`, a LAN, a bridge, a trunk, a load balancer or a queue";
             return Err(reader.error_at(&node.location, message));
         }
         if !distinct.contains(&part) {

@@ -1,6 +1,7 @@
 //! The top-level section of a scenario file.
 
 use super::batch_spacing::BatchSpacing;
+use super::call_paths::{LineUse, Place, TrunkRouting};
 use super::custom_strategies::PolicyKeys;
 use super::day_variation::DayVariation;
 use super::design::{DESIGN_KEY, DesignKey};
@@ -10,7 +11,7 @@ use super::drains::Drain;
 use super::expect::{Expectation, FullTestOverrides};
 use super::extensions::Extended;
 use super::failure_domains::FailureDomains;
-use super::faults::{Fault, FaultKeys};
+use super::faults::Fault;
 use super::load_balancers::LoadBalancer;
 use super::phone_numbers::HuntGroupSpec;
 use super::policy_names::PolicyNameParser;
@@ -19,6 +20,7 @@ use super::queues::QueueSpec;
 use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::settings::Settings;
+use super::site_faults::FaultTables;
 use super::standby::StandbyKeys;
 use super::study::Study;
 use super::targets::TargetKeys;
@@ -47,10 +49,14 @@ type RedundancyTable =
     Extended<Extended<Extended<FailoverKeys, AssumedParts>, FailureDomains>, DesignKey>;
 pub(in crate::scenario) type RootTable =
     Extended<Extended<Extended<Scenario, FitWarnings>, TargetKeys>, RedundancyTable>;
-type ServerTable =
-    Extended<Extended<Extended<ServerSpec, ServerV34>, ServerBehaviour>, StandbyKeys>;
-pub(in crate::scenario) type HuntGroupTable = Extended<HuntGroupSpec, LoadBalancer>;
-type TrunkTable = Extended<Extended<Extended<TrunkSpec, TrunkV34>, TrunkQuality>, CallLimits>;
+type ServerTable = Extended<
+    Extended<Extended<Extended<ServerSpec, LineUse>, ServerV34>, ServerBehaviour>,
+    StandbyKeys,
+>;
+pub(in crate::scenario) type HuntGroupTable =
+    Extended<Extended<HuntGroupSpec, Place>, LoadBalancer>;
+type PlacedTrunk = Extended<Extended<TrunkSpec, Place>, TrunkRouting>;
+type TrunkTable = Extended<Extended<Extended<PlacedTrunk, TrunkV34>, TrunkQuality>, CallLimits>;
 type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
 type TrafficTable = Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>;
 
@@ -124,7 +130,7 @@ section! {
         /// Traffic sources.
         traffic: Vec<Traffic> = table_array::<TrafficTable>(), default "[]";
         /// Component failures.
-        faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
+        faults: Vec<Fault> = FaultTables, default "[]";
         /// Planned downtime of servers.
         drains: Vec<Drain> = table_array::<Drain>(), default "[]";
         /// LAN messages that are lost, duplicated or delayed.

@@ -162,6 +162,22 @@ impl Scenario {
         cuts_every_call || success_rate < MIN_SUCCESS_RATE
     }
 
+    /// Returns about how long an answered call lasts on the first trunk that drops them all.
+    pub(crate) fn time_to_certain_drop(&self) -> Span {
+        let Some(&trunk) = self.faxless_trunks().first() else { return Span::ZERO };
+        let errors = self.trunk_errors(trunk).unwrap_or_default();
+        let time = match errors.loss {
+            _ if errors.fails_before_page > 0.5 => {
+                Span::from_nanos(TOO_SHORT_FOR_A_PAGE.as_nanos() / 2)
+            }
+            Some(loss) => loss.in_call(TYPICAL_RATE, true).time_to_drop_before_page(),
+            None => {
+                TOO_SHORT_FOR_A_PAGE + TYPICAL_RATE.time_for(Octets::new(TYPICAL_PAGE.get() / 2))
+            }
+        };
+        self.call_limits(trunk).max_call_time.map_or(time, |limit| limit.min(time))
+    }
+
     /// Returns whether any trunk drops calls or makes them longer.
     pub(crate) fn has_trunk_errors(&self) -> bool {
         self.trunk_ids().any(|trunk| {
@@ -241,12 +257,14 @@ impl Scenario {
     pub(crate) fn remove_trunk_capacity_limits(&mut self) {
         // More than the lines of any site, and small enough to be added up.
         const AMPLE_CHANNELS: u32 = 1 << 24;
-        // If no trunk is ever full, every call takes its server's first trunk.
+        // If no trunk is ever full, every call takes its server's first trunk, unless keys route it.
         let servers = (0..self.servers.len()).map(ServerId::from);
-        let first_trunks: Vec<_> = servers.filter_map(|it| self.trunk_of(it)).collect();
+        let first_trunks: Vec<_> = servers.filter_map(|server| self.trunk_of(server)).collect();
+        let has_routing = self.settings.extensions.call_paths.has_keys();
         for (index, trunk) in self.trunks.iter_mut().enumerate() {
             let spec = &mut trunk.spec;
-            spec.channels = if first_trunks.contains(&index) { AMPLE_CHANNELS } else { 1 };
+            spec.channels =
+                if has_routing || first_trunks.contains(&index) { AMPLE_CHANNELS } else { 1 };
             (spec.incoming_only, spec.outgoing_only) = (0, 0);
             spec.other_traffic.clear();
         }

@@ -4,7 +4,8 @@ use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
 use super::traffic::RateStage;
-use crate::ids::{Part, ServerId, TrunkId};
+use crate::ids::parts::Part;
+use crate::ids::{ServerId, TrunkId};
 use crate::ordering::{CompactSet, StableSort as _};
 use crate::protocol::CallEnd;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};

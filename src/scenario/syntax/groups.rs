@@ -26,8 +26,8 @@ const LIST_KEYS: [(EntityKind, &[&str]); 7] = [
     (EntityKind::Bridge, &["joins"]),
     (EntityKind::Server, &["peers", "standby-for"]),
     (EntityKind::FailureDomain, &["parts"]),
-    (EntityKind::HuntGroup, &["servers"]),
-    (EntityKind::Trunk, &["servers"]),
+    (EntityKind::HuntGroup, &["servers", "lan"]),
+    (EntityKind::Trunk, &["servers", "lan", "numbers"]),
     (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
     (EntityKind::Disturbance, &["from", "to"]),
 ];

@@ -208,7 +208,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("part = \"store.storage\"", "part = \"store.line\""),
     ("[queues.store]", "[queues.other]\n[queues.store]"),
     ("[queues.store]\nlan = \"lan12\"", "[queues.store]\nlan = \"lan13\""),
-    ("part = \"lan12\"", "part = \"pc52\""),
+    ("part = \"lan12\"", "part = \"letter\""),
     ("part = \"lan12\"", "part = \"nothing\""),
     ("mean-time-to-failure = \"30 d\"", "mean-time-to-failure = \"30 d\"\nat = \"1 h\""),
     ("mean-time-to-failure = \"30 d\"", "mean-time-to-failure = \"30 d\"\nrepair-after = \"1 h\""),

@@ -70,7 +70,7 @@ impl Scenario {
             && !self.has_trunk_errors()
             && self.trunks.iter().all(|trunk| trunk.background_stages(self.start).is_none())
             && self
-                .faults
+                .site_faults()
                 .iter()
                 .all(|fault| !fault.active || matches!(fault.when, FaultSchedule::At { .. }))
             && self.disturbances.iter().all(|disturbance| !disturbance.active)

@@ -1,5 +1,6 @@
 //! The load that a scenario's traffic offers over time, computed from its rates without a run.
 
+mod absent_senders;
 pub(crate) mod busy_hour;
 mod busy_metric;
 pub(crate) mod call_times;

@@ -2,10 +2,12 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
+use crate::ids::parts::Part;
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::scenario::sections::faults::{Fault, FaultSchedule, Part};
+use crate::scenario::SiteFault;
+use crate::scenario::sections::faults::FaultSchedule;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic, TrafficMix};
 use crate::units::{Span, Time};
 
@@ -147,18 +149,22 @@ impl Scenario {
         (highest > mean_load(window) * TOLERANCE_FACTOR).then_some(hour)
     }
 
-    /// Returns the outages of servers, fax modems, disks and trunks that are scheduled at fixed
-    /// times, clipped to the time after the warm-up.
+    /// Returns the outages of servers, fax modems, disks, trunks and load balancers that are scheduled
+    /// at fixed times, clipped to the time after the warm-up.
     pub(crate) fn scheduled_outages(&self) -> Vec<Window> {
-        let is_service_outage = |fault: &&Fault| {
+        let is_service_outage = |fault: &&SiteFault| {
             fault.active
                 && matches!(
                     fault.part,
-                    Part::Server(_) | Part::Unit(_) | Part::Storage(_) | Part::Trunk(_)
+                    Part::Server(_)
+                        | Part::Unit(_)
+                        | Part::Storage(_)
+                        | Part::Trunk(_)
+                        | Part::Balancer(_)
                 )
         };
         let mut windows = Vec::new();
-        for fault in self.faults.iter().filter(is_service_outage) {
+        for fault in self.site_faults().iter().filter(is_service_outage) {
             let FaultSchedule::At { instants, repair_after } = &fault.when else { continue };
             for window in instants.iter().filter_map(|&at| self.outage_window(at, *repair_after)) {
                 if !windows.contains(&window) {

@@ -13,7 +13,8 @@
 //! cause.
 
 use super::jobs::Direction;
-use crate::ids::{JobId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::scenario::Scenario;
 use crate::simulation::Core;
@@ -125,7 +126,9 @@ impl Core<'_, '_> {
             lines.in_service().min(lines.idle() + lines.busy())
         };
         let (affected_server, lost_lines) = match part {
-            Part::Trunk(trunk) => return self.telephony.trunks().channel_fraction(trunk, server),
+            Part::Trunk(_) | Part::Lan(_) | Part::Bridge(_) => {
+                return self.telephony.trunks().fraction_lost_to(part, server);
+            }
             Part::Line(affected_server) | Part::Hook(affected_server) => {
                 (affected_server, line_count(affected_server) - working_lines(affected_server))
             }
@@ -158,7 +161,7 @@ impl Core<'_, '_> {
     pub(crate) fn part_causing_line_shortage(&self, server: ServerId) -> Option<Part> {
         let local_failure = self.outages.failed_lines(server);
         let local_failure =
-            local_failure.or_else(|| self.telephony.trunks().first_down(server).map(Part::Trunk));
+            local_failure.or_else(|| self.telephony.trunks().first_obstacle(server));
         if local_failure.is_some() || self.outages.any_down_since(Time::ZERO).is_none() {
             return local_failure;
         }

@@ -14,7 +14,8 @@ use super::attribution::Attribution;
 use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
 use crate::engine::EventKey;
-use crate::ids::{self, FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::parts::Part as FailingPart;
+use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};
@@ -94,6 +95,8 @@ pub(crate) struct Job {
     pub(crate) arrived: Time,
     /// Whether the job arrived after the warm-up, and so counts in the metrics.
     pub(crate) counted: bool,
+    /// Whether it has not been offered, because its sender is down.
+    pub(crate) is_withheld: bool,
     /// Whether the servers have taken responsibility for the job.
     pub(crate) accepted: bool,
     submission: SubmissionState,
@@ -254,9 +257,9 @@ impl Job {
     pub(crate) fn part_causing_delay(
         &self,
         spent: &TimeByCause,
-        outage_part: Option<ids::Part>,
-    ) -> Option<ids::Part> {
-        let is_imaging = |part: &ids::Part| matches!(part, ids::Part::Imaging(_));
+        outage_part: Option<FailingPart>,
+    ) -> Option<FailingPart> {
+        let is_imaging = |part: &FailingPart| matches!(part, FailingPart::Imaging(_));
         match spent.main_delay()? {
             Cause::Down => outage_part,
             Cause::Coding | Cause::Storage => self.attribution.affected_by.filter(is_imaging),
@@ -413,6 +416,7 @@ impl JobTable {
             fetched_at: None,
             arrived: new.arrived,
             counted: new.counted,
+            is_withheld: false,
             accepted: false,
             submission: SubmissionState::Released,
             outcome: None,
@@ -605,7 +609,8 @@ impl JobTable {
         }
         self.free_slots.push(slot as u32);
         assert!(
-            !self.references.is_referenced(slot) && self.slots[slot].outcome.is_some(),
+            !self.references.is_referenced(slot)
+                && (self.slots[slot].outcome.is_some() || self.slots[slot].is_withheld),
             "a removed job must be settled and unreferenced"
         );
         self.slot_by_id[(id.0 - self.id_offset - 1) as usize] = REMOVED;

@@ -306,8 +306,11 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Counts a job that has just arrived, and starts accounting for its time.
+    /// Counts a job that has just arrived, and starts accounting for its time, unless its sender is down.
     pub(crate) fn record_arrival(&mut self, id: JobId) {
+        if !self.outages.down().is_empty() && super::client_outages::withholds(self, id) {
+            return;
+        }
         let job = self.faxes.get_mut(id);
         // Restart the time account. The jobs of a circulating document are all created at once, but
         // each enters the system only when the document is forwarded to its recipient.

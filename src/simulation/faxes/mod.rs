@@ -5,7 +5,7 @@
 //! - `jobs` holds the state of each job, and `references` decides when a job can be removed.
 //! - `copies`, `dial_waits`, `calls` and `logged_outcomes` follow a job through disks and calls.
 //! - `submissions`, `referrals` and `reading` model the clients: how they submit faxes, are
-//!   redirected to another server, and fetch received faxes.
+//!   redirected to another server, and fetch received faxes. `client_outages` suspends all that.
 //! - `causes`, `root_causes`, `attribution` and `backlog` attribute delays and failures to their
 //!   causes.
 //! - `ledger` records the outcomes.
@@ -14,6 +14,7 @@ pub(crate) mod attribution;
 pub(crate) mod backlog;
 mod calls;
 pub(crate) mod causes;
+pub(crate) mod client_outages;
 mod copies;
 mod day_volumes;
 mod dial_waits;
@@ -48,6 +49,7 @@ pub(crate) struct Faxes {
     /// One entry per flow (traffic source) of the scenario.
     flows: Vec<FlowState>,
     job_streams: JobStreams,
+    suspended: client_outages::SuspendedWork,
     /// The faxes of polling clients that failover may have left on another server than usual.
     diverted: BTreeSet<(TerminalId, JobId)>,
 }
@@ -78,6 +80,7 @@ impl Faxes {
         Self {
             jobs: JobTable::default(),
             diverted: BTreeSet::new(),
+            suspended: client_outages::SuspendedWork::default(),
             stats: JobStats::default(),
             flows: scenario
                 .traffic

@@ -79,7 +79,7 @@ impl Core<'_, '_> {
         let circulation =
             std::mem::replace(&mut self.faxes.get_mut(id).circulation, Circulation::Inactive);
         let Circulation::Forward { next, originator } = circulation else { return };
-        if was_delivered && holder != originator {
+        if was_delivered && holder != originator && !super::client_outages::is_down(self, holder) {
             let (from, to) = (Node::Terminal(holder), Node::Terminal(originator));
             self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(Message::Read(id)));
         }

@@ -5,6 +5,7 @@
 //! Bold letters such as **e** are the short names of protocol messages; see [`Message`].
 
 use super::Faxes;
+use super::client_outages;
 use super::jobs::ReadState;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
@@ -44,7 +45,10 @@ impl Core<'_, '_> {
     /// uses, to the servers that answer its fax number, and to those that failover has given its
     /// faxes. Skips servers to which a poll is still in transit. Then schedules the next poll.
     pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
-        let current_server = ServerChoice::of(self, terminal).listed_server(terminal);
+        if client_outages::is_down(self, terminal) {
+            return schedule_poll(&mut self.context, terminal);
+        }
+        let current_server = ServerChoice::of(self, terminal).reading_server();
         let answering_servers = &self.context.scenario.terminals[terminal.index()].number.servers;
         let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
@@ -102,7 +106,9 @@ impl Core<'_, '_> {
     pub(crate) fn request_image(&mut self, id: JobId) {
         let job = self.faxes.get(id);
         let (terminal, server) = (job.terminal, retrieval_server(self, id));
-        if !matches!(job.read_state, ReadState::Requesting { .. }) {
+        if !matches!(job.read_state, ReadState::Requesting { .. })
+            || client_outages::holds_read(self, id)
+        {
             return;
         }
         let retry_at =

@@ -43,7 +43,7 @@ impl Core<'_, '_> {
             peers.stable_sort_by_key(|&peer| (Some(peer) <= last, peer));
             let mut spare_lines: Vec<_> = peers
                 .iter()
-                .map(|&peer| (peer, i64::from(self.servers[peer].lines.idle())))
+                .map(|&peer| (peer, i64::from(self.servers[peer].lines.idle_for_dials())))
                 .collect();
             for job in self.servers[server]
                 .admission_queue

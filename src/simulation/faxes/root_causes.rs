@@ -12,12 +12,14 @@
 
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
-use crate::ids::{JobId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
 use crate::simulation::Core;
 use crate::simulation::reactions::{detect_failures, request_review};
+use crate::simulation::telephony::path_changes;
 use crate::units::{Octets, Time};
 
 impl Core<'_, '_> {
@@ -34,6 +36,7 @@ impl Core<'_, '_> {
         self.record_service_failure();
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
+        path_changes::follow(self, part);
         self.outages.failing = previous;
         request_review(self);
         // A facsimile (a remote fax machine) affects only calls, so its failure cannot block any
@@ -48,6 +51,7 @@ impl Core<'_, '_> {
     pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.context.now, part, state);
         detect_failures(self);
+        path_changes::follow(self, part);
         request_review(self);
         self.record_service_repair();
         let is_no_longer_blocked = |job: &Job| {
@@ -71,7 +75,10 @@ impl Core<'_, '_> {
 
     /// Determines again which part, if any, blocks each unsettled job that matches `filter`.
     fn reattribute_waits(&mut self, filter: &dyn Fn(&Job) -> bool) {
-        let jobs = self.faxes.iter().filter(|job| job.outcome.is_none() && filter(job));
+        let jobs = self
+            .faxes
+            .iter()
+            .filter(|job| job.outcome.is_none() && !job.is_withheld && filter(job));
         for (id, cause) in jobs.map(|job| (job.id, job.time_account.cause())).collect::<Vec<_>>() {
             self.charge_time_to(id, cause);
         }
@@ -135,7 +142,7 @@ impl Core<'_, '_> {
         } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
             self.outages.failed_lines(server)
         } else {
-            self.telephony.trunks().first_if_all_down(server).map(Part::Trunk)
+            self.telephony.trunks().cut_off_by(server)
         }
     }
 
@@ -169,6 +176,7 @@ impl Core<'_, '_> {
         self.servers
             .blocking_server(job)
             .or_else(down_server)
+            .or_else(|| self.outages.part_if_down(Part::Client(client)).filter(|_| is_uploading))
             .or_else(|| {
                 self.outages.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty())
             })

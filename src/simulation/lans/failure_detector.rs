@@ -152,7 +152,8 @@ impl HeartbeatScheduler {
     ) -> Self {
         // Disturbances (injected message faults) and paused servers affect heartbeats individually,
         // which rules out batching.
-        let has_pauses = scenario.faults.iter().any(|it| it.active && it.paused_server().is_some());
+        let has_pauses =
+            scenario.site_faults().iter().any(|it| it.active && it.paused_server().is_some());
         let can_batch = scenario.disturbances.is_empty() && !has_pauses;
         let Some((interval, misses)) = interval_and_misses.filter(|_| can_batch) else {
             return Self::default();

@@ -43,7 +43,8 @@ impl Core<'_, '_> {
     fn start_heartbeat_call(&mut self, from: ServerId, to: ServerId) {
         let (call_id, now) = (self.telephony.next_call_id(), self.context.now);
         let has_spare_line = self.spare_lines(from) > 0;
-        let has_both_channels = self.telephony.has_channels_between(from, to);
+        let has_both_channels =
+            self.telephony.trunks().has_channels_between(self.detection.access(), from, to);
         let site = &mut self.servers[from];
         let line =
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
@@ -68,7 +69,7 @@ impl Core<'_, '_> {
     pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
         let (site, peer) = (&self.servers[from], &self.servers[to]);
         let can_be_called = peer.can_call() && peer.lines.in_service() > 0;
-        let has_trunk = self.telephony.trunks().first_if_all_down(from).is_none();
+        let has_trunk = self.telephony.trunks().cut_off_by(from).is_none();
         site.can_call() && site.lines.has_working_line() && has_trunk && can_be_called
     }
 }

@@ -379,6 +379,11 @@ impl Sessions {
         tokens
     }
 
+    /// Returns the tokens of all transfers that `sender` has started.
+    pub(crate) fn transfers_from(&self, sender: Node) -> Vec<u32> {
+        self.transfers.ids_where(|transfer| transfer.from == sender)
+    }
+
     /// Returns the transfers that carry the job's document, with their tokens.
     pub(crate) fn document_transfers(&self, job: JobId) -> impl Iterator<Item = (u32, &Transfer)> {
         let tokens = self.document_tokens.get(&job).into_iter().flatten();

@@ -4,6 +4,7 @@
 //! the window of an on-time fraction is followed until its deadline. Later faxes still compete for the
 //! lines, but are not measured, and nothing else fails.
 
+use super::windows::measured_window;
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind, Direction};
@@ -31,7 +32,7 @@ const MIN_STEP: Span = Span::from_secs(60);
 /// Returns the end of each scheduled outage that begins in the run, or `None` if it has no repair.
 fn repair_times(scenario: &Scenario) -> Vec<Option<Time>> {
     let (end, mut repairs) = (Time::ZERO + scenario.length, Vec::new());
-    for fault in scenario.faults.iter().filter(|fault| fault.active) {
+    for fault in scenario.active_faults() {
         let (start, duration) = match &fault.when {
             FaultSchedule::At { instants, repair_after } => {
                 (instants.iter().copied().rfind(|at| *at < end), repair_after)
@@ -78,7 +79,9 @@ impl Aftermath {
         let (mut touched, mut timed) = (Vec::new(), Vec::new());
         let limits: Vec<_> = probes
             .iter()
-            .filter_map(|probe| probe.window.zip(metrics::span(&probe.metric)))
+            .filter_map(|probe| {
+                measured_window(run.context.scenario, probe).zip(metrics::span(&probe.metric))
+            })
             .collect();
 
         // Later faxes count as touched only while the backlog of the outage lasts.

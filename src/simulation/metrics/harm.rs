@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::ids::Part;
+use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::Record;
 use crate::record::causes::{Cause, CauseTotals, LatencyBreakdown, MIN_NOTICEABLE_DELAY};

@@ -4,7 +4,8 @@
 //! believe. The queries share no code with the protocols' search for a helper (a peer that takes
 //! over a fax).
 
-use crate::ids::{JobId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
@@ -86,7 +87,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` has a trunk that is up, or needs none.
     pub(crate) fn has_working_trunk(&self, server: ServerId) -> bool {
-        self.state.telephony.trunks().first_if_all_down(server).is_none()
+        self.state.telephony.trunks().cut_off_by(server).is_none()
     }
 
     /// Returns whether all LANs and bridges work and no LAN is congested.
@@ -181,8 +182,10 @@ impl<O: Observer> Simulation<'_, O> {
             // A fax that is being retried because its trunk has failed counts as waiting for that
             // trunk, unless its server has another, which is then full.
             Cause::Pause | Cause::Call => {
-                matches!(job.attribution.failed, Some(Part::Trunk(_)))
-                    && !self.has_working_trunk(job.attribution.server)
+                matches!(
+                    job.attribution.failed,
+                    Some(Part::Trunk(_) | Part::Lan(_) | Part::Bridge(_))
+                ) && !self.has_working_trunk(job.attribution.server)
             }
             _ => false,
         };

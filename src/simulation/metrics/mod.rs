@@ -29,7 +29,8 @@ use super::observer::{Observer, Settlement, Takeover, TraceEvent};
 use super::{Core, FinishedRun};
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::JobId;
-use crate::ids::{self, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part as FailingPart;
 use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTotals, FailureReason, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind};
@@ -97,6 +98,7 @@ pub struct MetricsCollector {
     in_doubt: u64,
     /// Faxes that were accepted although no peer held a second copy.
     accepted_with_one_copy: u64,
+    not_submitted: u64,
     faxes_in_doubt: BTreeSet<JobId>,
     blocked_by_peer_faxes: u64,
     blocked_by_adopted_faxes: u64,
@@ -176,6 +178,7 @@ impl MetricsCollector {
             mirrored: 0,
             in_doubt: 0,
             accepted_with_one_copy: 0,
+            not_submitted: 0,
             faxes_in_doubt: BTreeSet::new(),
             blocked_by_peer_faxes: 0,
             blocked_by_adopted_faxes: 0,
@@ -316,7 +319,9 @@ impl Observer for MetricsCollector {
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::Backlog(_)
             | AnnotationKind::Call(..)
+            | AnnotationKind::PartChanged { .. }
             | AnnotationKind::V34Call(_) => {}
+            AnnotationKind::NotSubmitted => self.not_submitted += 1,
             AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
             AnnotationKind::BlockedByPeerFax => self.blocked_by_peer_faxes += 1,
             AnnotationKind::BlockedByAdoptedFax => self.blocked_by_adopted_faxes += 1,
@@ -435,7 +440,7 @@ pub struct ResourceMetrics {
     servers_up: [f64; 4],
     /// The seconds from the start of the measurement until all servers were first down at once.
     first_total_outage: Option<f64>,
-    downtimes: Vec<(ids::Part, Downtime)>,
+    downtimes: Vec<(FailingPart, Downtime)>,
     untriggered_faults: u64,
     service: ServiceRecord,
     /// The service metrics of the windows that the run was asked to watch.
@@ -650,6 +655,8 @@ impl MetricsCollector {
         let record = self.record(resources, scenario, events, digest);
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
         run_metrics.findings.faxes.damaged = self.damaged;
+        run_metrics.not_submitted = self.not_submitted;
+
         run_metrics.findings.blocked_by_peer_faxes = self.blocked_by_peer_faxes;
         run_metrics.findings.blocked_by_adopted_faxes = self.blocked_by_adopted_faxes;
         run_metrics.faxes_in_doubt = self.faxes_in_doubt.len() as u64;

@@ -9,7 +9,8 @@
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
 
-use crate::ids::{JobId, Part};
+use crate::ids::JobId;
+use crate::ids::parts::Part;
 use crate::record::causes::Cause;
 use crate::record::events::AnnotationKind;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
@@ -344,18 +345,18 @@ impl Core<'_, '_> {
     /// Determines which traffic gets through from now on.
     pub(crate) fn update_service_state(&mut self) {
         let (scenario, upcoming) = (self.context.scenario, self.upcoming_reactions());
-        let mut hung_lines = Vec::new();
+        let mut hung_parts = Vec::new();
         for part in self.outages.down() {
             if let Part::Line(server) = *part
-                && !hung_lines.contains(part)
+                && !hung_parts.contains(part)
             {
                 let count = self.servers[server].lines.leading_hung_lines();
-                hung_lines.extend(std::iter::repeat_n(*part, count));
+                hung_parts.extend(std::iter::repeat_n(*part, count));
             }
         }
         let model = self.service.model.get_or_insert_with(|| Box::new(ServiceModel::new(scenario)));
         let states = upcoming.iter().map(|(at, reactions)| {
-            let served = model.served_with(self.outages.down(), &hung_lines, reactions);
+            let served = model.served_with(self.outages.down(), &hung_parts, reactions);
             let state = ServiceState {
                 is_direction_down: served.map(|fraction| fraction == Some(0.0)),
                 is_down: is_service_down(served),

@@ -6,6 +6,7 @@
 
 use crate::ids::ServerId;
 use crate::ordering::CompactMap;
+use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::time_series::{
     LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
@@ -155,6 +156,16 @@ impl<'s> TimeSeriesRecorder<'s> {
 }
 
 impl Observer for TimeSeriesRecorder<'_> {
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        let AnnotationKind::PartChanged { part, is_up } = annotation.0 else { return };
+        let (owner, noun) = (part.owner(self.scenario), part.noun());
+        if is_up {
+            self.on_outage_end(now, owner, noun);
+        } else {
+            self.on_outage_start(now, owner, noun);
+        }
+    }
+
     fn see(&mut self, now: Time, event: &TraceEvent) {
         let scenario = self.scenario;
         match *event {

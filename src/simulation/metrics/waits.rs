@@ -2,8 +2,10 @@
 //! against waste. These are plain counts: none of them comes from the code that assigns lines,
 //! channels or servers.
 
-use crate::ids::{JobId, LanId, Part, ServerId, TrunkId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, LanId, ServerId, TrunkId};
 use crate::protocol::Node;
+use crate::simulation::Access;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::sessions::server_id;
 use crate::simulation::observer::Observer;
@@ -19,10 +21,12 @@ impl<'r, 's> WaitFacts<'r, 's> {
         Self(run.core())
     }
 
-    /// Returns the idle lines of `server` that are not reserved for a peer's fax.
+    /// Returns the idle lines of `server` that are reserved neither for callers nor for a peer's fax.
     pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
         let site = &self.0.servers[server];
-        site.lines.idle().saturating_sub(site.station.volatile.promises.lines())
+        let incoming_only = self.0.context.scenario.line_use(server).incoming_only;
+        let for_callers = incoming_only.saturating_sub(self.0.telephony.incoming_calls_at(server));
+        site.lines.idle().saturating_sub(site.station.volatile.promises.lines() + for_callers)
     }
 
     /// Returns the number of faxes that `server` will dial when their lines' turnarounds end.
@@ -30,9 +34,21 @@ impl<'r, 's> WaitFacts<'r, 's> {
         self.0.servers[server].dial_preparations.pending
     }
 
-    /// Returns the channels in use on `trunk`, or `None` if it is down.
-    pub(crate) fn channels_in_use(&self, trunk: TrunkId) -> Option<ChannelsInUse> {
-        self.0.telephony.trunks().channels_in_use(trunk)
+    /// Returns the channels in use on `trunk`, or `None` if `server` knows that it cannot use it.
+    pub(crate) fn channels_in_use(
+        &self,
+        server: ServerId,
+        trunk: TrunkId,
+    ) -> Option<ChannelsInUse> {
+        self.access()
+            .trunk(server, trunk)
+            .blocking_part()
+            .is_none()
+            .then(|| self.0.telephony.trunks().channels_in_use(trunk))
+    }
+
+    pub(crate) const fn access(&self) -> &Access<'s> {
+        self.0.detection.access()
     }
 
     /// Returns the number of trunk channels that a call for `job` takes.

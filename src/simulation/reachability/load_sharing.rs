@@ -3,7 +3,8 @@
 
 use super::NetworkState;
 use super::offers::{Reply, Respondent, Round};
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::protocol::{
     FreeCapacity, LoadSharing, Negotiation, Part as Shortage, PeersTried, Polling, QueueOffers,
@@ -56,7 +57,7 @@ impl NetworkState<'_, '_> {
         {
             return share;
         }
-        let lines = self.working_lines(server);
+        let lines = self.dialling_lines(server);
         self.load_on(lines)
             .overflow_share(lines.min(self.calls_on_trunks(server, Direction::Outgoing)), 0.0)
     }
@@ -94,7 +95,7 @@ impl NetworkState<'_, '_> {
     /// Returns the working lines of `server` that it does not keep for its own clients.
     fn lendable_lines(&self, server: ServerId) -> u32 {
         let own_lines = self.model.scenario.servers[server.index()].own_lines;
-        self.working_lines(server).saturating_sub(own_lines)
+        self.dialling_lines(server).saturating_sub(own_lines)
     }
 
     fn call_cost(&self, server: ServerId) -> Span {
@@ -244,7 +245,7 @@ impl NetworkState<'_, '_> {
     /// Returns the capacity that `peer` advertises while it is idle.
     fn capacity(&self, peer: ServerId, polling: Polling) -> FreeCapacity {
         let (disk, lines) =
-            (self.model.scenario.servers[peer.index()].storage, self.working_lines(peer));
+            (self.model.scenario.servers[peer.index()].storage, self.dialling_lines(peer));
         FreeCapacity {
             memory: if self.works(Part::Storage(peer)) { disk } else { Octets::ZERO },
             memory_in_all: disk,

@@ -1,17 +1,26 @@
 //! Follows the calls that get past a server or trunk that drops every fax, because it is busy.
 
 use super::{CallLoad, NetworkState};
-use crate::ids::{Part, ServerId, TrunkId};
+use crate::ids::parts::Part;
+use crate::ids::{ServerId, TrunkId};
 use crate::record::events::Direction;
+use crate::simulation::call_loads::CallFailure;
 use crate::units::Span;
 
 impl NetworkState<'_, '_> {
-    /// Returns the number of calls in `direction` that `trunk` can carry at once.
-    pub(super) fn calls_on_trunk(&self, trunk: TrunkId, direction: Direction) -> u32 {
+    /// Returns the number of calls in `direction` that `trunk` can take for `server` at once.
+    pub(super) fn calls_on_trunk(
+        &self,
+        server: ServerId,
+        trunk: TrunkId,
+        direction: Direction,
+    ) -> u32 {
         let spec = &self.model.scenario.trunks[trunk.index()];
         let is_incoming = direction == Direction::Incoming;
         let reserved = if is_incoming { spec.outgoing_only } else { spec.incoming_only };
-        if self.works(Part::Trunk(trunk)) {
+        let is_delivered =
+            !is_incoming || self.model.scenario.trunk_delivers(trunk, self.dialled_at(server));
+        if is_delivered && self.access.trunk(server, trunk).blocking_part().is_none() {
             spec.channels.saturating_sub(reserved) / self.channels
         } else {
             0
@@ -20,36 +29,56 @@ impl NetworkState<'_, '_> {
 
     /// Returns the number of calls that the trunks of `server` can carry at once.
     pub(super) fn calls_on_trunks(&self, server: ServerId, direction: Direction) -> u32 {
-        let trunks = self.model.scenario.trunks_of(server);
-        let calls = trunks.map(|trunk| self.calls_on_trunk(trunk, direction));
+        let scenario = self.model.scenario;
+        if direction == Direction::Incoming
+            && !(self.reaches_balancer(server)
+                && scenario.is_wired_to(self.dialled_at(server), server))
+        {
+            return 0;
+        }
+        let trunks = scenario.trunks_of(server);
+        let calls = trunks.map(|trunk| self.calls_on_trunk(server, trunk, direction));
         calls.reduce(u32::saturating_add).unwrap_or(u32::MAX)
     }
 
-    /// Returns the part of the site's load that falls on this many of its lines.
+    fn call_failure(&self) -> CallFailure {
+        if self.access.silent.is_empty() { CallFailure::Drop } else { CallFailure::Timeout }
+    }
+
+    /// Returns the part of the site's load that falls on this many of its lines, if their calls fail.
     pub(super) fn load_on(&self, lines: u32) -> CallLoad {
         let model = self.model;
         let all_lines: u32 = model.scenario.servers.iter().map(|server| server.lines).sum();
-        let load = model.site_load.get_or_init(|| CallLoad::of_site(model.scenario));
+        let failure = self.call_failure();
+        let load = model.site_loads[failure as usize]
+            .get_or_init(|| CallLoad::of_site(model.scenario, failure));
         load.scaled(f64::from(lines) / f64::from(all_lines))
     }
 
-    /// Returns the fraction of the faxes of `server` that are not lost to a trunk that drops every
-    /// call. Calls take such a trunk like any other, and reach the next only while it is full.
+    /// Returns the fraction of the faxes of `server` that are not lost to a trunk that is silent or
+    /// drops every call. Calls reach the next only while it is full, or with `retry-on-next-trunk`.
     pub(super) fn trunk_share(&self, server: ServerId, direction: Direction) -> f64 {
         let (scenario, faxless) = (self.model.scenario, &self.model.faxless_trunks);
-        if faxless.is_empty() {
+        let silent = &self.access.silent;
+        if faxless.is_empty() && silent.is_empty() {
             return 1.0;
         }
+        if direction == Direction::Incoming && self.meets_silence(server) {
+            return 0.0;
+        }
+        let moves_on =
+            direction == Direction::Outgoing && scenario.line_use(server).retry_on_next_trunk;
+        let attempts = self.call_failure().attempts(&scenario.servers[server.index()]) as usize;
         let mut trunks: Vec<_> = scenario.trunks_of(server).collect();
-        trunks.retain(|&trunk| self.calls_on_trunk(trunk, direction) > 0);
-        match trunks.iter().position(|trunk| !faxless.contains(trunk)) {
+        trunks.retain(|&trunk| self.calls_on_trunk(server, trunk, direction) > 0);
+        match trunks.iter().position(|trunk| !faxless.contains(trunk) && !silent.contains(trunk)) {
             None => trunks.is_empty().into(),
-            Some(0) => 1.0,
-            Some(first_sound) => self.share_past_trunks(&trunks[..first_sound], direction),
+            Some(first_sound) if first_sound == 0 || moves_on && first_sound < attempts => 1.0,
+            Some(first_sound) => self.share_past_trunks(server, &trunks[..first_sound], direction),
         }
     }
 
-    fn share_past_trunks(&self, trunks: &[TrunkId], direction: Direction) -> f64 {
+    fn share_past_trunks(&self, server: ServerId, trunks: &[TrunkId], direction: Direction) -> f64 {
         let scenario = self.model.scenario;
         let mut lines = 0;
         for server in self.model.servers() {
@@ -61,7 +90,7 @@ impl NetworkState<'_, '_> {
         }
         let (mut calls, mut voice_erlangs, mut is_rate_limited) = (0, 0.0, false);
         for &trunk in trunks {
-            let mut capacity = self.calls_on_trunk(trunk, direction);
+            let mut capacity = self.calls_on_trunk(server, trunk, direction);
             // A call takes about a minute, so a limit per minute acts like as many channels.
             if let Some(limit) = scenario.call_limits(trunk).max_calls_per_minute
                 && direction == Direction::Outgoing
@@ -72,7 +101,9 @@ impl NetworkState<'_, '_> {
             calls += capacity;
             let stages = scenario.trunks[trunk.index()].other_traffic.iter();
             let loads = stages.map(|stage| stage.load.call_rate(Span::from_secs(1)).per_second());
-            voice_erlangs += loads.fold(0.0, f64::max);
+            if self.works(Part::Trunk(trunk)) {
+                voice_erlangs += loads.fold(0.0, f64::max);
+            }
         }
         let can_fill = lines > calls || voice_erlangs > 0.0 || is_rate_limited;
         if can_fill { self.load_on(lines).overflow_share(calls, voice_erlangs) } else { 0.0 }
@@ -106,7 +137,7 @@ impl NetworkState<'_, '_> {
 
     /// Returns the number of inbound calls that `server` can take at once.
     fn ringing_lines(&self, server: ServerId) -> u32 {
-        let hung = self.hung_lines.iter().filter(|&&part| part == Part::Line(server)).count();
+        let hung = self.hung_parts.iter().filter(|&&part| part == Part::Line(server)).count();
         (self.working_lines(server) + hung as u32)
             .min(self.calls_on_trunks(server, Direction::Incoming))
     }

@@ -1,7 +1,8 @@
 //! Follows the second copy of a fax, if the policy accepts none without it.
 
 use super::{NetworkState, copy_calls};
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::protocol::Assumptions;
 use crate::record::events::Direction;
 use crate::scenario::{Named, TerminalSpec};
@@ -69,7 +70,7 @@ impl NetworkState<'_, '_> {
         // A server without a trunk stops dialling only if a peer has one.
         let has_trunk = |it| self.has_trunk(it, Direction::Outgoing);
         let dials = has_trunk(server) || !self.model.peers_of(server).any(has_trunk);
-        !shows_life && self.has_line(server) && dials
+        !shows_life && self.has_line(server) && self.dialling_lines(server) > 0 && dials
     }
 
     /// Follows an inbound fax from the disk of `server` to that of its mirror, if it needs one.

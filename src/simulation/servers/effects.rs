@@ -2,7 +2,8 @@
 //! network models.
 
 use super::site::Site;
-use crate::ids::{self, JobId, ServerId};
+use crate::ids::parts::Part as FailingPart;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Input, Medium, Message, Node, Output, Part, Request};
 use crate::record::causes::Cause;
 use crate::record::events::{AnnotationKind, CallFact};
@@ -128,7 +129,7 @@ impl Core<'_, '_> {
         self.annotate(id, AnnotationKind::Call(id, CallFact::CopyLost));
         let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
-        let disk = Some(ids::Part::Storage(server));
+        let disk = Some(FailingPart::Storage(server));
         if was_last_copy {
             (job.attribution.failed, job.attribution.affected_by) = (disk, disk);
         } else if job.due <= self.context.now {
@@ -211,13 +212,13 @@ impl Core<'_, '_> {
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
             let has_no_trunk = !self.outages.down().is_empty()
-                && self.telephony.trunks().first_if_all_down(server).is_some();
+                && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {
                 imaging_is_healthy: site.imaging.is_healthy(),
                 lines_in_service: if has_no_trunk || !site.lines.has_working_line() {
                     0
                 } else {
-                    site.lines.in_service()
+                    site.lines.in_service_for_dials()
                 },
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,

@@ -455,7 +455,7 @@ impl Environment for SimEnvironment<'_> {
     }
 
     fn idle_lines(&self) -> u32 {
-        self.lines.idle()
+        self.lines.idle_for_dials()
     }
 
     fn takes_back_dials(&self) -> bool {

@@ -31,9 +31,11 @@ use smallvec::SmallVec;
 
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
+use crate::ids::parts::Part;
 use crate::ids::{LanId, ServerId};
 use crate::protocol::{Node, ServerSetup};
-use crate::scenario::{self, PeerTopology, Scenario};
+use crate::scenario::SiteFault;
+use crate::scenario::{PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;
@@ -67,6 +69,7 @@ impl<'s> Servers<'s> {
             specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
         for (site, setup) in sites.iter_mut().zip(setups) {
             site.set_behaviour(scenario.behaviour_of(setup.id));
+            site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
             if rules.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
                 let capacities = peers.map(|peer| specs[peer.index()].storage);
@@ -125,23 +128,21 @@ impl<'s> Servers<'s> {
 
     /// Whether `part` exists in this run. The shared queue, whose ID follows those of the servers,
     /// exists only under protocols that use one.
-    pub(crate) fn has_part(&self, part: scenario::Part) -> bool {
+    pub(crate) fn has_part(&self, part: Part) -> bool {
         match part {
-            scenario::Part::Server(server) | scenario::Part::Storage(server) => {
-                server.index() < self.len()
-            }
+            Part::Server(server) | Part::Storage(server) => server.index() < self.len(),
             _ => true,
         }
     }
 
-    /// Returns the parts that fault `index` fails: its own, or all those of its failure domain.
-    pub(crate) fn failing_parts(
+    /// Returns the fault at `index`, or all those of its failure domain whose parts exist.
+    pub(crate) fn joint_faults<'f>(
         &self,
-        scenario: &Scenario,
+        faults: &'f [SiteFault],
         index: u32,
-    ) -> SmallVec<[scenario::Part; 1]> {
-        let faults = &scenario.faults[scenario.joint_faults(index as usize)];
-        faults.iter().map(|fault| fault.part).filter(|&part| self.has_part(part)).collect()
+    ) -> SmallVec<[&'f SiteFault; 1]> {
+        let joint = &faults[SiteFault::joint_range(faults, index as usize)];
+        joint.iter().filter(|fault| self.has_part(fault.part)).collect()
     }
 
     /// Returns the number of servers that bear a loss of lines at `affected`, if `server` is one of

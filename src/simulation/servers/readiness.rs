@@ -1,7 +1,8 @@
 //! Which servers can take a client, a document or a call at present.
 
 use super::Servers;
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{CallEnd, Input};
 use crate::simulation::Context;

@@ -4,11 +4,13 @@
 //! After a failback it is drained again, and finishes or hands over what it has.
 
 use super::Servers;
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::protocol::Input;
 use crate::scenario::Scenario;
 use crate::simulation::detection::Detection;
 use crate::simulation::reactions::detect_failures;
+use crate::simulation::telephony::path_changes;
 use crate::simulation::{Context, Core, FollowUp, SimEvent};
 use crate::units::Time;
 
@@ -115,6 +117,7 @@ impl Core<'_, '_> {
     pub(crate) fn review_redundancy(&mut self) {
         detect_failures(self);
         self.lans.update_routes(&mut self.context, &self.detection);
+        path_changes::apply(self);
         // Release standbys first, so that another one can replace one that has failed.
         for index in 0..self.servers.standbys.len() {
             self.release_standby_if_due(index);

@@ -1,7 +1,8 @@
 //! Reports who takes over a fax, and why. A protocol knows only which part it lacks, so the reason comes
 //! from the true state of the server.
 
-use crate::ids::{JobId, Part as FailingPart, ServerId};
+use crate::ids::parts::Part as FailingPart;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::{Medium, Part};
 use crate::record::events::AnnotationKind;
 use crate::record::takeovers::{TakeoverKind, TakeoverReason};
@@ -29,7 +30,12 @@ pub(crate) fn report_handover(
         }
         Some(Part::Storage) => TakeoverReason::DiskFull,
         Some(Part::Imaging) => TakeoverReason::Rendering,
-        Some(_) if trunks.peek().is_some() && trunks.all(has_failed) => TakeoverReason::TrunkDown,
+        Some(_)
+            if trunks.peek().is_some() && trunks.all(has_failed)
+                || run.telephony.trunks().cut_off_by(from).is_some() =>
+        {
+            TakeoverReason::TrunkDown
+        }
         Some(_) if run.outages.failed_lines(from).is_some() => TakeoverReason::LinesDown,
         Some(Part::Unit) => TakeoverReason::ModemDown,
         Some(Part::Line) => TakeoverReason::LinesBusy,

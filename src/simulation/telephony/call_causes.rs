@@ -4,12 +4,14 @@
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use super::load_balancing::HuntRoute;
-use crate::ids::{JobId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::PeersTried;
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
 use crate::simulation::Core;
+use crate::simulation::access::TrunkAccess;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
 use crate::units::Time;
 
@@ -22,11 +24,12 @@ impl Core<'_, '_> {
         let trunks = self.telephony.trunks();
         let (failed, saturated_trunk) = match (call.stage, call.remote) {
             (CallStage::Rejected(_), _) => {
-                (trunks.first_down(server).map(Part::Trunk), trunks.first_working(server))
+                (trunks.first_obstacle(server), trunks.first_working(server))
             }
             // The facsimile had an idle line, so the call went unanswered because the server's own
             // line is hung.
             (CallStage::Unanswered, RemoteEnd::Facsimile(..)) => (Some(Part::Line(server)), None),
+            (_, RemoteEnd::Silent(trunk)) => (Some(Part::Trunk(trunk)), None),
             (CallStage::Unanswered, _) => {
                 (self.outages.part_if_down(Part::Facsimile(job.facsimile)), None)
             }
@@ -51,9 +54,10 @@ impl Core<'_, '_> {
         }
         let tried = route.servers().iter().copied().take_while(|&server| server != answering);
         let mut skipped = route.bypassed().into_iter().chain(tried);
-        let (scenario, down) = (self.context.scenario, self.outages.down());
+
         if let Some(part) = skipped.find_map(|server| {
-            self.failure_to_answer(server).or(scenario.failed_service_check(server, down))
+            self.failure_to_answer(server, route)
+                .or(self.detection.access().failed_service_check(server))
         }) {
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
@@ -222,8 +226,11 @@ impl Core<'_, '_> {
     /// Returns the reason that no server answered the call for job `id`, and the failed part behind
     /// it, if any.
     fn obstacle_to_answer(&self, id: JobId, route: &HuntRoute) -> (Obstacle, Option<Part>) {
-        let hunt_group = route.last_resorts();
-        let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server));
+        if let Some(part) = route.lost_at {
+            return (Obstacle::Outage(part), Some(part));
+        }
+        let (hunt_group, access) = (route.last_resorts(), self.detection.access());
+        let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server, route));
         // A member that is out of rotation leaves its calls to the others, even after its repair.
         let failed = failed.or_else(|| {
             let is_missing = |&server: &ServerId| {
@@ -231,7 +238,8 @@ impl Core<'_, '_> {
             };
             let server = route.group.iter().copied().find(is_missing)?;
             let crash = self.outages.part_if_down(Part::Server(server));
-            let check = self.context.scenario.failed_service_check(server, self.outages.down());
+            let check =
+                access.cuts_balancer(server, route.number).or(access.failed_service_check(server));
             Some(crash.or(check).unwrap_or(Part::Server(server)))
         });
         // The servers outside the hunt group that the call could go to: all of them under a central
@@ -242,7 +250,9 @@ impl Core<'_, '_> {
         } else {
             (self.peers_for_call(id, route), self.context.scenario.failover)
         };
-        let is_working = |server: &&ServerId| self.failure_to_answer(**server).is_none();
+        let is_working = |server: &&ServerId| {
+            self.failure_to_answer(**server, route).is_none() && route.leads_to(**server, access)
+        };
         let tried = if tries_alternatives { &alternatives[..] } else { &[] };
         // The servers that the call tried and that were able to answer calls.
         let working = hunt_group.iter().chain(tried).filter(is_working);
@@ -250,6 +260,9 @@ impl Core<'_, '_> {
             let obstacle = match failed {
                 Some(part) if !alternatives.iter().any(|it| is_working(&it)) => {
                     Obstacle::Outage(part)
+                }
+                None if !self.context.scenario.is_delivered(route.number) => {
+                    Obstacle::NumberWithoutTrunk
                 }
                 _ => Obstacle::NoFailover,
             };
@@ -259,19 +272,27 @@ impl Core<'_, '_> {
             self.servers[server].lines.can_take_incoming_call(self.context.now)
         };
         let obstacle = match working.clone().find(has_idle_line) {
-            Some(&server) => Obstacle::Channels(self.telephony.trunks().first_working(server)),
+            Some(&server) => {
+                let mut trunks = access.trunks_with(route.number, server);
+                let full = trunks.find(|&trunk| access.trunk(server, trunk) == TrunkAccess::Open);
+                Obstacle::Channels(full.or(self.telephony.trunks().first_working(server)))
+            }
             // All lines are busy. Name the server only if no other working server was tried.
             None => Obstacle::Lines(working.clone().nth(1).is_none().then_some(server)),
         };
-        let failed = failed.or_else(|| tried.iter().find_map(|&it| self.failure_to_answer(it)));
+        let failed =
+            failed.or_else(|| tried.iter().find_map(|&it| self.failure_to_answer(it, route)));
         (
             obstacle,
             failed.or_else(|| working.clone().find_map(|&it| self.part_causing_line_shortage(it))),
         )
     }
 
-    /// Returns the failed part, if any, that prevents `server` from answering calls at all.
-    fn failure_to_answer(&self, server: ServerId) -> Option<Part> {
-        self.outages.part_if_down(Part::Server(server)).or_else(|| self.failure_to_call(server))
+    /// Returns the failed part, if any, that prevents `server` from answering any call on `route`.
+    fn failure_to_answer(&self, server: ServerId, route: &HuntRoute) -> Option<Part> {
+        self.outages
+            .part_if_down(Part::Server(server))
+            .or_else(|| self.failure_to_call(server))
+            .or_else(|| self.detection.access().cuts_number(server, route.number))
     }
 }

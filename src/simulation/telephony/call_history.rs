@@ -20,6 +20,8 @@ pub(crate) struct CallHistory {
     first_server: Option<ServerId>,
     /// Whether a peer has taken the fax over permanently.
     pub(crate) is_adopted: bool,
+    /// The trunk of the last outgoing call that has failed on one.
+    pub(super) failed_trunk: Option<TrunkId>,
     busy_calls: u32,
     unanswered_calls: u32,
     /// Whether a server has seen one of the fax's outgoing calls drop.

@@ -11,7 +11,9 @@ use super::call_drops::{DropCause, DropPoint};
 use super::trunks::{ChannelGrant, ChannelUse};
 use super::wrong_numbers::LISTENING_TIME;
 use crate::engine::EventKey;
-use crate::ids::{FacsimileId, JobId, Part, ServerId};
+use crate::ids::TrunkId;
+use crate::ids::parts::Part;
+use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::call_timing::{ANSWER_TIMEOUT, CallTiming, GAP_BETWEEN_FAXES};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
@@ -28,6 +30,9 @@ use crate::simulation::servers::{Servers, site};
 use crate::simulation::{Context, Core, SimEvent};
 use crate::station;
 use crate::units::{Span, Time};
+
+/// The time for which a SIP call waits for any response: Timer B, 64 times T1 (RFC 3261, 17.1.1.2).
+pub(crate) const INVITE_TIMEOUT: Span = Span::from_secs(32);
 
 /// The state of a call, from dialling to release.
 #[derive(Debug)]
@@ -115,6 +120,7 @@ impl Connection for Call {
             RemoteEnd::Server(server, _) => Some(server),
             RemoteEnd::Absent
             | RemoteEnd::Person
+            | RemoteEnd::Silent(_)
             | RemoteEnd::Rejected(_)
             | RemoteEnd::Facsimile(..) => None,
         };
@@ -145,6 +151,8 @@ pub(crate) enum RemoteEnd {
     Absent,
     /// A person answers at a wrong number.
     Person,
+    /// The server's trunk has failed unnoticed.
+    Silent(TrunkId),
     /// The server's trunk rejects the call, with this result.
     Rejected(CallEnd),
     /// A facsimile, and whether the call got one of its lines (`false` if it is busy).
@@ -265,8 +273,9 @@ impl Core<'_, '_> {
             }
             _ => None,
         };
+        let logged_job = job.filter(|_| !matches!(remote, RemoteEnd::Silent(_)));
         let first_stage_time =
-            self.faxes.logged_dial_time(kind, job, stage).unwrap_or(first_stage_time);
+            self.faxes.logged_dial_time(kind, logged_job, stage).unwrap_or(first_stage_time);
         let first_stage_time =
             holding_time.map_or(first_stage_time, |total| first_stage_time.min(total));
         let encoding = capabilities.coding;
@@ -390,8 +399,8 @@ impl Core<'_, '_> {
         }
         let remote = RemoteEnd::Facsimile(facsimile, true);
         self.faxes.get_mut(id).dials += 1;
-        let route = self.route_incoming_call(id);
-        let Some((server, line)) = self.hunt(id, call_id, &route) else {
+        let mut route = self.route_incoming_call(id);
+        let Some((server, line)) = self.hunt(id, call_id, &mut route) else {
             self.record_unanswered_call(id, &route);
             self.release_remote_line(remote, call_id);
             return self.redial_or_refuse(id);
@@ -654,6 +663,7 @@ impl Core<'_, '_> {
             }
             RemoteEnd::Absent
             | RemoteEnd::Person
+            | RemoteEnd::Silent(_)
             | RemoteEnd::Rejected(_)
             | RemoteEnd::Facsimile(_, false)
             | RemoteEnd::Server(_, None) => {}
@@ -712,6 +722,7 @@ fn first_stage(
             let timing = servers[server].behaviour.call_timing;
             (CallStage::Unanswered, timing.unanswered_call(setup_time))
         }
+        RemoteEnd::Silent(_) => (CallStage::Unanswered, INVITE_TIMEOUT),
         RemoteEnd::Person => (CallStage::Unanswered, setup_time + LISTENING_TIME),
         RemoteEnd::Rejected(end) => (CallStage::Rejected(end), setup_time),
         RemoteEnd::Facsimile(_, false) | RemoteEnd::Server(_, None) => {

@@ -12,7 +12,7 @@ impl RemoteEnd {
     /// Returns the outcome of a dial to this end, given that the caller got a line.
     pub(crate) const fn dial_outcome(self) -> DialOutcome {
         match self {
-            Self::Absent | Self::Person => DialOutcome::Nobody,
+            Self::Absent | Self::Person | Self::Silent(_) => DialOutcome::Nobody,
             Self::Rejected(_) => DialOutcome::NoChannel,
             Self::Facsimile(_, false) | Self::Server(_, None) => DialOutcome::Engaged,
             Self::Facsimile(_, true) | Self::Server(_, Some(_)) => DialOutcome::Line,
@@ -31,9 +31,13 @@ impl Core<'_, '_> {
     /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
     /// order of `DialOutcome`.
     pub(super) fn unanswered_dial_outcome(&self, id: JobId, route: &HuntRoute) -> DialOutcome {
+        if route.lost_at.is_some() {
+            return DialOutcome::Nobody;
+        }
         let best_outcome = |servers: &[ServerId]| {
             servers
                 .iter()
+                .filter(|&&server| route.leads_to(server, self.detection.access()))
                 .map(|&server| self.servers.dial_outcome_at(self.context.now, server))
                 .max()
                 .unwrap_or(DialOutcome::Nobody)
@@ -42,7 +46,7 @@ impl Core<'_, '_> {
         if outcome != DialOutcome::Nobody {
             outcome
         } else if let Some(dispatcher) = self.servers.dispatcher() {
-            dispatcher.unanswered_dial_outcome(&self.servers, self.context.now)
+            best_outcome(&dispatcher.servers().collect::<Vec<_>>())
         } else if self.context.scenario.failover {
             best_outcome(&self.peers_for_call(id, route))
         } else {

@@ -2,8 +2,19 @@
 
 use super::load_balancing::HuntRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
+use crate::ids::parts::Part;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::Core;
+
+/// The progress of one call from server to server.
+struct LineSearch {
+    job: JobId,
+    call_id: u32,
+    /// The last server that had a line but no trunk channel.
+    server_without_channel: Option<ServerId>,
+    /// See [`HuntRoute::lost_at`].
+    lost_at: Option<Part>,
+}
 
 impl Core<'_, '_> {
     /// Finds a server to answer the incoming call for job `id`, and seizes one of its lines for
@@ -15,13 +26,15 @@ impl Core<'_, '_> {
         &mut self,
         id: JobId,
         call_id: u32,
-        route: &HuntRoute,
+        route: &mut HuntRoute,
     ) -> Option<(ServerId, u32)> {
-        let mut server_without_channel = None;
-        let found = self.hunt_for_line(id, call_id, route, &mut server_without_channel);
-        match (found, server_without_channel) {
+        let mut search =
+            LineSearch { job: id, call_id, server_without_channel: None, lost_at: route.lost_at };
+        let found = self.hunt_for_line(route, &mut search);
+        route.lost_at = search.lost_at;
+        match (found, search.server_without_channel) {
             (Some((server, _)), _) => self.faxes.get_mut(id).home = server,
-            (None, Some(server)) if route.dead_end().is_none() => {
+            (None, Some(server)) if route.dead_end().is_none() && route.lost_at.is_none() => {
                 self.record_blocked_call(server, id, false);
             }
             (None, _) => {}
@@ -29,44 +42,43 @@ impl Core<'_, '_> {
         found
     }
 
-    /// Implements [`Self::hunt`]. Sets `server_without_channel` to the last server that had a line
-    /// but no trunk channel.
     fn hunt_for_line(
         &mut self,
-        id: JobId,
-        call_id: u32,
         route: &HuntRoute,
-        server_without_channel: &mut Option<ServerId>,
+        search: &mut LineSearch,
     ) -> Option<(ServerId, u32)> {
-        let mut try_server = |sim: &mut Self, server: ServerId| {
-            let line =
-                sim.try_seize_incoming_line(server, (id, call_id), server_without_channel)?;
-            Some((server, line))
-        };
-        let mut found = route.servers().iter().find_map(|&server| try_server(self, server));
+        let mut found = route
+            .servers()
+            .iter()
+            .find_map(|&server| self.try_seize_incoming_line(server, route, search));
         if found.is_none()
             && let Some(dispatcher) = self.servers.dispatcher()
         {
-            found = dispatcher.servers().find_map(|server| try_server(self, server));
+            found = dispatcher
+                .servers()
+                .find_map(|server| self.try_seize_incoming_line(server, route, search));
         }
-        if found.is_some() {
+        if found.is_some() || search.lost_at.is_some() {
             return found;
         }
-        let mut peers = self.peers_for_call(id, route);
+        let mut peers = self.peers_for_call(search.job, route);
         peers.retain(|&server| self.servers.can_be_called(server));
         if !self.context.scenario.failover {
-            self.faxes.get_mut(id).stranded |= !peers.is_empty();
+            self.faxes.get_mut(search.job).stranded |= !peers.is_empty();
             return None;
         }
-        peers.into_iter().find_map(|server| try_server(self, server))
+        peers.into_iter().find_map(|server| self.try_seize_incoming_line(server, route, search))
     }
 
     /// Returns the peers to which the call of job `id` can fail over. There are none unless the
     /// whole hunt group is known to be out of service.
     pub(super) fn peers_for_call(&self, id: JobId, route: &HuntRoute) -> Vec<ServerId> {
-        let in_rotation = route.in_rotation();
+        let (in_rotation, access) = (route.in_rotation(), self.detection.access());
         if route.dead_end().is_some()
-            || in_rotation.iter().any(|&it| self.servers.can_be_called(it))
+            || in_rotation.iter().any(|&server| {
+                self.servers.can_be_called(server)
+                    && access.cuts_balancer(server, route.number).is_none()
+            })
         {
             return Vec::new();
         }
@@ -74,7 +86,8 @@ impl Core<'_, '_> {
         peers.retain(|&peer| {
             self.servers[peer].accepts_jobs()
                 && self.detection.cut_off_for(peer, self.servers.acting_server(peer)).is_none()
-                && self.context.scenario.failed_service_check(peer, self.outages.down()).is_none()
+                && access.failed_service_check(peer).is_none()
+                && route.leads_to(peer, access)
         });
         let mut peers = self.faxes.in_failover_order(id, peers);
         // A repaired member gets no calls until it is back in rotation.
@@ -89,9 +102,20 @@ impl Core<'_, '_> {
     fn try_seize_incoming_line(
         &mut self,
         server: ServerId,
-        (id, call_id): (JobId, u32),
-        server_without_channel: &mut Option<ServerId>,
-    ) -> Option<u32> {
+        route: &HuntRoute,
+        search: &mut LineSearch,
+    ) -> Option<(ServerId, u32)> {
+        let access = self.detection.access();
+        let has_room = |trunk| {
+            self.telephony.trunks.idle_for_callers(trunk)
+                >= self.context.scenario.traffic[self.faxes.get(search.job).flow as usize].channels
+        };
+        if let Some(trunk) = access.silent_trunk_on_the_way(server, route.number, &has_room) {
+            search.lost_at.get_or_insert(Part::Trunk(trunk));
+        }
+        if search.lost_at.is_some() || !route.leads_to(server, access) {
+            return None;
+        }
         let site = &self.servers[server];
         if !site.accepts_jobs()
             || !site.can_call()
@@ -99,12 +123,13 @@ impl Core<'_, '_> {
         {
             return None;
         }
-        match self.route_call(server, ChannelUse::Incoming, id) {
-            TrunkRoute::NoTrunk | TrunkRoute::Via(_) => {
-                self.servers[server].lines.seize_incoming(self.context.now, call_id)
-            }
+        match self.route_call(server, ChannelUse::Incoming, search.job) {
+            TrunkRoute::NoTrunk | TrunkRoute::Via(_) => Some((
+                server,
+                self.servers[server].lines.seize_incoming(self.context.now, search.call_id)?,
+            )),
             TrunkRoute::Full | TrunkRoute::Rejected(_) => {
-                *server_without_channel = Some(server);
+                search.server_without_channel = Some(server);
                 None
             }
         }

@@ -40,6 +40,11 @@ struct LineDemand {
 }
 
 impl LineReviews {
+    /// Allows all reviews again, because a trunk has changed in the middle of an event.
+    pub(super) fn forget(&mut self) {
+        self.reviewed.clear();
+    }
+
     /// Records a review after `event`. Returns `false` if it would be a repeat.
     fn record(&mut self, event: (Time, u64), demand: LineDemand) -> bool {
         if std::mem::replace(&mut self.event, event) != event {

@@ -11,14 +11,20 @@ use std::hash::{Hash as _, Hasher};
 use super::Telephony;
 use super::calls::CallKind;
 use crate::engine::{KeyedStreams, RandomStreams};
+use crate::ids::parts::Part;
 use crate::ids::{JobId, ServerId};
+use crate::scenario::FaxNumber;
 use crate::scenario::{Routing, Scenario, dialled_number_index};
 use crate::simulation::Core;
+use crate::simulation::access::Access;
 use crate::simulation::health_check::HealthCheck;
 use crate::units::Time;
 
 /// The servers that one inbound call is offered to.
 pub(crate) struct HuntRoute<'s> {
+    pub(super) number: FaxNumber,
+    /// The failed load balancer or silent trunk at which the call ends.
+    pub(super) lost_at: Option<Part>,
     /// The servers of the dialled number, as the scenario lists them.
     pub(super) group: &'s [ServerId],
     /// `None` if the call simply tries `group` in order.
@@ -39,6 +45,13 @@ struct Detour {
 }
 
 impl HuntRoute<'_> {
+    /// Returns whether the call can be offered to `server`.
+    #[inline]
+    pub(super) fn leads_to(&self, server: ServerId, access: &Access<'_>) -> bool {
+        access.cuts_balancer(server, self.number).is_none()
+            && access.scenario.is_wired_to(self.number, server)
+    }
+
     /// Returns the servers that the call tries, in order.
     pub(super) fn servers(&self) -> &[ServerId] {
         self.detour.as_ref().map_or(self.group, |it| &it.servers)
@@ -163,7 +176,17 @@ impl<'s> Core<'s, '_> {
         let is_plain = self.telephony.balancers.is_none()
             && self.servers.standbys().is_empty()
             && self.outages.down().is_empty();
-        HuntRoute { group, detour: if is_plain { None } else { self.find_detour(id, group) } }
+        let number = self.telephony.numbers.dialled(job);
+        let lost_at = match number {
+            FaxNumber::Balancer(_) => self.outages.part_if_down(number.owner()),
+            FaxNumber::Server(_) => None,
+        };
+        HuntRoute {
+            number,
+            lost_at,
+            group,
+            detour: if is_plain { None } else { self.find_detour(id, group) },
+        }
     }
 
     #[inline(never)]
@@ -171,8 +194,8 @@ impl<'s> Core<'s, '_> {
         if let Some(index) = self.dialled_balancer(id) {
             return Some(Box::new(self.balance(index, id)));
         }
-        let (scenario, down) = (self.context.scenario, self.outages.down());
-        let passes = |server| scenario.failed_service_check(server, down).is_none();
+        let (scenario, access) = (self.context.scenario, self.detection.access());
+        let passes = |server| access.failed_service_check(server).is_none();
         // With a service check, every hunt group has a balancer, so this is the number of one server.
         if scenario.failover
             && !passes(self.servers.acting_server(group[0]))
@@ -231,12 +254,13 @@ impl<'s> Core<'s, '_> {
     /// Updates the health check of balancer `index`, and returns the positions of the members that
     /// are in rotation. An administrator who drains a server removes it at once.
     fn check_health(&mut self, index: usize) -> Vec<usize> {
-        let (spec, now) = (&self.context.scenario.load_balancers()[index].1, self.context.now);
+        let ((name, spec), now) =
+            (&self.context.scenario.load_balancers()[index], self.context.now);
         let mut usable = Vec::new();
         for (position, &server) in spec.servers.iter().enumerate() {
             let server = self.servers.acting_server(server);
             let site = &self.servers[server];
-            let failed = self.context.scenario.failed_service_check(server, self.outages.down());
+            let failed = self.detection.access().failed_health_check(server, name);
             let (responds, is_drained) =
                 (site.is_responsive() && failed.is_none(), site.active_drains > 0);
             let member = &mut self.telephony.balancer_mut(index).members[position];
@@ -249,7 +273,7 @@ impl<'s> Core<'s, '_> {
     }
 
     fn balance(&mut self, index: usize, id: JobId) -> Detour {
-        let spec = &self.context.scenario.load_balancers()[index].1;
+        let (name, spec) = &self.context.scenario.load_balancers()[index];
         let usable = self.check_health(index);
         let preferred = self.preferred_position(index, id, &usable);
         let first = usable.iter().position(|&it| it >= preferred).unwrap_or(0);
@@ -260,7 +284,10 @@ impl<'s> Core<'s, '_> {
             usable.iter().map(|&it| self.servers.acting_server(spec.servers[it])).collect();
         in_rotation.rotate_left(first);
         let offered = in_rotation.iter().copied().take(if spec.overflow { usize::MAX } else { 1 });
-        let responds = |&server: &ServerId| self.servers[server].is_responsive();
+        let responds = |&server: &ServerId| {
+            self.servers[server].is_responsive()
+                && self.detection.access().failed_hop(server, name).is_none()
+        };
         Detour {
             servers: offered.clone().take_while(responds).collect(),
             dead_end: offered.clone().find(|it| !responds(it)),

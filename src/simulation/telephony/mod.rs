@@ -8,7 +8,8 @@
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
 //! `dial_order`, and rules for `retries`, including those to `wrong_numbers`.
 //! `line_assignment` gives idle lines and channels to waiting faxes, within their `trunk_pools`.
-//! `load_balancing` orders the servers of a hunt group for each call.
+//! `load_balancing` orders the servers of a hunt group for each call to one of the `numbers`.
+//! `path_changes` follows the failures of trunks and load balancers, and of the ways to them.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
 
 pub(crate) mod batches;
@@ -26,6 +27,8 @@ pub(crate) mod line_assignment;
 mod load_balancing;
 mod logged_calls;
 mod number_holds;
+mod numbers;
+pub(crate) mod path_changes;
 mod retries;
 pub(crate) mod schedules;
 pub(crate) mod server_calls;
@@ -57,6 +60,7 @@ pub(crate) struct Telephony {
     turnarounds: ConnectionTable<Turnaround>,
     holds: NumberHolds,
     trunks: TrunkTable,
+    numbers: numbers::NumberTable,
     v34: V34Support,
     errors: CallErrors,
     facsimiles: Vec<FacsimileState>,
@@ -86,6 +90,7 @@ impl Telephony {
             turnarounds: ConnectionTable::new(site_count),
             holds: NumberHolds::new(),
             trunks: TrunkTable::new(scenario, streams),
+            numbers: numbers::NumberTable::new(scenario),
             v34: V34Support::new(scenario, streams),
             errors: CallErrors::new(scenario, streams),
             facsimiles: facsimiles.collect(),
@@ -102,6 +107,16 @@ impl Telephony {
     /// Returns the jobs for which `server` has a call in progress.
     pub(crate) fn jobs_in_calls(&self, server: ServerId) -> impl Iterator<Item = JobId> {
         self.calls.of_server(server).filter_map(|(_, call)| call.try_job())
+    }
+
+    /// Returns the number of calls from remote machines that have a working line of `server`.
+    pub(crate) fn incoming_calls_at(&self, server: ServerId) -> u32 {
+        self.calls
+            .of_server(server)
+            .filter(|(_, call)| {
+                call.kind == CallKind::Incoming && call.stage != calls::CallStage::Unanswered
+            })
+            .count() as u32
     }
 
     /// Returns the number of probe calls that hold a line of `server`.

@@ -40,6 +40,9 @@ impl Core<'_, '_> {
         if end == CallEnd::Complete {
             return end;
         }
+        if let Some(grant) = call.channels[0] {
+            fax.calls.failed_trunk = Some(grant.trunk());
+        }
         fax.retry_interval =
             self.context.scenario.servers[server.index()].pauses.after(end, fax.dials);
         let is_unnoticed = has_crashed && behaviour.after_crash == CrashRecovery::Hylafax;

@@ -4,10 +4,11 @@
 use std::collections::BTreeMap;
 
 use super::Telephony;
+use crate::ids::parts::Part;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
-use crate::scenario::{self, Scenario};
+use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Context, Core, SimEvent};
@@ -131,7 +132,7 @@ impl Core<'_, '_> {
             let id = FacsimileId::from(index);
             if let Some(hours) = &self.context.scenario.facsimiles[index].hours {
                 if !hours.include(self.context.scenario.start, self.context.now) {
-                    self.switch_off(scenario::Part::Facsimile(id));
+                    self.switch_off(Part::Facsimile(id));
                 }
                 schedule_facsimile_toggle(&mut self.context, id);
             }
@@ -140,7 +141,7 @@ impl Core<'_, '_> {
 
     /// Switches facsimile `id` on or off at the start or end of its operating hours.
     pub(crate) fn on_facsimile_toggle(&mut self, id: FacsimileId) {
-        let part = scenario::Part::Facsimile(id);
+        let part = Part::Facsimile(id);
         let hours = self.context.scenario.facsimiles[id.index()].hours.as_ref();
         if hours.is_none_or(|hours| hours.include(self.context.scenario.start, self.context.now)) {
             self.switch_on(part);

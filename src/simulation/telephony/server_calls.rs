@@ -21,7 +21,7 @@ impl Core<'_, '_> {
         let call_id = self.telephony.next_call_id();
         let now = self.context.now;
         if [from, to].iter().any(|&server| !self.servers[server].can_call())
-            || !self.telephony.has_channels_between(from, to)
+            || !self.telephony.trunks().has_channels_between(self.detection.access(), from, to)
         {
             return None;
         }
@@ -29,7 +29,7 @@ impl Core<'_, '_> {
         let reserved_job = handover_job.filter(|&job| reservations.get(from, job).to_be_called);
         let far_lines = &self.servers[to].lines;
         let available_far_lines =
-            if reserved_job.is_some() { far_lines.idle() } else { far_lines.spare() };
+            if reserved_job.is_some() { far_lines.idle_for_dials() } else { far_lines.spare() };
         if available_far_lines == 0 {
             return None;
         }
@@ -37,7 +37,7 @@ impl Core<'_, '_> {
         if let Some(job) = reserved_job {
             self.dispatch_event(to, Event::PeerCallAnswered(from, job));
         }
-        let far_line = self.servers[to].lines.seize_lowest(now, call_id);
+        let far_line = self.servers[to].lines.seize_idle(now, call_id);
         Some(((from, line), RemoteEnd::Server(to, far_line)))
     }
 

@@ -6,16 +6,18 @@
 
 use super::Telephony;
 use super::call_rates::{CallRateLimit, NextCall};
-use super::line_assignment::request_line_review;
 use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
+use crate::ids::parts::Part;
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
+use crate::scenario::FaxNumber;
 use crate::scenario::{RateStage, Scenario, WhenFull};
+use crate::simulation::access::{Access, TrunkAccess};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::TraceEvent;
-use crate::simulation::{Context, Core, FollowUp, SimEvent};
+use crate::simulation::{Context, Core, Direction, FollowUp, SimEvent};
 use crate::units::{Span, Time};
 
 /// The kind of call that occupies a channel.
@@ -46,7 +48,7 @@ impl ChannelGrant {
         Self { trunk, usage, count, cut_at: None, is_held: false }
     }
 
-    pub(super) const fn trunk(self) -> TrunkId {
+    pub(crate) const fn trunk(self) -> TrunkId {
         self.trunk
     }
 }
@@ -68,15 +70,33 @@ pub(crate) enum TrunkRoute {
 #[derive(Debug)]
 pub(crate) struct TrunkTable {
     trunks: Vec<Trunk>,
-    /// Each server's trunks, in the order in which its calls try them. Empty if the scenario has no
-    /// trunks.
-    by_server: Vec<Vec<TrunkId>>,
+    /// Empty if the scenario has no trunks.
+    by_server: Vec<ServerTrunks>,
     pub(super) pools: TrunkPools,
     max_channels_per_call: u32,
     /// Servers whose trunks are all down while a peer can still call. They report no idle line, so
     /// that their faxes go to that peer. If no peer can call either, a server is not listed here:
     /// it dials anyway, and its calls fail.
-    cut_off: Vec<ServerId>,
+    pub(super) cut_off: Vec<ServerId>,
+}
+
+/// The trunks of one server, in the order in which its calls try them.
+#[derive(Debug)]
+struct ServerTrunks {
+    all: Vec<(TrunkId, TrunkAccess)>,
+    /// Those that are not blocked.
+    tried: Vec<TrunkId>,
+}
+
+/// The effects of a new [`Access`].
+#[derive(Default)]
+pub(super) struct TrunkChanges {
+    /// Whether anything has changed.
+    pub(super) exist: bool,
+    /// The trunks that some server can try again.
+    pub(super) regained: Vec<TrunkId>,
+    /// The servers that have lost a trunk for whose channels they waited.
+    pub(super) deprived: Vec<ServerId>,
 }
 
 /// A group of channels shared by servers.
@@ -135,6 +155,12 @@ pub(crate) struct ChannelsInUse {
     pub(crate) is_throttled: bool,
 }
 
+impl ServerTrunks {
+    fn new(tried: Vec<TrunkId>) -> Self {
+        Self { all: tried.iter().map(|&trunk| (trunk, TrunkAccess::Open)).collect(), tried }
+    }
+}
+
 impl Trunk {
     /// Returns the number of channels available for `usage`.
     #[inline]
@@ -155,13 +181,12 @@ impl Trunk {
                 background + incoming.max(reserved_in) + outgoing.max(reserved_out)
             }
         };
-        if self.is_up { self.channels.saturating_sub(unavailable) } else { 0 }
+        self.channels.saturating_sub(unavailable)
     }
 
-    /// Whether the trunk is up and its servers wait for an idle channel instead of dialling
-    /// blindly.
+    /// Whether its servers wait for an idle channel instead of dialling blindly.
     fn makes_servers_wait(&self) -> bool {
-        self.is_up && self.when_full == WhenFull::Wait
+        self.when_full == WhenFull::Wait
     }
 
     fn set_used(&mut self, now: Time, usage: ChannelUse, used: u32) {
@@ -213,15 +238,59 @@ impl TrunkTable {
         Self {
             trunks: trunks.collect(),
             pools: TrunkPools::new(scenario, &by_server, max_channels_per_call),
-            by_server,
+            by_server: by_server.into_iter().map(ServerTrunks::new).collect(),
             max_channels_per_call,
             cut_off: Vec::new(),
         }
     }
 
+    /// Takes over the answers of `access`, so that calls need not ask it.
+    pub(super) fn update(&mut self, access: &Access<'_>) -> TrunkChanges {
+        let mut changes = TrunkChanges::default();
+        for (index, trunk) in self.trunks.iter_mut().enumerate() {
+            let is_up = !access.down.contains(&Part::Trunk(index.into()));
+            changes.exist |= std::mem::replace(&mut trunk.is_up, is_up) != is_up;
+        }
+        for (server, ServerTrunks { all, tried }) in (0..).map(ServerId).zip(&mut self.by_server) {
+            tried.clear();
+            for (trunk, state) in all {
+                let earlier = std::mem::replace(state, access.trunk(server, *trunk));
+                changes.exist |= earlier != *state;
+                match (earlier.blocking_part(), state.blocking_part()) {
+                    (Some(_), None) if !changes.regained.contains(trunk) => {
+                        changes.regained.push(*trunk);
+                    }
+                    (None, Some(_)) if self.trunks[trunk.index()].makes_servers_wait() => {
+                        changes.deprived.push(server);
+                    }
+                    _ => {}
+                }
+                tried.extend(state.blocking_part().is_none().then_some(*trunk));
+            }
+        }
+        changes
+    }
+
+    fn all_of(&self, server: ServerId) -> &[(TrunkId, TrunkAccess)] {
+        self.by_server.get(server.index()).map_or(&[], |trunks| &trunks.all)
+    }
+
+    fn tried_by(&self, server: ServerId) -> &[TrunkId] {
+        self.by_server.get(server.index()).map_or(&[], |trunks| &trunks.tried)
+    }
+
+    /// Returns the trunks that `server` takes to be working.
     fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = &Trunk> {
-        let trunks = self.by_server.get(server.index()).map_or(&[][..], Vec::as_slice);
-        trunks.iter().map(|trunk| &self.trunks[trunk.index()])
+        self.tried_by(server).iter().map(|trunk| &self.trunks[trunk.index()])
+    }
+
+    /// Returns whether a call on these channels gets no response.
+    pub(crate) fn is_silent(&self, grant: ChannelGrant) -> bool {
+        !self.trunks[grant.trunk.index()].is_up
+    }
+
+    pub(super) fn idle_for_callers(&self, trunk: TrunkId) -> u32 {
+        self.trunks[trunk.index()].idle(ChannelUse::Incoming)
     }
 
     /// Whether `server` refrains from dialling when its trunks have no idle channel.
@@ -255,70 +324,107 @@ impl TrunkTable {
         self.trunks_of(server).map(inbound_only).sum()
     }
 
-    /// Returns the first trunk of `server` that is up (if `is_up` is true) or down (if it is
-    /// false).
-    fn first_in_state(&self, server: ServerId, is_up: bool) -> Option<TrunkId> {
-        let trunks = self.by_server.get(server.index())?;
-        trunks.iter().copied().find(|trunk| self.trunks[trunk.index()].is_up == is_up)
-    }
-
     /// Returns whether any traffic takes more than one channel for a call.
     pub(crate) const fn has_multi_channel_calls(&self) -> bool {
         self.max_channels_per_call > 1
     }
 
     pub(crate) fn first_working(&self, server: ServerId) -> Option<TrunkId> {
-        self.first_in_state(server, true)
+        self.tried_by(server).first().copied()
     }
 
-    pub(crate) fn first_down(&self, server: ServerId) -> Option<TrunkId> {
-        self.first_in_state(server, false)
+    /// Returns the first failed part that blocks a trunk of `server`.
+    pub(crate) fn first_obstacle(&self, server: ServerId) -> Option<Part> {
+        self.all_of(server).iter().find_map(|(_, access)| access.blocking_part())
     }
 
-    /// Returns the first trunk of `server` if none of its trunks works.
-    pub(crate) fn first_if_all_down(&self, server: ServerId) -> Option<TrunkId> {
-        self.first_down(server).filter(|_| self.first_working(server).is_none())
+    /// Like [`Self::first_obstacle`], if all trunks of `server` are blocked.
+    pub(crate) fn cut_off_by(&self, server: ServerId) -> Option<Part> {
+        self.first_obstacle(server).filter(|_| self.first_working(server).is_none())
     }
 
-    /// Returns the fraction of the channels of `server` that belong to `trunk`.
-    pub(crate) fn channel_fraction(&self, trunk: TrunkId, server: ServerId) -> f64 {
-        if !self.by_server.get(server.index()).is_some_and(|trunks| trunks.contains(&trunk)) {
-            return 0.0;
+    /// Returns the fraction of the channels of `server` that the failure of `part` takes away.
+    pub(crate) fn fraction_lost_to(&self, part: Part, server: ServerId) -> f64 {
+        let (mut lost, mut total) = (0, 0);
+        for &(trunk, access) in self.all_of(server) {
+            let channels = self.trunks[trunk.index()].channels;
+            total += channels;
+            if part == Part::Trunk(trunk) || access == TrunkAccess::Blocked(part) {
+                lost += channels;
+            }
         }
-        let total: u32 = self.trunks_of(server).map(|trunk| trunk.channels).sum();
-        f64::from(self.trunks[trunk.index()].channels) / f64::from(total)
+        f64::from(lost) / f64::from(total.max(1))
     }
 
-    /// Selects a trunk of `server` for a call that needs `count` channels.
+    /// Selects a trunk for a call from `server` that needs `count` channels. The search starts `after` a
+    /// trunk, or else at the first.
     #[inline]
-    fn route(&self, server: ServerId, usage: ChannelUse, count: u32) -> TrunkRoute {
-        let Some(trunks) = self.by_server.get(server.index()) else { return TrunkRoute::NoTrunk };
-        let has_capacity = |trunk: &&TrunkId| self.trunks[trunk.index()].idle(usage) >= count;
-        match (trunks.iter().find(has_capacity), trunks.last()) {
-            (Some(&trunk), _) => TrunkRoute::Via(ChannelGrant::new(trunk, usage, count)),
-            (None, None) => TrunkRoute::NoTrunk,
-            (None, Some(_)) if self.tracks_channels(server) => TrunkRoute::Full,
-            (None, Some(last)) => {
+    fn outgoing_route(&self, server: ServerId, count: u32, after: Option<TrunkId>) -> TrunkRoute {
+        let mut free = self
+            .tried_by(server)
+            .iter()
+            .copied()
+            .filter(|trunk| self.trunks[trunk.index()].idle(ChannelUse::Outgoing) >= count);
+        let Some(first) = free.next() else { return self.route_without_channel(server) };
+        let is_later = |trunk: &TrunkId| Some(*trunk) > after;
+        let trunk = if is_later(&first) { first } else { free.find(is_later).unwrap_or(first) };
+        TrunkRoute::Via(ChannelGrant::new(trunk, ChannelUse::Outgoing, count))
+    }
+
+    /// Selects a trunk for a call to `number` at `server` that needs `count` channels.
+    #[inline]
+    fn incoming_route(
+        &self,
+        scenario: &Scenario,
+        server: ServerId,
+        number: FaxNumber,
+        count: u32,
+    ) -> TrunkRoute {
+        for &trunk in self.tried_by(server) {
+            if self.trunks[trunk.index()].is_up
+                && self.idle_for_callers(trunk) >= count
+                && scenario.trunk_delivers(trunk, number)
+            {
+                return TrunkRoute::Via(ChannelGrant::new(trunk, ChannelUse::Incoming, count));
+            }
+        }
+        self.route_without_channel(server)
+    }
+
+    #[inline]
+    fn route_without_channel(&self, server: ServerId) -> TrunkRoute {
+        match self.all_of(server).last() {
+            None => TrunkRoute::NoTrunk,
+            Some(_) if self.tracks_channels(server) => TrunkRoute::Full,
+            Some((last, _)) => {
                 TrunkRoute::Rejected(self.trunks[last.index()].when_full.rejection())
             }
         }
     }
 
-    /// Whether both ends of a call from `from` to `to` can get a channel.
-    fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        let calling_trunk = match self.route(from, ChannelUse::Outgoing, 1) {
-            TrunkRoute::Via(grant) => Some(grant.trunk),
+    /// Whether both ends of a call from `from` to the own number of `to` can get a working channel.
+    pub(crate) fn has_channels_between(
+        &self,
+        access: &Access<'_>,
+        from: ServerId,
+        to: ServerId,
+    ) -> bool {
+        let calling_trunk = match self.outgoing_route(from, 1, None) {
+            TrunkRoute::Via(grant) if !self.is_silent(grant) => Some(grant.trunk),
             TrunkRoute::NoTrunk => None,
-            TrunkRoute::Full | TrunkRoute::Rejected(_) => return false,
+            _ => return false,
         };
-        let can_receive = |&id: &TrunkId| {
+        let number = FaxNumber::Server(to);
+        let can_receive = |id: TrunkId| {
             let trunk = &self.trunks[id.index()];
             let mut used = trunk.used;
             used[ChannelUse::Outgoing as usize] += u32::from(calling_trunk == Some(id));
             trunk.idle_with(used, ChannelUse::Incoming) > 0
+                && access.scenario.trunk_delivers(id, number)
         };
-        let called_trunks = self.by_server.get(to.index()).filter(|trunks| !trunks.is_empty());
-        called_trunks.is_none_or(|trunks| trunks.iter().any(can_receive))
+        self.all_of(to).is_empty()
+            || self.tried_by(to).iter().copied().any(can_receive)
+                && access.silent_trunk_on_the_way(to, number, &can_receive).is_none()
     }
 
     /// Whether `server` has the channels for this many outgoing calls of any traffic, or dials
@@ -333,7 +439,8 @@ impl TrunkTable {
     /// channels.
     #[inline]
     pub(super) fn servers_if_scarce(&self, id: TrunkId) -> &[ServerId] {
-        let idle = self.trunks[id.index()].idle(ChannelUse::Outgoing);
+        let trunk = &self.trunks[id.index()];
+        let idle = if trunk.is_up { trunk.idle(ChannelUse::Outgoing) } else { 0 };
         let pool = self.pools.of_trunk(id).filter(|pool| idle < pool.ample_channels);
         pool.map_or(&[], |pool| &pool.servers)
     }
@@ -353,11 +460,11 @@ impl TrunkTable {
         trunk.set_used(now, usage, trunk.used[usage as usize] - count);
     }
 
-    /// Returns the channels in use on trunk `id`, or `None` if it is down.
-    pub(crate) fn channels_in_use(&self, id: TrunkId) -> Option<ChannelsInUse> {
-        let Trunk { is_up, is_throttled, used: [incoming, outgoing, background], .. } =
+    /// Returns the channels in use on trunk `id`.
+    pub(crate) fn channels_in_use(&self, id: TrunkId) -> ChannelsInUse {
+        let Trunk { is_throttled, used: [incoming, outgoing, background], .. } =
             self.trunks[id.index()];
-        is_up.then_some(ChannelsInUse { incoming, outgoing, background, is_throttled })
+        ChannelsInUse { incoming, outgoing, background, is_throttled }
     }
 
     /// Returns the metrics of each trunk up to `now`.
@@ -391,9 +498,10 @@ impl super::Telephony {
     /// channels.
     pub(crate) fn trunks_are_full(&self, server: ServerId, channels: u32) -> bool {
         let is_full = |trunk: &Trunk| trunk.idle(ChannelUse::Outgoing) < channels;
-        // The first test is implied by the second, but is faster and usually decides.
-        self.trunks.trunks_of(server).next().is_some_and(is_full)
-            && self.trunks.route(server, ChannelUse::Outgoing, channels) == TrunkRoute::Full
+        // The first tests are implied by the last, but are faster and usually decide.
+        !self.trunks.by_server.is_empty()
+            && self.trunks.trunks_of(server).next().is_none_or(is_full)
+            && self.trunks.outgoing_route(server, channels, None) == TrunkRoute::Full
     }
 }
 
@@ -412,8 +520,23 @@ impl Core<'_, '_> {
         usage: ChannelUse,
         job: Option<JobId>,
     ) -> TrunkRoute {
-        let flow = job.map(|job| &self.context.scenario.traffic[self.faxes.get(job).flow as usize]);
-        self.telephony.trunks.route(server, usage, flow.map_or(1, |flow| flow.channels))
+        let (trunks, scenario) = (&self.telephony.trunks, self.context.scenario);
+        if trunks.by_server.is_empty() {
+            return TrunkRoute::NoTrunk;
+        }
+        let fax = job.map(|job| self.faxes.get(job));
+        let count = fax.map_or(1, |fax| scenario.traffic[fax.flow as usize].channels);
+        if usage == ChannelUse::Incoming {
+            let number =
+                fax.map_or(FaxNumber::Server(server), |fax| self.telephony.numbers.dialled(fax));
+            return trunks.incoming_route(scenario, server, number, count);
+        }
+        let failed = fax.and_then(|fax| fax.calls.failed_trunk);
+        trunks.outgoing_route(
+            server,
+            count,
+            failed.filter(|_| scenario.line_use(server).retry_on_next_trunk),
+        )
     }
 
     /// Selects a trunk of `server` for a call that carries `job`. If the server's trunks have too
@@ -440,10 +563,18 @@ impl Core<'_, '_> {
             return;
         }
         // Count the call against the last trunk that it would have tried.
-        let Some(&trunk) = self.telephony.trunks.by_server[server.index()].last() else { return };
-        let last_trunk = &mut self.telephony.trunks.trunks[trunk.index()];
-        last_trunk.blocked += 1;
-        let is_down = !last_trunk.is_up;
+        let (fax, scenario) = (self.faxes.get(job), self.context.scenario);
+        let is_tried = |trunk| {
+            fax.direction != Direction::Incoming
+                || scenario.trunk_delivers(trunk, self.telephony.numbers.dialled(fax))
+        };
+        let Some(&(trunk, access)) =
+            self.telephony.trunks.all_of(server).iter().rfind(|(trunk, _)| is_tried(*trunk))
+        else {
+            return;
+        };
+        self.telephony.trunks.trunks[trunk.index()].blocked += 1;
+        let is_down = access != TrunkAccess::Open;
         self.emit_for_job(job, TraceEvent::TurnedAway { trunk, server, job, is_down, waits });
     }
 
@@ -476,59 +607,6 @@ impl Core<'_, '_> {
         self.telephony.update_call_rate(&mut self.context, grant.trunk, &CallRateLimit::begin_hold);
         Some(ChannelGrant { is_held: true, ..grant })
     }
-
-    /// Recomputes `cut_off`: the servers whose trunks are all down while a peer can still call.
-    /// Servers that leave that list can dial again.
-    fn update_cut_off_servers(&mut self) {
-        let trunks = &self.telephony.trunks;
-        let servers = || (0..self.context.scenario.servers.len()).map(ServerId::from);
-        let has_trunk_access = |server| trunks.first_if_all_down(server).is_none();
-        let has_peer_that_can_call = |server| {
-            if self.servers.have_common_queue(&self.context) {
-                servers().any(has_trunk_access)
-            } else {
-                self.context.assumptions.knows_peers
-                    && self.servers.peers_of(server).into_iter().any(has_trunk_access)
-            }
-        };
-        let cut_off = servers()
-            .filter(|&server| !has_trunk_access(server) && has_peer_that_can_call(server))
-            .collect();
-        for server in std::mem::replace(&mut self.telephony.trunks.cut_off, cut_off) {
-            self.offer_all_idle_lines(server);
-        }
-    }
-
-    /// Restores trunk `id`, or takes it out of service and drops its calls.
-    pub(crate) fn set_trunk_up(&mut self, id: TrunkId, is_up: bool) {
-        let made_servers_wait = self.telephony.trunks.trunks[id.index()].makes_servers_wait();
-        self.telephony.trunks.trunks[id.index()].is_up = is_up;
-        self.update_cut_off_servers();
-        if is_up {
-            return self.telephony.assign_channels_of(&mut self.context, id);
-        }
-        for call in self
-            .telephony
-            .calls
-            .ids_where(|call| call.channels.iter().flatten().any(|it| it.trunk == id))
-        {
-            self.drop_call(call, CallEnd::Broken);
-        }
-        // Servers that have waited for its channels may now dial blindly on their other trunks.
-        for server in (0..self.context.scenario.servers.len()).map(ServerId::from) {
-            let trunks = &self.telephony.trunks;
-            if made_servers_wait
-                && trunks.by_server[server.index()].contains(&id)
-                && !trunks.tracks_channels(server)
-            {
-                request_line_review(&mut self.servers, &mut self.context, server);
-                // A worker has no waiting faxes for a review to find, but must report its lines.
-                if self.context.assumptions.has_queue {
-                    self.offer_idle_line(server);
-                }
-            }
-        }
-    }
 }
 
 /// Background calls, such as voice.
@@ -539,11 +617,6 @@ impl Core<'_, '_> {
 }
 
 impl Telephony {
-    /// Whether both ends of a call from `from` to `to` can get a channel.
-    pub(crate) fn has_channels_between(&self, from: ServerId, to: ServerId) -> bool {
-        self.trunks.has_channels_between(from, to)
-    }
-
     /// Starts the call for which `grant` was held.
     pub(super) fn dial_on_held_channels(
         &mut self,
@@ -591,7 +664,7 @@ impl Telephony {
         }
     }
 
-    fn assign_channels_of(&self, context: &mut Context<'_>, id: TrunkId) {
+    pub(super) fn assign_channels_of(&self, context: &mut Context<'_>, id: TrunkId) {
         let pool = self.trunks.pools.of_trunk(id);
         context.follow_ups.extend(pool.map(|pool| FollowUp::AssignLines(pool.servers[0])));
     }
@@ -616,7 +689,7 @@ impl Telephony {
     pub(crate) fn on_background_call(&mut self, context: &mut Context<'_>, id: TrunkId) {
         self.schedule_background_call(context, id);
         let trunk = &mut self.trunks.trunks[id.index()];
-        if trunk.idle(ChannelUse::Background) == 0 {
+        if !trunk.is_up || trunk.idle(ChannelUse::Background) == 0 {
             return;
         }
         let mean = context.scenario.trunks[id.index()].other_call_time.as_secs_f64();

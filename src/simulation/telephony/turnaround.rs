@@ -138,7 +138,7 @@ impl Core<'_, '_> {
         purpose: Purpose,
     ) {
         let token = FIRST_TOKEN + self.telephony.turnarounds.next_id();
-        let line = self.servers[server].lines.seize_lowest(self.context.now, token);
+        let line = self.servers[server].lines.seize_idle(self.context.now, token);
         self.add_turnaround(server, line.expect("a line is idle"), duration, purpose);
     }
 

@@ -185,12 +185,12 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn fail(&mut self, part: scenario::Part) {
-        self.sim.core_mut().fail_part(part);
+        self.sim.core_mut().fail_part(crate::ids::parts::Part::of(part));
         self.run_follow_ups();
     }
 
     fn repair(&mut self, part: scenario::Part) {
-        self.sim.core_mut().repair_part(part);
+        self.sim.core_mut().repair_part(crate::ids::parts::Part::of(part));
         self.run_follow_ups();
     }
 

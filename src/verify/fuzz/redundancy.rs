@@ -1,5 +1,5 @@
-//! Adds a load balancer, a standby server, a failure domain or client failover to some fuzzing plans.
-//! Each has its own random stream, so that the rest of a plan does not depend on them.
+//! Adds a load balancer, a standby server, a failure domain, client failover or an office with its SBC
+//! to some fuzzing plans. Each has its own random stream, so that the rest of a plan does not depend on them.
 
 use toml::Value;
 
@@ -7,13 +7,17 @@ use super::edits::{format_millis, format_seconds, names};
 use super::plan::{PlanAction, PlanActionKind};
 use super::random::Sampler;
 use crate::engine::RandomStreams;
+use crate::ordering::StableSort as _;
 use crate::scenario::{Routing, Scenario};
 
 const HUNT_GROUP: &str = "fuzz-hunt-group";
 const STANDBY: &str = "fuzz-standby";
+const OFFICE: &str = "fuzz-office";
+const SBC: &str = "fuzz-sbc";
+const TRUNKS: [&str; 2] = ["fuzz-first-carrier", "fuzz-second-carrier"];
 const DOMAIN: &str = "fuzz-domain";
 
-/// The fraction of plans that get each of the four.
+/// The fraction of plans that get each of these.
 const PROBABILITY: f64 = 0.15;
 
 /// Adds to `actions`, which all start within the first `horizon` seconds of the run.
@@ -50,6 +54,9 @@ pub(super) fn add_redundancy(
     }
     if let Some(generator) = generator_for("client failover") {
         actions.extend(generator.client_failover());
+    }
+    if let Some(generator) = generator_for("office") {
+        actions.extend(generator.office());
     }
 }
 
@@ -133,6 +140,42 @@ impl Generator<'_> {
         for part in self.rng.choose_subset(&parts) {
             actions.push(self.fault(part));
         }
+        actions
+    }
+
+    /// Adds two trunks and a load balancer that have places, and fails them, a LAN or some clients.
+    fn office(mut self) -> Vec<PlanAction> {
+        let mut lans: Vec<_> =
+            self.scenario.servers.iter().map(|server| server.lan.to_string()).collect();
+        lans.stable_sort();
+        lans.dedup();
+        let (server, clients) = (self.rng.choose(self.primaries), names(&self.scenario.terminals));
+        let mut actions = vec![
+            PlanAction::set(
+                &["hunt-groups", SBC, "servers"],
+                self.rng.choose_subset(self.primaries),
+            ),
+            PlanAction::set(&["hunt-groups", SBC, "lan"], self.rng.choose_subset(&lans)),
+            PlanAction::set(&["terminals", &self.rng.choose(&clients), "number"], SBC),
+            PlanAction::set(&["servers", &server, "lines"], 4),
+            PlanAction::set(&["servers", &server, "incoming-only"], self.rng.below(2)),
+            PlanAction::set(&["servers", &server, "retry-on-next-trunk"], self.rng.bernoulli(0.5)),
+        ];
+        for trunk in TRUNKS {
+            actions.push(PlanAction::set(&["trunks", trunk, "channels"], 2 + self.rng.below(6)));
+            actions.push(PlanAction::set(&["trunks", trunk, "lan"], self.rng.choose_subset(&lans)));
+            actions.push(PlanAction::set(
+                &["trunks", trunk, "health-check-delay"],
+                self.duration(300.0),
+            ));
+        }
+        actions.push(PlanAction::set(&["trunks", TRUNKS[1], "numbers"], vec![SBC]));
+        let parts = [lans, clients, vec![server, SBC.to_owned(), TRUNKS[0].to_owned()]].concat();
+        actions.push(PlanAction::set(
+            &["failure-domains", OFFICE, "parts"],
+            self.rng.choose_subset(&parts),
+        ));
+        actions.push(self.fault(OFFICE.to_owned()));
         actions
     }
 

@@ -87,7 +87,7 @@ pub fn run_full_length(scenario: &Scenario) -> TrialResult {
         };
         let all_finite = scenario.traffic.iter().all(has_finite_arrivals)
             && !scenario
-                .faults
+                .site_faults()
                 .iter()
                 .any(|it| it.active && matches!(it.when, FaultSchedule::Random { .. }));
         if all_finite { run_to_quiescence(run, monitor, scenario) } else { Ok(()) }
@@ -247,7 +247,7 @@ pub(super) fn last_action_time(scenario: &Scenario) -> Time {
         Arrivals::Log(replay) => replay.rows.last().map(|row| row.at),
         Arrivals::Poisson { .. } | Arrivals::Renewal { .. } | Arrivals::Sources { .. } => None,
     });
-    let faults = scenario.faults.iter().filter_map(|fault| match &fault.when {
+    let faults = scenario.site_faults().into_iter().filter_map(|fault| match &fault.when {
         FaultSchedule::At { instants, repair_after } => {
             Some(*instants.last()? + repair_after.unwrap_or(Span::ZERO))
         }

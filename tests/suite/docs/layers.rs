@@ -101,7 +101,7 @@ const LAYERS: [(&str, &[&str]); 30] = [
         ],
     ),
     // `released` only reads saved runs, so it may not use `simulation`.
-    ("released", &["units", "record", "scenario", "experiment", "report", "study_store"]),
+    ("released", &["ids", "units", "record", "scenario", "experiment", "report", "study_store"]),
     (
         "analysis",
         &[
@@ -150,7 +150,10 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "trace",
         ],
     ),
-    ("what_if", &["units", "systems", "record", "scenario", "simulation", "experiment", "report"]),
+    (
+        "what_if",
+        &["ids", "units", "systems", "record", "scenario", "simulation", "experiment", "report"],
+    ),
     (
         "cli",
         &[

@@ -306,9 +306,9 @@ fn shrunk_plan_has_no_redundant_action() {
     for removed in 0..shrunk.plan.actions.len() {
         let mut plan = shrunk.plan.clone();
         plan.actions.remove(removed);
-        let trial = trial::run(&network, &plan).expect("the plan yields a valid scenario");
+        // An action is also needed if it defines a part that another one names.
         assert_ne!(
-            violated_invariant(trial),
+            trial::run(&network, &plan).ok().and_then(violated_invariant),
             violated_invariant(shrunk.trial.clone()),
             "{}",
             shrunk.plan.actions[removed]

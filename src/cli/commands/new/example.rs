@@ -45,6 +45,7 @@ macro_rules! example {
 /// The built-in examples, with the most useful first.
 const EXAMPLES: &[Example] = &[
     example!("two-data-centres"),
+    example!("three-offices"),
     example!("three-departments"),
     example!("hospital-2026"),
     example!("office-1993"),

@@ -22,7 +22,7 @@ pub(super) fn describe(loaded: &LoadedScenario, findings: &RunFindings) -> Vec<S
 
 fn without_outages(scenario: &Scenario) -> Option<String> {
     let mut healthy = scenario.clone();
-    healthy.faults.clear();
+    healthy.set_faults(Vec::new());
     healthy.drains.clear();
     Some(format!("Without faults and drains, {}.", describe_counts(&simulate(&healthy)?)))
 }

@@ -3,7 +3,8 @@
 use super::new_parts;
 use crate::experiment::failover::remedies::{FAILOVER, SERVICE_CHECK};
 use crate::experiment::formula::traffic_directions;
-use crate::ids::{Part, ServerId};
+use crate::ids::ServerId;
+use crate::ids::parts::Part;
 use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
 use crate::record::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
 use crate::scenario::{LoadedScenario, Name, Scenario, display_policy_name};
@@ -312,6 +313,10 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
     let mut clients: Vec<_> = direct.iter().map(|client| client.name.clone()).collect();
     clients.retain(|client| site.permits(&format!("terminals.{client}.number")));
     let is_new = hunt_groups.is_empty() && !clients.is_empty();
+    if is_new && scenario.has_listed_numbers() {
+        // No trunk would deliver it.
+        return None;
+    }
     if is_new {
         let name = site.unused_name("shared-number");
         set.push(format!("hunt-groups.{name}={{servers={}}}", name_list(&servers)));

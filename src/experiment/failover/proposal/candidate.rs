@@ -5,10 +5,11 @@ use std::rc::Rc;
 use super::actions::{Action, Edit};
 use super::new_parts::server_without_trunk;
 use crate::experiment::failover::failures::{self, Failure};
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::proposal::{ChangeKind, Item, PriceList};
 use crate::scenario::traffic_load::call_times::CallSource;
-use crate::scenario::{LoadedScenario, NetworkGraph, Part, Scenario};
+use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 
 /// The user's site, without faults.
 pub(super) struct Site {

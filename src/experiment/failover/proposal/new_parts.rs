@@ -5,7 +5,8 @@
 use super::actions::{
     Action, Edit, FAST_SWITCHOVER, active_servers, join_hunt_groups, name_list, server_id,
 };
-use crate::ids::{LanId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{LanId, ServerId};
 use crate::ordering::StableSort as _;
 use crate::record::proposal::{ChangeKind, Item, NewPart};
 use crate::scenario::{LoadedScenario, Scenario};
@@ -22,14 +23,16 @@ pub(super) fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
 
 /// Returns the places for an `item`, starting with those of the parts `nearby`. A new part shares the
 /// place of an old one, so it is never in a rack without being in the rack's room. Only a trunk shares
-/// that of a trunk, whose domain may be a carrier.
+/// that of a trunk or load balancer, whose domain may be a carrier or an SBC.
 fn places(scenario: &Scenario, item: Item, nearby: &[Part]) -> Vec<Vec<String>> {
     let mut places = Vec::new();
     for &part in
         nearby.iter().chain(scenario.failure_domains().iter().flat_map(|domain| &domain.parts))
     {
-        let (place, is_suitable) =
-            (domains_of(scenario, part), item == Item::Trunk || !matches!(part, Part::Trunk(_)));
+        let (place, is_suitable) = (
+            domains_of(scenario, part),
+            item == Item::Trunk || !matches!(part, Part::Trunk(_) | Part::Balancer(_)),
+        );
         if is_suitable && !place.is_empty() && !places.contains(&place) {
             places.push(place);
         }
@@ -144,8 +147,10 @@ pub(super) fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
     let mut parts = Vec::new();
     for place in places(scenario, Item::Trunk, failed) {
         let all = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into()));
-        let model = all
-            .min_by_key(|&trunk| (!stands_in(scenario, trunk, &place), !failed.contains(&trunk)));
+        // Only a copy of the failed trunk is sure to deliver its numbers.
+        let is_remote =
+            |trunk| !scenario.has_listed_numbers() && !stands_in(scenario, trunk, &place);
+        let model = all.min_by_key(|&trunk| (is_remote(trunk), !failed.contains(&trunk)));
         parts.extend(model.map(|model| unwired(scenario, Item::Trunk, model, place)));
     }
     parts
@@ -279,6 +284,14 @@ fn add_trunk(
         }
     }
     let mut set = vec![site.copy_option("trunks", &part.model, &part.name, &TRUNK_ROLE)];
+    if !scenario.place_of(&model.name).is_empty() {
+        let usual = scenario.place_of(&model.name).iter().copied();
+        let mut lans = usual.clone().chain((0..scenario.lans.len()).map(LanId::from));
+        let lan =
+            lans.find(|&lan| stands_in(scenario, Part::Lan(lan), &part.domains)).or(usual.min())?;
+        part.lans.push(scenario.lans[lan.index()].name.clone());
+        set.push(format!("trunks.{}.lan='{}'", part.name, part.lans[0]));
+    }
     if model.servers.is_some() {
         set.push(format!("trunks.{}.servers={}", part.name, name_list(&part.connections)));
     }

@@ -6,10 +6,10 @@ use super::acceptance::{Goal, Tolerance};
 use super::actions::{self, Action};
 use super::candidate::{Candidate, Structure};
 use super::{Search, SearchError, new_parts};
+use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::failover::DOMAIN_KIND;
 use crate::record::proposal::NewPart;
-use crate::scenario::Part;
 
 /// The most steps that are taken beyond the free actions.
 const MAX_STEPS: usize = 12;

@@ -57,8 +57,13 @@ impl HarmByPart<'_> {
         let parts: &[_] = match kind {
             Kind::Server => &[("server", ""), ("disk", ".storage"), ("modem", ".unit")],
             Kind::Queue => &[("queue", ""), ("disk", ".storage")],
-            Kind::Lan | Kind::Bridge | Kind::Trunk | Kind::Domain => &[("", "")],
-            Kind::Client | Kind::Pstn | Kind::Balancer => &[],
+            Kind::Lan
+            | Kind::Bridge
+            | Kind::Trunk
+            | Kind::Balancer
+            | Kind::Client
+            | Kind::Domain => &[("", "")],
+            Kind::Pstn => &[],
         };
         parts.iter().filter_map(|&(label, suffix)| self.worst_mark(label, names, suffix)).collect()
     }

@@ -166,7 +166,7 @@ fn remedies(
         h2 { "Remedies for " (failure.name()) }
         p { (tables::REMEDY_CAPTION) " Each changed design is compared with its own runs without the failure." }
         (table(&tables::remedies(findings, failure, remedies, decision), &first_cell))
-        @if let Some(note) = text::second_copy_note(failure) { p.pale { (note) } }
+        @for note in text::remedy_notes(failure) { p.pale { (note) } }
     } }
 }
 

@@ -123,7 +123,7 @@ fn verdict(impact: &Impact) -> Markup {
         (tables::verdict(impact))
         @if let Some(is_met) = is_met { " " (status_icon(is_met)) }
         span.remaining { (tables::worst_target(impact)) }
-        @for (count, state) in [(impact.faxes.lost.value, " lost"), (impact.unreadable, " unreadable")] {
+        @for (count, state) in [(impact.faxes.lost.value, " lost"), (impact.unreadable, " unreadable"), (impact.not_submitted, " not submitted")] {
             @if is_met != Some(false) && count >= text::MIN_NAMED_FAXES {
                 span.remaining { (tables::number(count)) (state) }
             }

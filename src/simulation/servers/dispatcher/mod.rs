@@ -13,13 +13,12 @@ use std::cell::Cell;
 
 use super::Servers;
 use crate::ids::ServerId;
+use crate::ids::parts::Part as FailingPart;
 use crate::protocol::Part;
-use crate::scenario;
 use crate::simulation::Core;
-use crate::simulation::observer::DialOutcome;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::station::Event;
-use crate::units::{Octets, Time};
+use crate::units::Octets;
 use queue::PoolQueue;
 
 /// The simulator's side of a central dispatcher. A run has one if its protocol declares
@@ -89,12 +88,6 @@ impl Dispatcher {
         others.filter(|&server| !servers.is_idle_standby(server)).collect()
     }
 
-    /// Returns the outcome that came closest to an answer, for a call that no server answered.
-    pub(crate) fn unanswered_dial_outcome(&self, servers: &Servers<'_>, now: Time) -> DialOutcome {
-        let outcomes = self.servers().map(|server| servers.dial_outcome_at(now, server));
-        outcomes.max().unwrap_or(DialOutcome::Nobody)
-    }
-
     pub(super) fn on_space_freed(&self) {
         self.bounds.max_free.set(Octets::new(u64::MAX));
     }
@@ -122,11 +115,11 @@ impl Core<'_, '_> {
     }
 
     /// In an ideal pool, lets the dispatcher act just before `part` fails.
-    pub(crate) fn anticipate_fault(&mut self, part: scenario::Part) {
+    pub(crate) fn anticipate_fault(&mut self, part: FailingPart) {
         let (server, part) = match part {
-            scenario::Part::Server(server) => (server, None),
-            scenario::Part::Storage(server) => (server, Some(Part::Storage)),
-            scenario::Part::Imaging(server) => (server, Some(Part::Imaging)),
+            FailingPart::Server(server) => (server, None),
+            FailingPart::Storage(server) => (server, Some(Part::Storage)),
+            FailingPart::Imaging(server) => (server, Some(Part::Imaging)),
             _ => return,
         };
         if let Some(dispatcher) = &mut self.servers.dispatcher {

@@ -2,7 +2,7 @@
 //!
 //! A fax may wait beside an idle line in these cases only:
 //!
-//! - The line is reserved for a peer's fax. A line in turnaround is not idle.
+//! - The line is reserved for callers or for a peer's fax. A line in turnaround is not idle.
 //! - No trunk of the server has the channels for its call, apart from those that are reserved for
 //!   inbound calls, and those that the dials in turnaround are about to take.
 //! - Another fax in the same queue waits for several channels, and keeps its place.
@@ -17,7 +17,8 @@
 use std::collections::BTreeMap;
 
 use super::ObservedRun;
-use crate::ids::{JobId, Part, ServerId};
+use crate::ids::parts::Part;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::Timer;
 use crate::scenario::Name;
 use crate::simulation::WaitFacts;
@@ -42,7 +43,7 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
     }
     let mut calls = 0;
     for trunk in scenario.trunks_of(server) {
-        let Some(used) = facts.channels_in_use(trunk).filter(|it| !it.is_throttled) else {
+        let Some(used) = facts.channels_in_use(server, trunk).filter(|it| !it.is_throttled) else {
             continue;
         };
         let spec = &scenario.trunks[trunk.index()];
@@ -84,7 +85,7 @@ pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Op
         if !takes_uploads(server)
             && takes_uploads(own_server)
             && has_route(run, job, own_server) == Some(true)
-            && run.scenario().failed_service_check(own_server, facts.parts_down()).is_none()
+            && facts.access().failed_service_check(own_server).is_none()
             && size <= facts.max_document_size(own_server)
             && (!run.observer().is_pool || facts.has_space(own_server, size))
         {

@@ -3,6 +3,7 @@
 mod cut_off;
 mod key_coverage;
 mod metamorphic;
+mod offices;
 mod relations;
 mod sites;
 mod waste;

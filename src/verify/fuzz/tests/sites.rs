@@ -10,7 +10,9 @@ use toml::{Table, Value};
 
 use super::key_coverage::{Exemption, add_keys, assert_generated_or_exempt};
 use crate::engine::RandomStreams;
+use crate::scenario::Scenario;
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
+use crate::verify::fuzz::edits::names;
 use crate::verify::fuzz::random::Sampler;
 
 /// The keys that sites do not have, with the reason.
@@ -244,6 +246,16 @@ impl Site {
         }
     }
 
+    /// Like [`Self::generate`], with places, numbers, lines for callers, and failures that test them.
+    pub(super) fn with_offices(seed: u64) -> Self {
+        let site = Self::generate(seed);
+        let scenario = site.load().expect("the site is valid").scenario;
+        let rng = Sampler(RandomStreams::new(seed, 0).stream("offices"));
+        let mut generator = SiteGenerator { rng, key_probability: 0.5, file: site.0 };
+        generator.add_offices(&scenario);
+        Self(generator.file)
+    }
+
     pub(super) fn load(&self) -> Result<LoadedScenario, ScenarioError> {
         scenario::parse("site.toml", &self.0.to_string(), &Overrides::default())
     }
@@ -309,6 +321,51 @@ impl SiteGenerator {
             self.append("faults", fault);
         }
         Site(std::mem::take(&mut self.file))
+    }
+
+    fn add_offices(&mut self, scenario: &Scenario) {
+        let (lans, balancers, trunks) =
+            (names(&scenario.lans), names(&scenario.hunt_groups), names(&scenario.trunks));
+        let numbers = [names(&scenario.servers), balancers.clone()].concat();
+        for kind in ["servers", "trunks", "hunt-groups"] {
+            let Some(Value::Table(mut parts)) = self.file.get(kind).cloned() else { continue };
+            for keys in parts.iter_mut().filter_map(|(_, keys)| keys.as_table_mut()) {
+                if kind == "servers" {
+                    keys.extend(self.optional_keys(&[
+                        ("incoming-only", "0 | 1"),
+                        ("retry-on-next-trunk", "true"),
+                    ]));
+                    continue;
+                }
+                keys.insert("lan".into(), self.rng.choose_subset(&lans).into());
+                if kind == "trunks" {
+                    keys.extend(self.optional_keys(&[("health-check-delay", "'0 s' | '3 min'")]));
+                    if self.has_key() {
+                        keys.insert("numbers".into(), self.rng.choose_subset(&numbers).into());
+                    }
+                }
+            }
+            self.file.insert(kind.into(), parts.into());
+        }
+        let mut parts =
+            [lans, names(&scenario.bridges), balancers, trunks.clone(), names(&scenario.terminals)]
+                .concat();
+        let office = self.rng.choose_subset(&[parts.clone(), names(&scenario.servers)].concat());
+        self.add(
+            "failure-domains",
+            "domain-z",
+            Table::from_iter([("parts".to_owned(), office.into())]),
+        );
+        parts.push("domain-z".to_owned());
+        for part in self.rng.choose_subset(&parts) {
+            let mut fault = self.fault_schedule(false);
+            if trunks.contains(&part) {
+                fault.insert("hangs".into(), self.has_key().into());
+            }
+            fault.insert("name".into(), format!("outage-of-{part}").into());
+            fault.insert("part".into(), part.into());
+            self.append("faults", fault);
+        }
     }
 
     fn has_key(&mut self) -> bool {
@@ -613,7 +670,7 @@ impl SiteGenerator {
 fn every_key_is_generated_or_exempt() {
     let mut generated_keys = BTreeSet::new();
     for seed in 0..1_000 {
-        add_keys(&Site::generate(seed).0, &mut generated_keys);
+        add_keys(&Site::with_offices(seed).0, &mut generated_keys);
     }
     assert_generated_or_exempt(&generated_keys, EXEMPT);
 }

@@ -29,10 +29,10 @@ fn find_waste(scenario: &Scenario) -> Option<String> {
 }
 
 /// A failure saves the sites.
-fn assert_nothing_is_wasted(seeds: Range<u64>) {
+fn assert_nothing_is_wasted(generate: fn(u64) -> Site, seeds: Range<u64>) {
     let (mut report, mut folder) = (Vec::new(), None);
     for seed in seeds {
-        let site = Site::generate(seed);
+        let site = generate(seed);
         if let Some(description) = find_waste(&site.load().unwrap().scenario) {
             let folder = folder.get_or_insert_with(|| tempfile::tempdir().unwrap().keep());
             let path = folder.join(format!("{seed}.toml"));
@@ -45,13 +45,18 @@ fn assert_nothing_is_wasted(seeds: Range<u64>) {
 
 #[test]
 fn nothing_waits_beside_an_idle_resource() {
-    assert_nothing_is_wasted(0..quick_or_full(20, 300));
+    assert_nothing_is_wasted(Site::generate, 0..quick_or_full(20, 300));
+}
+
+#[test]
+fn nothing_waits_beside_an_idle_resource_in_offices() {
+    assert_nothing_is_wasted(Site::with_offices, 0..quick_or_full(10, 1_500));
 }
 
 #[test]
 #[ignore = "slow"]
 fn nothing_waits_beside_an_idle_resource_on_many_sites() {
-    assert_nothing_is_wasted(10_000..16_000);
+    assert_nothing_is_wasted(Site::generate, 10_000..16_000);
 }
 
 /// A batch of one-minute faxes takes a minute for each round of calls, and a round has as many calls

@@ -6,6 +6,7 @@ mod comparison;
 mod contingency;
 mod decision;
 mod generated_designs;
+mod offices;
 mod outages;
 mod peaks;
 mod proposal;

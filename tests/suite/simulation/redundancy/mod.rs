@@ -4,6 +4,9 @@ mod errors;
 mod failure_domains;
 mod load_balancers;
 mod network;
+mod offices;
+mod reserved_lines;
+mod silent_trunks;
 mod standby;
 
 use faxsim::record::Results;

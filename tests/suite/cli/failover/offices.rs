@@ -1,0 +1,123 @@
+//! Verdicts on sites whose load balancers, clients and carriers can fail.
+
+use serde_json::{Value, json};
+
+use crate::cli::TestDir;
+
+const SITE: &str = "policy = 'conventional'\nfailover = true\nlength = '3 h'\n\
+    servers.fax = { count = 2, lines = 10, disk = '9 GiB', imaging-rate = '1 Gbit/s' }\n\
+    trunks = { sip.channels = 10, backup.channels = 10 }\nload-balancers.main.servers = ['fax']\n\
+    clients.desk = { server = 'fax1', number = 'main' }\nfailure-domains.office.parts = ['desk', 'fax1']\n\
+    traffic = [{ interval = '2 min' }, { from = 'remote', rate = '60 /h' }]\n";
+
+fn analyse(options: &str) -> Value {
+    TestDir::new(SITE).faxsim(&format!("failover office.toml --json --at 01:00 {options}")).json()
+}
+
+#[test]
+fn a_load_balancer_is_tried_if_it_has_a_place_or_is_named() {
+    for (options, is_tried) in [
+        ("", false),
+        (" --set main.lan=lan", true),
+        (" --part main", true),
+        (" --set main.lan=lan --set assume-redundant=['main']", false),
+    ] {
+        let output = analyse(&format!("--replications 2{options}"));
+        let has_main = |key: &str| output[key].as_array().unwrap().contains(&json!("main"));
+        assert_eq!(
+            [has_main("single_points"), has_main("assumed_redundant")],
+            [is_tried, !is_tried],
+            "{options}"
+        );
+    }
+}
+
+#[test]
+fn a_pair_of_load_balancers_is_assumed_to_be_redundant() {
+    let site = SITE.replace("count = 2,", "count = 2, lan = 'a',")
+        + "lans = { a = {}, b = {} }\nbridges.wan.joins = ['a', 'b']\nload-balancers.main.lan = ['a', 'b']\n";
+    let output = TestDir::new(&site).faxsim("failover office.toml --json --replications 2").json();
+    assert_eq!(output["assumed_redundant"], json!(["main"]));
+    assert!(output["failures"].as_array().unwrap().iter().all(|failure| failure["part"] != "main"));
+}
+
+#[test]
+fn an_office_without_power_passes_and_its_faxes_are_named() {
+    let dir = TestDir::new(SITE);
+    let output = dir.faxsim("failover office.toml --part office --at 01:00").expect_success();
+    assert!(output.contains("30 faxes are not submitted"), "{output}");
+    let output = dir
+        .faxsim("run office.toml --set faults=[{part='office',at='01:00',repair-after='1h'}]")
+        .expect_success();
+    assert!(output.contains("30 more faxes were not submitted"), "{output}");
+}
+
+/// Ten lines send a batch of 20 in two minutes, but need ten minutes for five batches together.
+#[test]
+fn batches_that_wait_for_the_repair_are_judged_with_the_outage() {
+    for (other_traffic, duration) in [("", "1h"), ("", "3h"), ("{ interval = '9 min' },", "3h")] {
+        for (times, passes) in
+            [("'01:05'", true), ("'01:05', '01:15', '01:25', '01:35', '01:45'", false)]
+        {
+            let site = SITE.replace("'3 h'", "'6 h'").replace(
+                "{ interval = '2 min' },",
+                &format!("{other_traffic} {{ at = [{times}], batch = 20 }},"),
+            ) + "documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n";
+            let command =
+                format!("failover office.toml --part desk --at 01:00 --for {duration} --json");
+            let output = TestDir::new(&site).faxsim(&command).json();
+            assert_eq!(
+                output["failures"][0]["verdict"] == output["baseline"]["verdict"],
+                passes,
+                "{site}{output:#}"
+            );
+        }
+    }
+}
+
+#[test]
+fn plan_names_the_key_that_stands_in_the_way() {
+    let dir = TestDir::new(SITE);
+    let unlisted = dir.faxsim("plan office.toml --set sip.numbers=[] --set backup.numbers=[]");
+    assert!(unlisted.stdout.contains("`numbers`"), "{}", unlisted.stdout);
+    let silent = dir.faxsim(
+        "plan office.toml --target outgoing.within(5min)>=0.95 --set backup.numbers=[] --set sip.health-check-delay=30min \
+         --set faults=[{part='sip',at='01:00',repair-after='1h',hangs=true}]",
+    );
+    assert!(silent.stdout.contains("`health-check-delay`"), "{}{}", silent.stdout, silent.stderr);
+    let reserved = dir.faxsim("run office.toml --set fax.incoming-only=10");
+    assert!(reserved.stderr.contains("every line is `incoming-only`"), "{}", reserved.stderr);
+}
+
+#[test]
+fn a_verdict_says_if_numbers_move_between_trunks() {
+    let moved = analyse("--part sip");
+    assert_eq!(
+        moved["failures"][0]["moved_numbers"],
+        json!([{ "number": "main", "trunk": "backup" }])
+    );
+    assert_eq!(moved["single_points"], json!([]));
+    let fixed = analyse("--part sip --set backup.numbers=[] --replications 2");
+    assert_eq!(
+        (&fixed["failures"][0]["moved_numbers"], &fixed["single_points"]),
+        (&json!([]), &json!(["sip"]))
+    );
+    let dir = TestDir::new(SITE);
+    for (command, relies) in [
+        ("failover office.toml --part sip", true),
+        ("failover office.toml --part backup", false),
+        ("plan office.toml --set faults=[{part='sip',at='01:00'}]", true),
+    ] {
+        let output = dir.faxsim(&format!("{command} --replications 2"));
+        assert_eq!(output.stdout.contains("main over backup"), relies, "{}", output.stdout);
+    }
+}
+
+#[test]
+fn a_trunk_with_a_health_check_fails_silently() {
+    let dir = TestDir::new(SITE);
+    dir.faxsim("failover office.toml --part sip").expect_success();
+    let silent = analyse("--part sip --set sip.health-check-delay=5min");
+    assert_ne!(silent["verdict"], analyse("--part sip")["verdict"]);
+    assert!(silent["failures"][0]["replay"].to_string().contains("hangs=true"));
+}
