@@ -66,6 +66,8 @@ pub(crate) struct TargetCheck {
     pub(crate) offered_probe: Option<usize>,
     /// For a time per fax, the probes that tell how many faxes have none.
     pub(crate) loss_probes: Option<LossProbes>,
+    /// Whether it applies only in the cases whose [repair hour](Scenario::repair_hour) is its window.
+    pub(crate) is_of_repair: bool,
 }
 
 /// The indices of two probes from which the faxes that never arrive follow.
@@ -166,6 +168,25 @@ impl Criteria {
         }
     }
 
+    /// Adds the checks of all targets in a [repair hour](Scenario::repair_hour).
+    pub(super) fn add_repair_hour(&mut self, scenario: &Scenario, hour: Window) {
+        if self.outage_windows.contains(&hour) {
+            return;
+        }
+        self.outage_windows.push(hour);
+        let first = self.checks.len();
+        for target in 0..self.claims.len() {
+            let metric = canonical_name(&self.claims[target].measure).to_string();
+            let direction = metrics::direction(&metric);
+            let has_faxes = direction.is_none_or(|measured| measured == Direction::Outgoing)
+                || hour.length() == HOUR && scenario.has_traffic(hour, direction);
+            if metrics::is_about_jobs(&metric) && has_faxes {
+                self.add_check(target, metrics::without_busy_hour(&metric), Some(hour));
+            }
+        }
+        self.checks[first..].iter_mut().for_each(|check| check.is_of_repair = true);
+    }
+
     /// Returns these criteria with only the given `checks`.
     pub(super) fn with_checks(&self, checks: Vec<TargetCheck>) -> Self {
         Self { checks, ..self.clone() }
@@ -175,11 +196,11 @@ impl Criteria {
     /// exists already. Without a window, the check covers the whole run.
     fn add_check(&mut self, target: usize, metric: &str, window: Option<Window>) {
         let value_probe = self.ensure_probe(metric, window);
-        if self
-            .checks
-            .iter()
-            .any(|check| (check.target, check.value_probe) == (target, value_probe))
+        let mut checks = self.checks.iter_mut();
+        if let Some(check) =
+            checks.find(|check| (check.target, check.value_probe) == (target, value_probe))
         {
+            check.is_of_repair = false;
             return;
         }
         let weight_probe = self.ensure_weight_probe(metric, window);
@@ -193,6 +214,7 @@ impl Criteria {
             weight_probe,
             offered_probe,
             loss_probes,
+            is_of_repair: false,
         });
     }
 
@@ -264,11 +286,15 @@ impl Criteria {
         })
     }
 
-    /// Returns whether `check` has no faxes in the `case`, because their senders are down.
-    pub(super) fn lacks_senders(&self, check: usize, case: &Scenario) -> bool {
+    /// Returns whether `check` does not apply in the `case`: its senders are down, or no batch waits for
+    /// its repair.
+    pub(super) fn is_inapplicable(&self, check: usize, case: &Scenario) -> bool {
         let WindowedMetric { metric, window: Some(window) } = self.probe_of(check) else {
             return false;
         };
+        if self.checks[check].is_of_repair {
+            return !case.repair_hours().contains(window);
+        }
         let Some(remaining) = case.without_absent_senders(*window) else { return false };
         let is_of_absent_source = remaining
             .traffic

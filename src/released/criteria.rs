@@ -63,7 +63,7 @@ fn add_check(criteria: &mut Criteria, target: usize, metric: &str, window: Optio
             .map(|weight| criteria.ensure_probe(&weight, window)),
         offered_probe: needs_jobs
             .then(|| criteria.ensure_probe(&metrics::offered_metric(metric), None)),
-        loss_probes: None,
+        ..TargetCheck::default()
     };
     if !criteria.checks.contains(&check) {
         criteria.checks.push(check);

@@ -42,7 +42,7 @@ pub(crate) fn failover_design<'a>(
         is_tried: &|_, _| true,
         remedies: &|loaded, failure| remedies::propose(loaded, failure, rules),
         place_new_parts: &|remedy, _, _| remedy,
-        measurements: &measurements,
+        measurements: &|scenario, outages, _| measurements(scenario, outages),
     };
     let mut design = FailoverDesign::of_choice(query, scenario, &choice)?;
     design.remedies_each_kind_once = rules != CaseRules::Revision4;

@@ -50,8 +50,14 @@ impl RunSpec<'_> {
     pub(crate) fn scope(&self) -> ObservationScope {
         let Situation { kind, criteria, cases, day_start, .. } = self.situation;
         let deadlines = criteria.claims.iter().filter_map(delivery_deadline);
+        let mut window =
+            kind.outage().map_or_else(|| self.scenario.measured_window(), |outage| outage.window);
+        // The batches that are submitted at the repair belong to the outage.
+        if self.scenario.repair_hours().iter().any(|hour| hour.from == window.until) {
+            window.until = window.until + Span::from_nanos(1);
+        }
         ObservationScope {
-            window: kind.outage().map_or_else(|| self.scenario.measured_window(), |it| it.window),
+            window,
             failed_parts: cases[self.case].failed_parts().to_vec(),
             day_start: *day_start,
             deadline: deadlines.min().unwrap_or(DEFAULT_DEADLINE),
@@ -146,6 +152,12 @@ impl Situation {
         }
         let outage = kind.outage().map(|outage| outage.window);
         let mut criteria = Criteria::new(&scenario, targets, cases::period_of(&kind));
+        let mut cases = cases::expand(&kind, scenario.clone())?;
+        let repair_hours: Vec<_> =
+            cases.iter().flat_map(|case| case.scenario.repair_hours()).collect();
+        for &hour in repair_hours.iter().filter(|_| outage.is_some() || targets.are_default) {
+            criteria.add_repair_hour(&scenario, hour);
+        }
         let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
         let untriggered_probe = scenario
             .has_triggered_faults()
@@ -153,10 +165,13 @@ impl Situation {
         // A run produces a parameterized metric, such as `within(10 min)`, only if its scenario
         // lists that metric.
         scenario.study.metrics = Some(criteria.probes.iter().map(|it| it.metric.clone()).collect());
+        for case in &mut cases {
+            case.scenario.study.metrics.clone_from(&scenario.study.metrics);
+        }
         let day_start = busy_day_start(&scenario);
         Ok(Self {
-            excerpts: ExcerptPlan::new(&scenario, &criteria),
-            cases: cases::expand(&kind, scenario)?,
+            excerpts: ExcerptPlan::new(&scenario, &criteria).filter(|_| repair_hours.is_empty()),
+            cases,
             identical_cases: Vec::new(),
             kind,
             design: Vec::new(),
@@ -322,7 +337,7 @@ impl<'s> Trial<'s> {
         evaluator.use_excerpts(situation.excerpts.as_ref().map(|excerpts| &excerpts.criteria));
         let cases: Vec<_> = cases.map(changed).collect();
         for (index, (_, scenario)) in cases.iter().enumerate() {
-            evaluator.skip_checks_without_senders(index, scenario);
+            evaluator.skip_inapplicable_checks(index, scenario);
         }
         Self { situation, cases, evaluator }
     }

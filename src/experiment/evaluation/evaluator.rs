@@ -61,16 +61,16 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             excerpts.map(|excerpts| Box::new(Self { extent: Extent::Excerpt, ..excerpts }));
     }
 
-    /// Leaves out the checks whose senders are all down in `case`, like any window without traffic.
-    pub(crate) fn skip_checks_without_senders(&mut self, case: usize, scenario: &Scenario) {
+    /// Leaves out the checks that do not apply in `case`, like any window without traffic.
+    pub(crate) fn skip_inapplicable_checks(&mut self, case: usize, scenario: &Scenario) {
         for check in (0..self.criteria.checks.len())
-            .filter(|&check| self.criteria.lacks_senders(check, scenario))
+            .filter(|&check| self.criteria.is_inapplicable(check, scenario))
         {
             self.skipped.push((case, check));
             self.verdicts[case][check] = TargetVerdict::Yes;
         }
         if let Some(excerpts) = &mut self.excerpts {
-            excerpts.skip_checks_without_senders(case, scenario);
+            excerpts.skip_inapplicable_checks(case, scenario);
         }
     }
 

@@ -72,13 +72,8 @@ fn deferred_faxes_and_random_faults_rule_out_excerpts() {
 
 #[test]
 fn interval_covers_the_mean_of_full_runs_however_wrong_the_excerpts_are() {
-    let check = TargetCheck {
-        target: 0,
-        value_probe: 0,
-        weight_probe: Some(1),
-        offered_probe: None,
-        loss_probes: None,
-    };
+    let check =
+        TargetCheck { target: 0, value_probe: 0, weight_probe: Some(1), ..TargetCheck::default() };
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     let mut covered = 0;
     for _ in 0..1_000 {

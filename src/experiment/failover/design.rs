@@ -54,8 +54,11 @@ pub(crate) struct CaseChoice<'c> {
     pub(crate) remedies: &'c dyn Fn(&LoadedScenario, &Failure) -> Vec<Remedy>,
     /// Completes the printed options of a remedy.
     pub(crate) place_new_parts: &'c dyn Fn(Remedy, &LoadedScenario, &Failure) -> Remedy,
-    pub(crate) measurements: &'c dyn Fn(&Scenario, &[Window]) -> Vec<Measurement>,
+    pub(crate) measurements: &'c MeasurementChoice<'c>,
 }
+
+/// Returns the measurement for each outage time.
+type MeasurementChoice<'c> = dyn Fn(&Scenario, &[Window], &[Failure]) -> Vec<Measurement> + 'c;
 
 /// The cases of an analysis.
 #[derive(Debug)]
@@ -160,7 +163,9 @@ impl<'a> FailoverDesign<'a> {
             place_new_parts: &|remedy, loaded, failure| {
                 if failure.names.len() == 1 { remedy.in_a_domain(loaded, failure) } else { remedy }
             },
-            measurements: &|scenario, outages| request.measurements(scenario, outages),
+            measurements: &|scenario, outages, failures| {
+                request.measurements(scenario, outages, failures)
+            },
         };
         Self::of_choice(request, scenario, &choice)
     }
@@ -228,7 +233,7 @@ impl<'a> FailoverDesign<'a> {
 
         Ok(Self {
             source: request.source.clone(),
-            measurements: (choice.measurements)(&baselines[0].scenario, &outages),
+            measurements: (choice.measurements)(&baselines[0].scenario, &outages, &failures),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
             caveats: scenario.caveats(),
@@ -354,22 +359,24 @@ impl<'a> FailoverDesign<'a> {
             should_continue,
         };
         let scenario = scenario_of(case);
-        let values =
-            if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.allows_excerpts() {
-                runs.run_alone(&scenario, &self.criteria(case).probes)?
+        let values = if scenario.simulated_faxes() < MIN_SPLICED_FAXES
+            || !scenario.allows_excerpts()
+            || !scenario.repair_hours().is_empty()
+        {
+            runs.run_alone(&scenario, &self.criteria(case).probes)?
+        } else {
+            let baseline = self.baselines.get((unfailed, replication), || {
+                Measured::by(|| runs.run_baseline(&scenario_of(unfailed)))
+            })?;
+            if !baseline.is_exact {
+                chance::note_draw();
+            }
+            if case == unfailed {
+                baseline.value.values.clone()
             } else {
-                let baseline = self.baselines.get((unfailed, replication), || {
-                    Measured::by(|| runs.run_baseline(&scenario_of(unfailed)))
-                })?;
-                if !baseline.is_exact {
-                    chance::note_draw();
-                }
-                if case == unfailed {
-                    baseline.value.values.clone()
-                } else {
-                    runs.run_failure(&scenario, &baseline.value)?
-                }
-            };
+                runs.run_failure(&scenario, &baseline.value)?
+            }
+        };
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)].copy_from_slice(&values);
         Ok(row)
@@ -403,10 +410,15 @@ impl FailureQuery<'_> {
         (!self.targets.are_default || self.at.is_some()).then(|| outages.to_vec())
     }
 
-    fn measurements(&self, scenario: &Scenario, outages: &[Window]) -> Vec<Measurement> {
+    fn measurements(
+        &self,
+        scenario: &Scenario,
+        outages: &[Window],
+        failures: &[Failure],
+    ) -> Vec<Measurement> {
         let mut measurements = Vec::new();
         for (time, &outage) in outages.iter().enumerate() {
-            let mut measurement = Measurement::new(scenario, &self.targets, outage);
+            let mut measurement = Measurement::new(scenario, &self.targets, outage, failures);
             let targets = Targets {
                 compared_windows: self.compared_windows(&[outage]),
                 ..self.targets.clone()

@@ -1,6 +1,7 @@
 //! Defines the result of one run as a row of numbers, which a study's journal can store, and summarises the rows
 //! of many runs.
 
+use super::failures::Failure;
 use super::harm::{BACKLOG_INTERVALS, FURTHER_COUNTS, HarmTally};
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{ServiceTarget, TargetResult};
@@ -42,12 +43,18 @@ pub(crate) struct Measurement {
 }
 
 impl Measurement {
-    pub(super) fn new(scenario: &Scenario, targets: &Targets, outage: Window) -> Self {
-        Self::with_criteria(
-            scenario,
-            Criteria::new(scenario, targets, Period::Outage(outage)),
-            outage,
-        )
+    pub(super) fn new(
+        scenario: &Scenario,
+        targets: &Targets,
+        outage: Window,
+        failures: &[Failure],
+    ) -> Self {
+        let mut criteria = Criteria::new(scenario, targets, Period::Outage(outage));
+        let mut parts = failures.iter().flat_map(|failure| &failure.parts);
+        if let Some(hour) = parts.find_map(|&part| scenario.repair_hour(part, outage)) {
+            criteria.add_repair_hour(scenario, hour);
+        }
+        Self::with_criteria(scenario, criteria, outage)
     }
 
     pub(crate) fn with_criteria(

@@ -270,7 +270,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             self.fetch(case, runs.iter().map(|run| run.replication), probes)
         };
         let mut evaluator = Evaluator::new(criteria, 1, Judge::new(limit, criteria.checks.len()));
-        evaluator.skip_checks_without_senders(0, scenario);
+        evaluator.skip_inapplicable_checks(0, scenario);
         evaluator.settle_each_target();
         evaluator.extend(count, (&mut source, ""))?;
         evaluator.decide((&mut source, ""))?;

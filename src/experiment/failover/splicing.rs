@@ -303,7 +303,8 @@ mod tests {
                 failed.outage_window(at, duration),
                 Requirements::default().targets(&loaded).unwrap(),
             );
-            let mut measurement = Measurement::new(&loaded.scenario, &targets, window.unwrap());
+            let mut measurement =
+                Measurement::new(&loaded.scenario, &targets, window.unwrap(), &[]);
             let all = simulation::run(&loaded.scenario, &mut (), &mut |_| true).unwrap();
             for value in all.results(&loaded.scenario).values() {
                 if value.name != "events" && metrics::without_busy_hour(&value.name) == value.name {

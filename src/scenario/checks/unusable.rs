@@ -279,10 +279,18 @@ impl<'s> Usage<'s> {
 
     fn sending_problem(&self, server: ServerId) -> Option<String> {
         let scenario = self.scenario;
+        let all_lines: u32 = scenario.servers.iter().map(|spec| spec.lines).sum();
+        let policy = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
+        let mut clients = scenario.terminals.iter().zip(&self.clients);
+        let is_alone = policy.is_some_and(|policy| {
+            !(policy.knows_peers || policy.has_queue || policy.one_dispatcher)
+        }) && scenario.line_use(server).incoming_only
+            == scenario.servers[server.index()].lines
+            && clients
+                .any(|(client, work)| work.outbound.is_some() && client.servers[..] == [server]);
         let is_stuck = scenario.line_use(server).incoming_only > 0
             && self.servers[server.index()].outbound.is_some()
-            && scenario.incoming_only_lines()
-                == scenario.servers.iter().map(|spec| spec.lines).sum::<u32>();
+            && (is_alone || scenario.incoming_only_lines() == all_lines);
         is_stuck.then(|| {
             "clients send faxes, but every line is `incoming-only`; reserve fewer".to_owned()
         })

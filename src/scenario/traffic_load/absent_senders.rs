@@ -2,14 +2,13 @@
 
 use crate::ids::TerminalId;
 use crate::ids::parts::Part;
-use crate::record::events;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FaultSchedule, Route, Scenario, Traffic};
 use crate::units::{Span, Time};
 
 impl Scenario {
     /// Returns the scenario without the sources and logged faxes whose senders are all down throughout
-    /// `window`, or `None` if no client is. The sources of [held batches](Self::held_batches) stay.
+    /// `window`, or `None` if no client is.
     pub(crate) fn without_absent_senders(&self, window: Window) -> Option<Self> {
         let mut outages = self.client_outages();
         outages.retain(|(_, outage)| outage.intersection(window) == Some(window));
@@ -28,47 +27,35 @@ impl Scenario {
                     senders.iter().any(is_present) || self.has_deferred_faxes(traffic, window);
             }
         }
-        for (source, _) in self.held_batches(window) {
-            let traffic = &mut scenario.traffic[source];
-            traffic.active = true;
-            if let Arrivals::At { instants, .. } = &mut traffic.arrivals {
-                *instants = vec![window.from];
-            }
-        }
         Some(scenario)
     }
 
-    /// Extends `window` to just after the submission of its [held batches](Self::held_batches).
-    pub(crate) fn including_held_batches(&self, window: Window) -> Window {
-        let repair = self.held_batches(window).into_iter().map(|(_, repair)| repair).max();
-        Window {
-            until: repair.map_or(window.until, |repair| repair + Span::from_nanos(1)),
-            ..window
-        }
+    /// Returns the [repair hours](Self::repair_hour) of the scheduled faults.
+    pub(crate) fn repair_hours(&self) -> Vec<Window> {
+        let outages = self.client_outages().into_iter();
+        outages
+            .filter_map(|(client, outage)| self.repair_hour(Part::Client(client), outage))
+            .collect()
     }
 
-    /// Returns the sources whose batches wait for a repair and are judged with `window`, and the time of
-    /// that repair. Such batches belong to the last window of the outage in which faxes are to be sent.
-    fn held_batches(&self, window: Window) -> Vec<(usize, Time)> {
-        let mut batches = Vec::new();
-        for (client, outage) in self.client_outages() {
-            let rest = Window { from: window.until, until: outage.until };
-            let is_last = outage.from < rest.from
-                && rest.from <= rest.until
-                && rest.until < Time::ZERO + self.length
-                && !self.has_traffic(rest, Some(events::Direction::Outgoing));
-            for (source, traffic) in
-                self.traffic.iter().enumerate().filter(|(_, traffic)| is_last && traffic.active)
-            {
-                if let Arrivals::At { instants, .. } = &traffic.arrivals
-                    && instants.iter().any(|&at| outage.contains(at))
-                    && senders_of(traffic).is_some_and(|senders| senders.contains(&client))
-                {
-                    batches.push((source, outage.until));
-                }
-            }
+    /// Returns the hour after `outage`, if `part` is a client that then submits the batches it has missed.
+    pub(crate) fn repair_hour(&self, part: Part, outage: Window) -> Option<Window> {
+        let Part::Client(client) = part else { return None };
+        let has_missed_batch = |traffic: &Traffic| {
+            let Arrivals::At { instants, .. } = &traffic.arrivals else { return false };
+            instants.iter().any(|&at| outage.contains(at))
+                && senders_of(traffic).is_some_and(|senders| senders.contains(&client))
+        };
+        let run = self.measured_window();
+        if !(run.from..=run.until).contains(&outage.until)
+            || !self.active_traffic().any(has_missed_batch)
+        {
+            return None;
         }
-        batches
+        // The repair may come at the very end of the run.
+        let length =
+            run.until.since(outage.until).clamp(Span::from_nanos(1), Span::from_secs(3_600));
+        Some(Window { from: outage.until, until: outage.until + length })
     }
 
     /// Returns whether faxes that were submitted before `window` become due in it.
@@ -86,11 +73,10 @@ impl Scenario {
             if let (Part::Client(client), FaultSchedule::At { instants, repair_after }) =
                 (fault.part, fault.when)
             {
-                outages.extend(
-                    instants
-                        .iter()
-                        .filter_map(|&at| Some((client, self.outage_window(at, repair_after)?))),
-                );
+                for from in instants {
+                    let until = repair_after.map_or(Time::MAX, |duration| from + duration);
+                    outages.push((client, Window { from, until }));
+                }
             }
         }
         outages

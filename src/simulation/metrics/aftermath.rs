@@ -4,7 +4,6 @@
 //! the window of an on-time fraction is followed until its deadline. Later faxes still compete for the
 //! lines, but are not measured, and nothing else fails.
 
-use super::windows::measured_window;
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind, Direction};
@@ -79,11 +78,10 @@ impl Aftermath {
         let (mut touched, mut timed) = (Vec::new(), Vec::new());
         let limits: Vec<_> = probes
             .iter()
-            .filter_map(|probe| {
-                measured_window(run.context.scenario, probe).zip(metrics::span(&probe.metric))
-            })
+            .filter_map(|probe| probe.window.zip(metrics::span(&probe.metric)))
             .collect();
 
+        let repair_hours = run.context.scenario.repair_hours();
         // Later faxes count as touched only while the backlog of the outage lasts.
         let is_recovering = run.service.unrecovered_since(end).is_some();
         for id in in_flight(run).map(|job| job.id).collect::<Vec<_>>() {
@@ -91,7 +89,8 @@ impl Aftermath {
             run.charge_backlog(id);
             let job = run.faxes.get_mut(id);
             let (spent, _) = job.time_account.totals_at(end);
-            let is_delayed = is_recovering && spent.on(Cause::Down) > Span::ZERO;
+            let is_delayed = is_recovering && spent.on(Cause::Down) > Span::ZERO
+                || repair_hours.iter().any(|hour| hour.from == job.arrived);
             if repaired_at.is_some_and(|repair| is_delayed || job.due < repair.min(end)) {
                 // A fax that goes on is charged for the backlog when it is dialled.
                 job.time_account = account;

@@ -138,13 +138,6 @@ pub(crate) fn measure_with_checkpoints(
     Ok((0..probes.len()).map(probe_value).collect())
 }
 
-/// Returns the window in which the faxes of `probe` are offered.
-pub(super) fn measured_window(scenario: &Scenario, probe: &WindowedMetric) -> Option<Window> {
-    let window = probe.window?;
-    let is_of_callers = probe.metric.contains("calls.") || probe.metric.contains("incoming.");
-    Some(if is_of_callers { window } else { scenario.including_held_batches(window) })
-}
-
 /// Returns the present value of `probe` if it counts the faxes in flight.
 fn count_in_flight(run: &Core<'_, '_>, probe: &WindowedMetric) -> Option<f64> {
     let direction = metrics::direction(probe.metric.strip_suffix("in_flight")?);
@@ -322,12 +315,8 @@ impl ScopedCollectors {
         for (probe, index) in probes.iter().zip(&mut indices) {
             let metric = metrics::without_weight(&probe.metric);
             if metrics::service_accessor(metric).is_none() {
-                let scope = MetricScope::of(
-                    metric,
-                    measured_window(scenario, probe),
-                    &outages,
-                    Time::ZERO + scenario.length,
-                );
+                let scope =
+                    MetricScope::of(metric, probe.window, &outages, Time::ZERO + scenario.length);
                 let added =
                     *index.insert(collectors.add(scope, metric, || template.fresh(scenario)));
                 if probe.window.is_some() {

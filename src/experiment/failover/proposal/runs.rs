@@ -177,7 +177,7 @@ impl<'a, 's> Runs<'a, 's> {
             // Confirmation corrects for the number of checks.
             let mut evaluator =
                 Evaluator::new(criteria, 1, Judge::new(RunLimit::fixed(self.screening_limit), 1));
-            evaluator.skip_checks_without_senders(0, &scenario);
+            evaluator.skip_inapplicable_checks(0, &scenario);
             evaluator.settle_each_target();
             match count {
                 Some(count) if !probes.is_empty() => {

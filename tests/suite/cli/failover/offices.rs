@@ -54,15 +54,24 @@ fn an_office_without_power_passes_and_its_faxes_are_named() {
 
 /// Ten lines send a batch of 20 in two minutes, but need ten minutes for five batches together.
 #[test]
-fn batches_that_wait_for_the_repair_are_judged_with_the_outage() {
-    for (other_traffic, duration) in [("", "1h"), ("", "3h"), ("{ interval = '9 min' },", "3h")] {
+fn batches_that_wait_for_the_repair_are_judged_in_its_hour() {
+    const BUSY_NEIGHBOUR: &str = "{ from = 'other', interval = '15 s' },";
+    for (other_traffic, duration) in [
+        ("", "1h"),
+        ("", "5h"),
+        ("{ interval = '9 min' },", "3h"),
+        (BUSY_NEIGHBOUR, "4h"),
+        (BUSY_NEIGHBOUR, "5h"),
+    ] {
         for (times, passes) in
             [("'01:05'", true), ("'01:05', '01:15', '01:25', '01:35', '01:45'", false)]
         {
             let site = SITE.replace("'3 h'", "'6 h'").replace(
                 "{ interval = '2 min' },",
-                &format!("{other_traffic} {{ at = [{times}], batch = 20 }},"),
-            ) + "documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n";
+                &format!("{other_traffic} {{ from = 'desk', at = [{times}], batch = 20 }},"),
+            ) + "clients.other = { server = 'fax2', number = 'main' }\n\
+                 targets = 'outgoing.within(6 min) >= 0.95'\n\
+                 documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n";
             let command =
                 format!("failover office.toml --part desk --at 01:00 --for {duration} --json");
             let output = TestDir::new(&site).faxsim(&command).json();
@@ -85,7 +94,7 @@ fn plan_names_the_key_that_stands_in_the_way() {
          --set faults=[{part='sip',at='01:00',repair-after='1h',hangs=true}]",
     );
     assert!(silent.stdout.contains("`health-check-delay`"), "{}{}", silent.stdout, silent.stderr);
-    let reserved = dir.faxsim("run office.toml --set fax.incoming-only=10");
+    let reserved = dir.faxsim("run office.toml --set fax1.incoming-only=10");
     assert!(reserved.stderr.contains("every line is `incoming-only`"), "{}", reserved.stderr);
 }
 
