@@ -176,7 +176,7 @@ impl Criteria {
         self.outage_windows.push(hour);
         let first = self.checks.len();
         for target in 0..self.claims.len() {
-            let metric = canonical_name(&self.claims[target].measure).to_string();
+            let metric = canonical_name(&self.claims[target].measure);
             let direction = metrics::direction(&metric);
             let has_faxes = direction.is_none_or(|measured| measured == Direction::Outgoing)
                 || hour.length() == HOUR && scenario.has_traffic(hour, direction);
