@@ -116,6 +116,11 @@ pub(crate) fn outage_notes(
         .iter()
         .filter(|result| result.is_in_outage)
         .filter_map(|result| result.window);
+    let repair = kind.outage().map(|outage| outage.window.until);
+    if windows.clone().any(|window| Some(window.from) == repair) {
+        sentences.push("Targets also apply to the hour after the repair, when the batches that have waited are \
+             submitted together.".to_owned());
+    }
     sentences.extend(windows.find(is_early_part).map(|window| {
         format!(
             "Targets also apply to its start, {}. The worst result is shown.",

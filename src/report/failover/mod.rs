@@ -114,9 +114,31 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         let pairs = list(fatal_pairs, MAX_LISTED);
         sentences.push(format!("Service{under} stops if both parts of a pair fail: {pairs}."));
     }
+    sentences
+        .extend(main.failures.iter().find_map(|failure| describe_repair_hour(findings, failure)));
     sentences.extend(describe_uncounted(main));
     sentences.extend(describe_assumptions(findings));
     (sentences.remove(0), sentences)
+}
+
+/// Explains a target that is missed only after the repair, or worst then.
+fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -> Option<String> {
+    let times = &failure.impact.by_time;
+    for impact in times.iter().chain(times.is_empty().then_some(&failure.impact)) {
+        let missed = impact.targets.iter().filter(|result| result.verdict == TargetVerdict::No);
+        if missed
+            .filter_map(|result| result.window)
+            .any(|window| window.from == impact.outage.until)
+        {
+            return Some(format!(
+                "With {} down {}, a target is missed after the repair, when the batches that have \
+                 waited are submitted together.",
+                failure.name(),
+                clock(findings).format_window(impact.outage)
+            ));
+        }
+    }
+    None
 }
 
 /// Says when the site without a failure has its worst result, as in "from 10:00 to 11:00".

@@ -85,6 +85,17 @@ fn batches_that_wait_for_the_repair_are_judged_in_its_hour() {
 }
 
 #[test]
+fn a_miss_after_the_repair_is_explained() {
+    let batches = "{ at = ['01:05', '01:25', '01:45'], batch = 60 }";
+    let dir = TestDir::new(
+        &(SITE.replace("{ interval = '2 min' }", batches)
+            + "documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n"),
+    );
+    let output = dir.faxsim("failover office.toml --part desk --at 01:00");
+    assert!(output.stdout.contains("missed after the repair"), "{}", output.stdout);
+}
+
+#[test]
 fn plan_names_the_key_that_stands_in_the_way() {
     let dir = TestDir::new(SITE);
     let unlisted = dir.faxsim("plan office.toml --set sip.numbers=[] --set backup.numbers=[]");
