@@ -14,7 +14,7 @@ use crate::units::Span;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TrunkAccess {
     Open,
-    /// It has failed unnoticed, so it gets calls and completes none.
+    /// The trunk is down, but no health check has detected that. Calls routed to it time out.
     Silent,
     /// The server knows that it cannot use the trunk, because this part is down.
     Blocked(Part),
