@@ -68,6 +68,11 @@ impl Time {
     pub const fn since(self, earlier: Self) -> Span {
         Span(self.0.saturating_sub(earlier.0))
     }
+
+    /// Returns the time `span` before this one, or the start of the run if that is later.
+    pub(crate) const fn earlier_by(self, span: Span) -> Self {
+        Self::from_nanos(self.as_nanos().saturating_sub(span.as_nanos()))
+    }
 }
 
 impl Span {

@@ -2,14 +2,15 @@
 //! check is one target in one time window. A probe is a metric that each run measures, possibly
 //! limited to a time window.
 
-use super::cases::times;
+use super::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
+use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::statistics::estimate::{Estimate, Observation, PooledSample};
-use crate::units::Span;
+use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 
@@ -21,15 +22,57 @@ const MAX_OUTAGES: usize = 32;
 pub(crate) struct Targets {
     /// The targets, each a limit on one metric, such as `calls.busy <= 2 %`.
     pub(crate) claims: Vec<MetricClaim>,
-    /// Whether these are the default targets, used because the user gave none. Unlike a user's
-    /// targets, they must also hold during the scenario's scheduled outages and in each peak
-    /// hour.
-    pub(crate) are_default: bool,
+    pub(crate) origin: TargetOrigin,
     /// For the site without a failure in a failure analysis: the times of the outages with which it is
-    /// compared. Targets must hold in these and in each peak hour; a user's targets, only there.
+    /// compared. Targets must hold in these and in each peak hour; those of a command, only there.
     pub(crate) compared_windows: Option<Vec<Window>>,
     /// The number of default targets that follow the user's.
     pub(crate) added_defaults: usize,
+    /// If an outage is tried at several times, the highest of their [loads](Criteria::loads).
+    pub(crate) highest_loads: Vec<f64>,
+    /// Adds the checks of a period as an earlier release did.
+    pub(crate) released_checks: Option<fn(&mut Criteria, &Scenario, &Self, Period)>,
+}
+
+/// The place where targets were given, which decides where they hold apart from added outages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TargetOrigin {
+    /// Like those of a file, but they also hold during the scenario's scheduled outages.
+    Default,
+    /// They hold over the whole run. Fractions and times also hold in each peak hour.
+    File,
+    /// They hold over the whole run.
+    Command,
+}
+
+impl Targets {
+    pub(crate) const fn new(claims: Vec<MetricClaim>, origin: TargetOrigin) -> Self {
+        Self {
+            claims,
+            origin,
+            compared_windows: None,
+            added_defaults: 0,
+            highest_loads: Vec::new(),
+            released_checks: None,
+        }
+    }
+
+    pub(crate) fn are_default(&self) -> bool {
+        self.origin == TargetOrigin::Default
+    }
+
+    /// Returns the targets for an outage that is tried in each of the windows `outages`.
+    pub(crate) fn for_times(&self, scenario: &Scenario, outages: &[Window]) -> Self {
+        let mut highest_loads = vec![0.0; self.claims.len()];
+        for &outage in outages.iter().filter(|_| outages.len() > 1) {
+            let loads = Criteria::new(scenario, self, Period::Outage(outage)).loads;
+            highest_loads
+                .iter_mut()
+                .zip(loads)
+                .for_each(|(highest, load)| *highest = load.max(*highest));
+        }
+        Self { highest_loads, ..self.clone() }
+    }
 }
 
 /// The part of a run in which targets are evaluated.
@@ -68,6 +111,10 @@ pub(crate) struct TargetCheck {
     pub(crate) loss_probes: Option<LossProbes>,
     /// Whether it applies only in the cases whose [repair hour](Scenario::repair_hour) is its window.
     pub(crate) is_of_repair: bool,
+    /// Whether the same outage has over twice the faxes of the target at another time.
+    pub(crate) is_minor: bool,
+    /// If the check has only faxes from before its outage, the probe for those that were still under way.
+    pub(crate) unfinished_probe: Option<usize>,
 }
 
 /// The indices of two probes from which the faxes that never arrive follow.
@@ -89,6 +136,12 @@ impl TargetCheck {
         let undelivered = if probes.counts_delivered { offered - count } else { count };
         // The margin is two binomial standard deviations.
         undelivered > offered / 2.0 + offered.sqrt()
+    }
+
+    /// Returns whether all its faxes had ended before the outage began, in each of `runs`.
+    pub(super) fn has_ended_early(&self, runs: &[impl AsRef<[Option<f64>]>]) -> bool {
+        self.unfinished_probe
+            .is_some_and(|probe| runs.iter().all(|run| run.as_ref()[probe] == Some(0.0)))
     }
 
     /// Returns the check's metric in `run`, which holds one value per probe. Returns `None` if the run
@@ -119,6 +172,8 @@ pub(crate) struct Criteria {
     pub(crate) weight_of: fn(&str) -> Option<String>,
     /// The windows of checks that belong to an outage.
     pub(crate) outage_windows: Vec<Window>,
+    /// For each target, the most faxes an hour that it has in any of those windows.
+    pub(crate) loads: Vec<f64>,
     /// Whether runs with equally many calls count as repetitions, which need no minimum of calls.
     pub(crate) may_repeat: bool,
 }
@@ -135,6 +190,7 @@ impl Criteria {
             allows_follow_up_runs: true,
             weight_of: metrics::weight_of,
             outage_windows: Vec::new(),
+            loads: vec![0.0; targets.claims.len()],
             may_repeat: scenario.is_scripted(),
         };
         criteria.add_period(scenario, targets, period);
@@ -143,34 +199,66 @@ impl Criteria {
 
     /// Adds the checks of all targets in `period`.
     pub(super) fn add_period(&mut self, scenario: &Scenario, targets: &Targets, period: Period) {
+        if let Some(add_released_checks) = targets.released_checks {
+            return add_released_checks(self, scenario, targets, period);
+        }
         let has_whole_run = !matches!(period, Period::Outage(_));
         let mut outages = Vec::from_iter(period.outage());
-        if has_whole_run && targets.are_default {
+        if has_whole_run && targets.are_default() {
             outages.extend(scenario.scheduled_outages().into_iter().take(MAX_OUTAGES));
         }
-        let defaults = Targets { are_default: true, compared_windows: None, ..targets.clone() };
+        let (defaults, windows) =
+            (Targets::new(Vec::new(), TargetOrigin::Default), TargetWindows::new(scenario));
         for (target, claim) in targets.claims.iter().enumerate() {
-            let metric = canonical_name(&claim.measure);
-            let all_hours_metric = metrics::without_busy_hour(&metric);
             for &outage in &outages {
-                for window in outage_windows(scenario, all_hours_metric, outage) {
-                    self.outage_windows.push(window);
-                    self.add_check(target, all_hours_metric, Some(window));
+                for window in windows.of_outage(claim, outage) {
+                    self.add_outage_check(scenario, (targets, target), outage, window);
                 }
             }
             if has_whole_run {
                 let is_added = target + targets.added_defaults >= targets.claims.len();
-                let targets = if is_added { &defaults } else { targets };
-                for (metric, window) in run_windows(scenario, &metric, targets, period) {
-                    self.add_check(target, metric, window);
+                for probe in
+                    windows.of_run(claim, if is_added { &defaults } else { targets }, period)
+                {
+                    self.add_check(target, &probe.metric, probe.window);
                 }
             }
         }
     }
 
+    /// Adds the check of the target at index `target` in one `window` of an `outage`.
+    fn add_outage_check(
+        &mut self,
+        scenario: &Scenario,
+        (targets, target): (&Targets, usize),
+        outage: Window,
+        window: Window,
+    ) {
+        let metric = canonical_name(&targets.claims[target].measure);
+        let (scope, is_diluted) =
+            (FaxScope::of_metric(scenario, &metric), is_diluted_by_time(&metric));
+        let load =
+            scope.faxes_in(window) / (window.length().as_secs_f64() / HOUR.as_secs_f64()).max(1.0);
+        self.loads[target] = self.loads[target].max(load);
+        self.outage_windows.push(window);
+        let unfinished_probe = (window.from < outage.from && !scope.has_faxes(outage)).then(|| {
+            let offered = metrics::offered_metric(&metric);
+            self.ensure_probe(
+                &format!("{}delivered", offered.trim_end_matches("offered")),
+                Some(outage),
+            )
+        });
+        let check = self.add_check(target, metrics::without_busy_hour(&metric), Some(window));
+        check.is_minor = is_diluted && targets.highest_loads.get(target) > Some(&(2.0 * load));
+        check.unfinished_probe = unfinished_probe;
+    }
+
     /// Adds the checks of all targets in a [repair hour](Scenario::repair_hour).
     pub(super) fn add_repair_hour(&mut self, scenario: &Scenario, hour: Window) {
-        if self.outage_windows.contains(&hour) {
+        let is_known = |check: &TargetCheck| {
+            check.is_of_repair && self.probes[check.value_probe].window == Some(hour)
+        };
+        if self.checks.iter().any(is_known) {
             return;
         }
         self.outage_windows.push(hour);
@@ -187,6 +275,28 @@ impl Criteria {
         self.checks[first..].iter_mut().for_each(|check| check.is_of_repair = true);
     }
 
+    /// If `targets` cover only the whole run, adds probes for their peak hours, and returns the criteria
+    /// that would judge those.
+    pub(super) fn observe_peak_hours(
+        &mut self,
+        scenario: &Scenario,
+        targets: &Targets,
+    ) -> Option<Self> {
+        let is_whole_run =
+            targets.origin == TargetOrigin::Command && targets.compared_windows.is_none();
+        if !is_whole_run || targets.released_checks.is_some() {
+            return None;
+        }
+        let (mut peaks, windows) = (self.with_checks(Vec::new()), TargetWindows::new(scenario));
+        for (target, claim) in targets.claims.iter().enumerate() {
+            for hour in windows.peak_hours(&claim.measure) {
+                peaks.add_check(target, metrics::without_busy_hour(&claim.measure), Some(hour));
+            }
+        }
+        self.probes.clone_from(&peaks.probes);
+        Some(peaks)
+    }
+
     /// Returns these criteria with only the given `checks`.
     pub(super) fn with_checks(&self, checks: Vec<TargetCheck>) -> Self {
         Self { checks, ..self.clone() }
@@ -194,28 +304,35 @@ impl Criteria {
 
     /// Adds a check of `metric` in `window` for the target at index `target`, unless that check
     /// exists already. Without a window, the check covers the whole run.
-    fn add_check(&mut self, target: usize, metric: &str, window: Option<Window>) {
+    pub(crate) fn add_check(
+        &mut self,
+        target: usize,
+        metric: &str,
+        window: Option<Window>,
+    ) -> &mut TargetCheck {
         let value_probe = self.ensure_probe(metric, window);
-        let mut checks = self.checks.iter_mut();
-        if let Some(check) =
-            checks.find(|check| (check.target, check.value_probe) == (target, value_probe))
-        {
-            check.is_of_repair = false;
-            return;
+        let is_same =
+            |check: &TargetCheck| (check.target, check.value_probe) == (target, value_probe);
+        if let Some(index) = self.checks.iter().position(is_same) {
+            let check = &mut self.checks[index];
+            (check.is_of_repair, check.is_minor) = (false, false);
+            return check;
         }
         let weight_probe = self.ensure_weight_probe(metric, window);
         let needs_jobs = window.is_none() && metrics::is_about_jobs(metric);
         let offered_probe =
             needs_jobs.then(|| self.ensure_probe(&metrics::offered_metric(metric), None));
         let loss_probes = self.ensure_loss_probes(target, metric, window);
-        self.checks.push(TargetCheck {
+        self.checks.push_mut(TargetCheck {
             target,
             value_probe,
             weight_probe,
             offered_probe,
             loss_probes,
             is_of_repair: false,
-        });
+            is_minor: false,
+            unfinished_probe: None,
+        })
     }
 
     /// Returns the index of the probe for `metric` in `window`, adding the probe if it is new.
@@ -234,17 +351,20 @@ impl Criteria {
         window: Option<Window>,
     ) -> Option<LossProbes> {
         let (claim, offered) = (&self.claims[target], metrics::offered_metric(metric));
-        // A traffic source has no count of its undelivered faxes.
-        let scope = offered
-            .strip_suffix("offered")
-            .filter(|scope| ["", "outgoing.", "incoming.", "internal."].contains(scope))?;
-        if claim.unit != "s" || !metrics::is_about_jobs(metric) {
+        let scope = offered.strip_suffix("offered")?;
+        // The keys of released searches have no such probes for the wait of a traffic source.
+        let is_of_source = !["", "outgoing.", "incoming.", "internal."].contains(&scope);
+        if claim.unit != "s"
+            || !metrics::is_about_jobs(metric)
+            || metrics::template(metric).starts_with("TRAFFIC.wait.")
+        {
             return None;
         }
         // A fax that nobody can read has no outcome. If half the faxes of a window stay unread, many of
         // them have waited for a quarter of its length.
         let counts_delivered = scope != "outgoing."
-            && metric.contains("delivery_time")
+            && !is_of_source
+            && metrics::template(metric).contains("delivery_time")
             && window.is_some_and(|window| 4.0 * claim.limit < window.length().as_secs_f64());
         let outcome = if counts_delivered { "delivered" } else { "undelivered" };
         Some(LossProbes {
@@ -278,6 +398,13 @@ impl Criteria {
         observations.collect::<PooledSample>().estimate(is_fraction && counts_trials)
     }
 
+    /// Returns whether a check covers faxes that are offered from `time` on.
+    pub(super) fn extends_beyond(&self, time: Time) -> bool {
+        (0..self.checks.len())
+            .filter_map(|check| self.probe_of(check).window)
+            .any(|window| window.until > time)
+    }
+
     /// Returns whether every check covers the whole run.
     pub(super) fn averages_over_run(&self) -> bool {
         let mut probes = self.checks.iter().map(|check| &self.probes[check.value_probe]);
@@ -293,16 +420,15 @@ impl Criteria {
             return false;
         };
         if self.checks[check].is_of_repair {
-            return !case.repair_hours().contains(window);
+            let scope = FaxScope::of_metric(case, metric);
+            let is_postponed = |source: usize| case.postpones_batch(&case.traffic[source], *window);
+            let has_faxes = scope.source.is_none_or(is_postponed) || scope.has_faxes(*window);
+            return !has_faxes || !case.repair_hours().contains(window);
         }
         let Some(remaining) = case.without_absent_senders(*window) else { return false };
-        let is_of_absent_source = remaining
-            .traffic
-            .iter()
-            .any(|source| !source.active && metric.split('.').next() == Some(&source.name));
         metrics::is_about_jobs(metric)
             && !metrics::is_count(metric)
-            && (is_of_absent_source || !remaining.has_traffic(*window, metrics::direction(metric)))
+            && !FaxScope::of_metric(&remaining, metric).has_faxes(*window)
     }
 
     pub(super) fn is_in_outage(&self, check: usize) -> bool {
@@ -314,7 +440,13 @@ impl Criteria {
         let used = self.checks.iter().flat_map(|check| {
             let last_loss_probe =
                 check.loss_probes.map(|probes| probes.offered.max(probes.outcome));
-            [Some(check.value_probe), check.weight_probe, check.offered_probe, last_loss_probe]
+            [
+                Some(check.value_probe),
+                check.weight_probe,
+                check.offered_probe,
+                last_loss_probe,
+                check.unfinished_probe,
+            ]
         });
         &self.probes[..used.flatten().max().map_or(0, |last| last + 1)]
     }
@@ -341,78 +473,4 @@ impl Criteria {
     pub(crate) fn checks_of(&self, target: usize) -> impl Iterator<Item = usize> + Clone {
         (0..self.checks.len()).filter(move |&check| self.checks[check].target == target)
     }
-}
-
-/// Returns the windows in which `metric` is evaluated for `outage`. A count, or a metric that is
-/// not about faxes, gets only the whole outage.
-///
-/// A fraction or a duration also gets the first hour and the first day, so that a long run cannot
-/// dilute a slow takeover, and the busy hour within the outage and within that day. If the metric
-/// covers only incoming or only outgoing faxes, that direction's busy hour is included as well,
-/// because it may be a different hour. Windows without traffic for the metric are left out.
-fn outage_windows(scenario: &Scenario, metric: &str, outage: Window) -> Vec<Window> {
-    if metrics::is_count(metric) || !metrics::is_about_jobs(metric) {
-        return vec![outage];
-    }
-    let direction = metrics::direction(metric);
-    let beginnings = [DAY, HOUR].into_iter().filter(|&it| it < outage.length());
-    let beginnings = beginnings.map(|length| Window { until: outage.from + length, ..outage });
-    let mut windows = Vec::new();
-    for period in std::iter::once(outage).chain(beginnings) {
-        windows.push(period);
-        windows.extend(
-            [None, direction].iter().filter_map(|&it| scenario.busy_hour_within(period, it)),
-        );
-    }
-    windows.retain(|&window| scenario.has_traffic(window, direction));
-    windows
-}
-
-/// Returns the metrics and windows in which a target on `metric` is evaluated apart from any outage.
-fn run_windows<'m>(
-    scenario: &Scenario,
-    metric: &'m str,
-    targets: &Targets,
-    period: Period,
-) -> Vec<(&'m str, Option<Window>)> {
-    let (all_hours_metric, direction) =
-        (metrics::without_busy_hour(metric), metrics::direction(metric));
-    let (mut checks, mut windows) = (Vec::new(), Vec::new());
-    if targets.are_default {
-        let window = needs_own_window(scenario, metric, period).then(|| scenario.measured_window());
-        checks.push((metric, window));
-        if scenario.traffic.iter().any(|traffic| traffic.active && !traffic.is_stationary()) {
-            checks.push((all_hours_metric, window));
-        }
-    } else if targets.compared_windows.is_none() {
-        // Only the faxes of a window are followed to a deadline beyond the end of the run.
-        let run = scenario.measured_window();
-        let outlasts_run = metrics::span(metric).is_some_and(|limit| limit * 2 > run.length());
-        return vec![(metric, outlasts_run.then_some(run))];
-    }
-    if !metrics::is_count(metric) && metrics::is_about_jobs(metric) {
-        windows = times::peak_hours(scenario, direction);
-        if targets.are_default && metric != all_hours_metric && scenario.allows_excerpts() {
-            let covered = scenario.busy_hours_of_calls(true);
-            windows.retain(|hour| !covered.contains(hour));
-        }
-    }
-    for &window in targets.compared_windows.iter().flatten() {
-        windows.extend(outage_windows(scenario, all_hours_metric, window));
-    }
-    checks.extend(windows.into_iter().map(|window| (all_hours_metric, Some(window))));
-    checks
-}
-
-/// Returns whether a default target on the arrival of incoming faxes takes the whole run as a window.
-/// Unlike a run's metric, that of a window has a value in a short run, and counts a fax as arrived
-/// even if a failure destroys it later.
-fn needs_own_window(scenario: &Scenario, metric: &str, period: Period) -> bool {
-    let direction = metrics::direction(metric);
-    let (Some(limit), Some(Direction::Incoming)) = (metrics::span(metric), direction) else {
-        return false;
-    };
-    let run = scenario.measured_window();
-    let early = Window { until: run.from + run.length().saturating_sub(limit * 2), ..run };
-    period.outage().is_some() || scenario.has_faults() || !scenario.has_traffic(early, direction)
 }

@@ -94,8 +94,8 @@ fn windows_for(scenario: &Scenario, criteria: &Criteria, check: usize) -> Option
     // calls. A backlog adds outbound calls, which may succeed and so improve a fraction of calls.
     let probe = criteria.probe_of(check);
     metrics::denominator(&probe.metric)?;
-    let counts_outbound_calls = probe.metric.contains("calls.")
-        && !probe.metric.contains("calls.incoming.")
+    let counts_outbound_calls = metrics::is_about_calls(&probe.metric)
+        && !metrics::template(&probe.metric).contains("calls.incoming.")
         && scenario.has_traffic(scenario.measured_window(), Some(Direction::Outgoing));
     if counts_outbound_calls {
         return None;

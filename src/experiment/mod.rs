@@ -21,6 +21,7 @@ pub mod offered;
 pub mod sizing;
 mod source;
 pub mod stopping;
+pub(crate) mod target_windows;
 pub mod theory;
 pub mod warm_up;
 pub mod workers;

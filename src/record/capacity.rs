@@ -6,6 +6,7 @@
 //! that a metric must satisfy. A "situation" is a condition under which the targets must hold, such
 //! as normal operation, higher load or an outage.
 
+use super::batch_advice::BatchAdvice;
 use super::causes::Cause;
 use super::findings::Component;
 use super::sizing::TargetVerdict;
@@ -44,6 +45,26 @@ impl SituationKind {
         })
     }
 
+    /// Returns whether both have an outage, and differ at most in its start.
+    pub(crate) fn is_same_outage(&self, other: &Self) -> bool {
+        let (Some(own), Some(theirs)) = (self.outage(), other.outage()) else { return false };
+        (&own.part, own.duration, own.includes_whole_run)
+            == (&theirs.part, theirs.duration, theirs.includes_whole_run)
+            && (self.load_factor(), self.overrides()) == (other.load_factor(), other.overrides())
+    }
+
+    pub(crate) fn mark_as_further_time(&mut self) {
+        match self {
+            Self::Outage(outage) => outage.is_further_time = true,
+            Self::Combined(changes) => changes.iter_mut().for_each(Self::mark_as_further_time),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn is_further_time(&self) -> bool {
+        self.outage().is_some_and(|outage| outage.is_further_time)
+    }
+
     /// Returns the fax volume as a multiple of the baseline's, if the situation changes it.
     pub(crate) fn load_factor(&self) -> Option<f64> {
         self.changes().iter().find_map(|change| match change {
@@ -71,6 +92,9 @@ pub(crate) struct OutageSpec {
     pub(crate) window: Window,
     /// Whether the targets must hold over the whole run too, and not only during the outage.
     pub(crate) includes_whole_run: bool,
+    /// Whether an earlier situation has the same outage at another time. This one then matters only
+    /// if it is worse.
+    pub(crate) is_further_time: bool,
 }
 
 /// The part that fails in an outage.
@@ -171,6 +195,7 @@ pub(crate) struct CapacityPlan {
     pub(crate) busy_day_factor: Option<f64>,
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
+    pub(crate) batch_advice: Option<BatchAdvice>,
 }
 
 /// The planning result for one situation.
@@ -183,6 +208,10 @@ pub(crate) struct SituationResult {
     pub(crate) needed: RequiredCapacity,
     /// The baseline's blind spots, each with a capacity below the current one that may be enough.
     pub(crate) blind_spots_if_reduced: Vec<(u32, BlindSpot)>,
+    /// The [missed peaks](Assessment::missed_peaks) at the least capacity that is enough.
+    pub(crate) missed_peaks_if_changed: Vec<TargetResult>,
+    /// The other starts of the outage that were tried, and need no more.
+    pub(crate) milder_times: Vec<Time>,
     /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
     pub(crate) limiting_target: usize,
     /// Pairs of a capacity and the value of the limiting target's metric at that capacity.
@@ -209,7 +238,13 @@ pub(crate) struct Assessment {
     /// The busy hours that lie within the outage. The targets are evaluated over each of them, as
     /// well as over the whole outage.
     pub(crate) busy_hours: Vec<Window>,
+    /// The single hours in which targets are evaluated apart from any outage.
+    pub(crate) peak_hours: Vec<Window>,
+    /// Set if a target counts late results.
+    pub(crate) late_limits: Option<super::lateness::LateLimits>,
     pub(crate) blind_spots: Vec<BlindSpot>,
+    /// The results of the targets that cover only the whole run, in a peak hour that misses them.
+    pub(crate) missed_peaks: Vec<TargetResult>,
     /// Set if a fault never happened, because its trigger was not reached.
     pub(crate) fault_warning: Option<String>,
     /// Means over the runs.
@@ -379,8 +414,12 @@ impl TargetResult {
     }
 }
 
-/// Replaces each of `results` with its counterpart in `others` if that is worse.
-pub(crate) fn keep_worse_results(results: &mut [TargetResult], others: Vec<TargetResult>) {
+/// Replaces each of `results` with its counterpart in `others` if that is worse, or is the first.
+pub(crate) fn keep_worse_results(results: &mut Vec<TargetResult>, others: Vec<TargetResult>) {
+    if results.is_empty() {
+        *results = others;
+        return;
+    }
     for (result, other) in results.iter_mut().zip(others) {
         if other.rank() < result.rank() {
             *result = other;

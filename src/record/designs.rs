@@ -89,6 +89,7 @@ pub(crate) struct DesignPlan {
     pub(crate) days_differ: bool,
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
+    pub(crate) batch_advice: Option<super::batch_advice::BatchAdvice>,
 }
 
 impl DesignPlan {

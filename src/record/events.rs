@@ -442,6 +442,13 @@ pub(crate) enum AnnotationKind {
     PartChanged { part: FailingPart, is_up: bool },
     /// A client is down, and so does not submit a fax.
     NotSubmitted,
+    /// Precedes each [`TraceEvent::Delivered`], [`TraceEvent::Result`] and [`TraceEvent::NoResult`].
+    TimedFax {
+        /// The index of the fax's traffic source.
+        flow: u32,
+        /// The time from its offer until it was due.
+        deferral: Span,
+    },
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,

@@ -3,6 +3,7 @@
 
 use super::capacity::{TargetResult, keep_worse_results};
 use super::events::Direction;
+use super::lateness::LateLimits;
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::ordering::CompactSet;
@@ -17,14 +18,14 @@ pub(crate) const DOMAIN_KIND: &str = "failure domain";
 pub(crate) struct FailoverFindings {
     /// The model revision of the runs.
     pub(crate) revision: u32,
-    /// The times at which each part is down, in separate runs. The first is the busy hour, or the
+    /// The times at which each part is down, in separate runs. The first is the busiest, or the
     /// time that the user chose.
     pub(crate) outages: Vec<Window>,
     /// The part of each run in which faxes are counted.
     pub(crate) measured: Window,
     /// The start of a run, as an offset from Monday 00:00.
     pub(crate) start: Span,
-    pub(crate) late_after: Span,
+    pub(crate) late_limits: LateLimits,
     /// Whether only the parts that the user named were tried.
     pub(crate) has_chosen_parts: bool,
     /// The number of runs behind each figure.
@@ -44,6 +45,8 @@ pub(crate) struct FailoverFindings {
 
     /// An average year under the first policy, if the scenario has random failures.
     pub(crate) year: Option<super::year::Year>,
+    /// Set if the site without a failure misses its targets only because a batch has no deadline.
+    pub(crate) batch_advice: Option<super::batch_advice::BatchAdvice>,
 }
 
 impl FailoverFindings {
@@ -262,7 +265,7 @@ pub(crate) struct Impact {
     pub(crate) targets: Vec<TargetResult>,
     /// The start of an outage at which a target is missed, if none is missed in `outage`.
     pub(crate) missed_only_at: Option<Time>,
-    /// If this is the worst of several outage times, the impact at each of them.
+    /// If this is the worst of several outage times, the impact at each that was judged.
     pub(crate) by_time: Vec<Self>,
 }
 

@@ -371,7 +371,8 @@ impl<'a> PairComparison<'a> {
             self.designs.map(|design| design.baseline.targets.iter().map(|result| &result.target));
         let mut respects = Vec::from_iter((!before.eq(after)).then_some(Respect::Targets));
         respects.extend(
-            (self.findings[0].late_after != self.findings[1].late_after).then_some(Respect::LATE),
+            (!self.findings[0].late_limits.is_like(&self.findings[1].late_limits))
+                .then_some(Respect::LATE),
         );
         respects
     }

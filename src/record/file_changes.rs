@@ -28,6 +28,7 @@ impl Condition {
     pub(crate) fn of_path(path: &str) -> Option<Self> {
         match path.split('.').next()? {
             _ if path.ends_with(".other-traffic") => Some(Self::Traffic),
+            _ if path.ends_with(".deadline") => Some(Self::TimeLimits),
             "traffic" | "documents" | "pages" | "load" | "start" | "length" | "warm-up" => {
                 Some(Self::Traffic)
             }

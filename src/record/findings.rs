@@ -5,15 +5,15 @@
 use super::Record;
 use super::causes::{Cause, FailureReason};
 use super::events::Direction;
+use super::lateness::LateLimits;
 use crate::ids::parts::Part;
-use crate::units::Span;
 
 /// All findings of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct RunFindings {
     pub(crate) faxes: FaxCounts,
-    /// A fax that takes longer than this to be delivered is late.
-    pub(crate) late_after: Span,
+    /// A fax that takes longer to be delivered is late.
+    pub(crate) late_limits: LateLimits,
     /// Sorted by severity, and then by frequency.
     pub(crate) harms: Vec<Harm>,
     /// Sorted by the delay caused, largest first.
@@ -55,7 +55,7 @@ pub(crate) struct FaxCounts {
     pub(crate) duplicates: u64,
     /// Result reports to a sender beyond the first.
     pub(crate) duplicate_results: u64,
-    /// Faxes that took longer than `RunFindings::late_after`, whether they were delivered or are
+    /// Faxes that took longer than `RunFindings::late_limits`, whether they were delivered or are
     /// still in flight.
     pub(crate) late: u64,
 }

@@ -14,8 +14,8 @@ use super::events::Direction;
 use super::service::ServiceRecord;
 use super::synonyms::{self, WordKind};
 use super::{
-    BridgeRecord, ExtendedMetrics, LanRecord, Record, Results, ServerRecord, ServiceLevel,
-    TrafficRecord, TrunkRecord,
+    BridgeRecord, ExtendedMetrics, FaxStats, LanRecord, Record, Results, ServerRecord,
+    ServiceLevel, TrafficRecord, TrunkRecord,
 };
 use crate::units::Span;
 use table::METRICS;
@@ -101,6 +101,10 @@ enum Accessor {
     Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
     /// The fax service as a whole.
     Service(fn(&ServiceRecord) -> Option<f64>),
+    /// The outcomes and times of a traffic source.
+    Faxes(fn(&FaxStats) -> Option<f64>),
+    /// Like `Within`, for a traffic source.
+    SourceWithin(fn(&ServiceLevel) -> Option<f64>),
 }
 
 /// The source of a metric's value: the record of a run or of one of its parts (`base`), and the
@@ -128,7 +132,9 @@ impl MetricSpec {
             Accessor::Lan(_) => Some("LAN"),
             Accessor::Bridge(_) => Some("BRIDGE"),
             Accessor::Trunk(_) => Some("TRUNK"),
-            Accessor::Traffic(_) => Some("TRAFFIC"),
+            Accessor::Traffic(_) | Accessor::Faxes(_) | Accessor::SourceWithin(_) => {
+                Some("TRAFFIC")
+            }
         }
     }
 
@@ -137,7 +143,7 @@ impl MetricSpec {
     pub(crate) fn find(name: &str) -> Option<&'static Self> {
         let template = split_argument(name).map(|(prefix, _)| format!("{prefix}(SPAN)"));
         let template = template.as_deref().unwrap_or(name);
-        let suffix = name.split_once('.').map(|(_, suffix)| suffix);
+        let suffix = template.split_once('.').map(|(_, suffix)| suffix);
         let matches_part_metric = |it: &&Self| {
             let template_suffix = it
                 .placeholder()
@@ -175,6 +181,17 @@ pub(crate) fn name_for_term(term: &str) -> Option<String> {
         _ => return None,
     };
     Some(format!("{prefix}{name}"))
+}
+
+/// Returns `name` with its placeholders, such as `TRAFFIC.within(SPAN)`. Look for words in this,
+/// because the name of a part may contain them too.
+pub(crate) fn template(name: &str) -> &str {
+    MetricSpec::find(name).map_or(name, |spec| spec.metric.name)
+}
+
+/// Returns whether the metric counts call attempts rather than faxes.
+pub(crate) fn is_about_calls(name: &str) -> bool {
+    template(name).contains("calls.")
 }
 
 /// Returns whether the metric is a count or the mean of a count, rather than a fraction or an
@@ -249,7 +266,7 @@ pub(crate) fn denominator(name: &str) -> Option<String> {
     }
     let all_hours_name = without_busy_hour(name);
     if let Some((calls_prefix, _)) =
-        all_hours_name.rsplit_once('.').filter(|_| name.contains("calls."))
+        all_hours_name.rsplit_once('.').filter(|_| is_about_calls(name))
     {
         // Only the run as a whole has a call count for the busy hour. For a server, trunk or
         // traffic source, use the count over all hours instead.
@@ -270,7 +287,8 @@ pub(crate) fn without_busy_hour(name: &str) -> &str {
 /// Returns the direction (outgoing, incoming or internal) of the calls or faxes that a metric
 /// covers, if it covers only one.
 pub(crate) fn direction(name: &str) -> Option<Direction> {
-    let has_segment = |word: &str| name.split('.').any(|segment| segment == word);
+    let template = template(name);
+    let has_segment = |word: &str| template.split('.').any(|segment| segment == word);
     let is_outbound_wait = has_segment("wait") && !is_count(name);
     let named = Direction::ALL.into_iter().find(|direction| has_segment(direction.name()));
     named.or(is_outbound_wait.then_some(Direction::Outgoing))
@@ -368,19 +386,19 @@ fn collect_values(
     let weight_count =
         sorted[first_weight..].partition_point(|name| name.starts_with(WEIGHT_PREFIX));
     let weights = &sorted[first_weight..][..weight_count];
-    // Adds the metrics of one scope, with `name` in place of `placeholder`. `get` returns `None`
+    // Adds the metrics of one scope, with a text in place of each placeholder. `get` returns `None`
     // for a metric of another scope, and `Some(None)` for a metric without a value.
-    let mut add = |placeholder: &str, name: &str, get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
-        if wanted.is_some_and(|names| !names.iter().any(|it| it.contains(name))) {
+    let mut add = |fillings: &[(&str, &str)], get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
+        if wanted.is_some_and(|names| !names.iter().any(|name| has_fillings(name, fillings))) {
             return;
         }
         for spec in METRICS {
             let Some(value) = get(spec.accessor) else { continue };
             let Metric { name: template, unit, .. } = spec.metric;
-            let name: Cow<'_, str> = match placeholder {
-                "" => template.into(),
-                _ => template.replace(placeholder, name).into(),
-            };
+            let mut name = Cow::from(template);
+            for (placeholder, text) in fillings {
+                name = name.replace(placeholder, text).into();
+            }
             if let Some(weight) = spec.weight
                 && let Ok(index) =
                     weights.binary_search_by_key(&&*name, |name| without_weight(name))
@@ -393,53 +411,73 @@ fn collect_values(
             }
         }
     };
-    add("", "", &|accessor| match accessor {
+    add(&[], &|accessor| match accessor {
         Accessor::Run(get) => Some(get(MetricSource { base: record, extended: run })),
         _ => None,
     });
     for service_level in &record.within {
-        add("SPAN", &service_level.limit.to_string(), &|accessor| match accessor {
+        add(&[("SPAN", &service_level.limit.to_string())], &|accessor| match accessor {
             Accessor::Within(get) => Some(get(service_level)),
             _ => None,
         });
     }
     for (index, server) in record.servers.iter().enumerate() {
         let extended = servers.get(index).unwrap_or(&empty);
-        add("SERVER", &server.name, &|accessor| match accessor {
+        add(&[("SERVER", &server.name)], &|accessor| match accessor {
             Accessor::Server(get) => Some(get(MetricSource { base: server, extended })),
             _ => None,
         });
     }
     for lan in &record.lans {
-        add("LAN", &lan.name, &|accessor| match accessor {
+        add(&[("LAN", &lan.name)], &|accessor| match accessor {
             Accessor::Lan(get) => Some(get(lan)),
             _ => None,
         });
     }
     for bridge in &record.bridges {
-        add("BRIDGE", &bridge.name, &|accessor| match accessor {
+        add(&[("BRIDGE", &bridge.name)], &|accessor| match accessor {
             Accessor::Bridge(get) => Some(get(bridge)),
             _ => None,
         });
     }
     for trunk in &record.trunks {
-        add("TRUNK", &trunk.name, &|accessor| match accessor {
+        add(&[("TRUNK", &trunk.name)], &|accessor| match accessor {
             Accessor::Trunk(get) => Some(get(trunk)),
             _ => None,
         });
     }
     for (index, source) in record.traffic.iter().enumerate() {
         let extended = traffic.get(index).unwrap_or(&empty);
-        add("TRAFFIC", &source.name, &|accessor| match accessor {
+        add(&[("TRAFFIC", &source.name)], &|accessor| match accessor {
             Accessor::Traffic(get) => Some(get(MetricSource { base: source, extended })),
             _ => None,
         });
     }
-    add("", "", &|accessor| match accessor {
+    add(&[], &|accessor| match accessor {
         Accessor::Service(get) => Some(get(&run.service)),
         _ => None,
     });
+    for (index, source) in record.traffic.iter().enumerate() {
+        let faxes = traffic.get(index).and_then(|extended| extended.faxes.as_ref());
+        add(&[("TRAFFIC", &source.name)], &|accessor| match accessor {
+            Accessor::Faxes(get) => Some(faxes.and_then(get)),
+            _ => None,
+        });
+        for (position, ServiceLevel { limit, .. }) in record.within.iter().enumerate() {
+            let level = faxes.and_then(|faxes| faxes.within.get(position));
+            add(&[("SPAN", &limit.to_string()), ("TRAFFIC", &source.name)], &|accessor| {
+                match accessor {
+                    Accessor::SourceWithin(get) => Some(level.and_then(get)),
+                    _ => None,
+                }
+            });
+        }
+    }
     values
+}
+
+fn has_fillings(name: &str, fillings: &[(&str, &str)]) -> bool {
+    fillings.iter().all(|(_, text)| name.contains(text))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! the helper.
 
 pub(crate) mod alternatives;
+pub(crate) mod batch_advice;
 pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
@@ -18,6 +19,7 @@ pub(crate) mod failover_comparison;
 pub(crate) mod failure_changes;
 pub(crate) mod file_changes;
 pub(crate) mod findings;
+pub(crate) mod lateness;
 pub(crate) mod load_balance;
 pub mod metrics;
 pub(crate) mod proposal;
@@ -36,6 +38,7 @@ pub mod verdict;
 pub(crate) mod window;
 pub(crate) mod year;
 
+pub(crate) use results::FaxStats;
 pub use results::{ExtendedMetrics, Results};
 
 use crate::units::{Octets, Span};

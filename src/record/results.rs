@@ -5,7 +5,7 @@ use super::causes::CauseTotals;
 use super::findings::RunFindings;
 use super::service::ServiceRecord;
 use super::takeovers::TakenFaxes;
-use super::{CallStats, Record, TimeStats};
+use super::{CallStats, JobCounts, Record, ServiceLevel, TimeStats};
 
 /// A run's record, together with the extended metrics of the run, its servers and its traffic
 /// sources.
@@ -63,4 +63,19 @@ pub struct ExtendedMetrics {
     pub(crate) findings: RunFindings,
     /// Runs only: the availability of the service, its backlog and its recovery.
     pub(crate) service: ServiceRecord,
+    /// Traffic sources only.
+    pub(crate) faxes: Option<FaxStats>,
+}
+
+/// The outcomes and times of the faxes of one traffic source.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FaxStats {
+    pub(crate) jobs: JobCounts,
+    /// The faxes with a late result.
+    pub(crate) late: u64,
+    pub(crate) delivery_time: TimeStats,
+    pub(crate) result_time: TimeStats,
+    pub(crate) causes: CauseTotals,
+    /// For the same limits as [`Record::within`].
+    pub(crate) within: Vec<ServiceLevel>,
 }

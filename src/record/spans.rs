@@ -68,8 +68,8 @@ fn nanos_to_seconds(nanos: u64) -> f64 {
 
 /// Returns the statistics for each direction, and for all directions combined. `samples` holds the
 /// outgoing, incoming and internal durations, in that order.
-pub(crate) fn by_direction(samples: &[SpanSample; 3]) -> TimesByDirection {
-    let [outgoing, incoming, internal] = samples.each_ref().map(SpanSample::statistics);
+pub(crate) fn by_direction(samples: [&SpanSample; 3]) -> TimesByDirection {
+    let [outgoing, incoming, internal] = samples.map(SpanSample::statistics);
     let mut combined = SpanSample::default();
     for sample in samples {
         combined.sketch.add_all(&sample.sketch);

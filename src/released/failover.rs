@@ -1,8 +1,9 @@
 //! The cases of the failure analyses that earlier releases saved.
 
-use super::criteria::{HOUR, criteria, remove_later_defaults};
-use super::{CaseRules, remedies};
-use crate::experiment::cases::{CaseError, times};
+use super::criteria::{HOUR, as_released, criteria};
+use super::peaks::ReleasedLoad;
+use super::{CaseRules, remedies, times};
+use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Period;
 use crate::experiment::failover::{CaseChoice, FailoverDesign, FailureQuery, Measurement};
 use crate::record::window::Window;
@@ -13,23 +14,25 @@ pub(crate) fn failover_design<'a>(
     query: &FailureQuery<'a>,
     revision: Option<u32>,
 ) -> Result<FailoverDesign<'a>, CaseError> {
-    let query = &FailureQuery { source: query.source.clone().read_as_released(), ..query.clone() };
-    let (scenario, rules) =
-        (&query.source.load(query.set.clone())?.scenario, CaseRules::of(revision));
+    let (mut query, rules) = (query.clone(), CaseRules::of(revision));
+    query.source = query.source.read_as_released();
+    query.compares_times = true;
+    as_released(&mut query.targets, rules);
+    let (query, scenario) = (&query, &query.source.load(query.set.clone())?.scenario);
     if rules == CaseRules::Revision6 {
-        let mut design = FailoverDesign::new(query, scenario)?;
+        let peaks = times::for_ranking(scenario, None, None)?;
+        let mut design =
+            FailoverDesign::at_times(query, scenario, outages(query, scenario, rules)?, &peaks)?;
         for measurement in &mut design.measurements {
             measurement.further_counts =
                 &["unreadable", "outgoing-through", "incoming-through", "internal-through"];
         }
         return Ok(design);
     }
-    let mut targets = query.targets.clone();
-    remove_later_defaults(&mut targets);
     let measurements = |scenario: &Scenario, outages: &[Window]| {
         let mut measurements = Vec::new();
         for &outage in outages {
-            let criteria = criteria(scenario, &targets, Period::Outage(outage), rules);
+            let criteria = criteria(scenario, &query.targets, Period::Outage(outage), rules);
             let mut measurement = Measurement::with_criteria(scenario, criteria, outage);
             measurement.further_counts = &[];
             measurements.push(measurement);
@@ -62,6 +65,7 @@ fn outages(
     // A long outage began when a short one does.
     let outage_from = |from| Window { from, until: from + duration };
     let first = outage_from(times::for_ranking(scenario, None, None)?[0].from);
-    let others = scenario.outages_at_other_peaks(first, None, &|peak| Some(outage_from(peak.from)));
+    let others = ReleasedLoad::of(scenario)
+        .outages_at_other_peaks(first, None, &|peak| Some(outage_from(peak.from)));
     Ok([first].into_iter().chain(others).collect())
 }

@@ -7,10 +7,12 @@
 
 mod criteria;
 mod failover;
+mod peaks;
 mod plan;
 mod proposal;
 mod remedies;
 mod saved_runs;
+mod times;
 
 pub(crate) use self::failover::failover_design;
 pub(crate) use self::plan::ReleasedRequirements;

@@ -1,10 +1,10 @@
 //! The situations of the searches that earlier releases saved.
 
-use super::CaseRules;
-use super::criteria::{criteria, remove_later_defaults};
+use super::criteria::{as_released, criteria};
+use super::{CaseRules, times};
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{BlindSpotProbes, Situation, SituationBuilder};
-use crate::experiment::cases::{CaseError, Requirements, period_of, times};
+use crate::experiment::cases::{CaseError, Requirements, period_of};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
 use crate::experiment::excerpts::ExcerptPlan;
@@ -22,7 +22,9 @@ pub(crate) struct ReleasedRequirements<'r> {
 }
 
 impl<'r> ReleasedRequirements<'r> {
-    pub(crate) const fn new(requirements: Requirements<'r>, revision: Option<u32>) -> Self {
+    pub(crate) fn new(requirements: Requirements<'r>, revision: Option<u32>) -> Self {
+        let requirements =
+            Requirements { released_starts: Some(times::for_sizing), ..requirements };
         Self { requirements, rules: CaseRules::of(revision) }
     }
 
@@ -48,17 +50,17 @@ impl<'r> ReleasedRequirements<'r> {
 
 impl SituationBuilder for ReleasedRequirements<'_> {
     fn kinds(&self, loaded: &LoadedScenario) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
-        let mut kinds = self.requirements.situations(loaded)?;
-        if self.rules != CaseRules::Revision6 {
-            for (_, targets) in &mut kinds {
-                remove_later_defaults(targets);
-            }
+        let mut kinds = self
+            .requirements
+            .situations_with(loaded, &|targets| as_released(targets, CaseRules::Revision6))?;
+        for (_, targets) in &mut kinds {
+            as_released(targets, self.rules);
         }
         if self.rules == CaseRules::Revision4 {
             // Its searches had a single situation, and an outage of any length began in the busy hour.
             kinds = vec![kinds.swap_remove(self.requirements.survives_server.into())];
             if let (SituationKind::Outage(outage), _) = &mut kinds[0] {
-                outage.at = times::for_sizing(&loaded.scenario, None, None)?[0];
+                outage.at = times::for_sizing(&loaded.scenario, None)[0];
                 outage.window = loaded
                     .scenario
                     .outage_window(outage.at, outage.duration)

@@ -209,6 +209,8 @@ pub(crate) const JOB_COLUMNS: [&str; 9] =
     ["job", "direction", "terminal", "server", "pages", "arrived_s", "ended_s", "outcome", "dials"];
 pub(crate) const CAUSE_COLUMNS: [&str; 6] =
     ["due_s", "stored_s", "reason", "failed_part", "outage_delay_s", "delayed_by"];
+/// The last column, with the name of the traffic source.
+pub(crate) const SOURCE_COLUMN: &str = "source";
 
 /// Writes the job log row by row.
 #[derive(Debug)]
@@ -220,9 +222,10 @@ impl<W: Write> JobWriter<W> {
         Self::with_columns(out, &[])
     }
 
-    /// Creates a writer and writes the header row, with the columns of [`JobCauses`] appended.
+    /// Creates a writer and writes the header row, with the columns of [`JobCauses`] and the source
+    /// appended.
     pub(crate) fn with_causes(out: W) -> Result<Self> {
-        Self::with_columns(out, &CAUSE_COLUMNS)
+        Self::with_columns(out, &[&CAUSE_COLUMNS[..], &[SOURCE_COLUMN]].concat())
     }
 
     fn with_columns(out: W, extra_columns: &[&str]) -> Result<Self> {
@@ -241,8 +244,9 @@ impl<W: Write> JobWriter<W> {
         &mut self,
         job: &JobRow<'_>,
         causes: &JobCauses<'_>,
+        source: &str,
     ) -> Result<()> {
-        self.0.serialize((job, causes))
+        self.0.serialize((job, causes, text_cell(source)))
     }
 
     /// Flushes the output.

@@ -3,6 +3,7 @@
 //! that attributes harm and delay to causes.
 
 use super::format::{self, short_span, span};
+use super::metric_labels::describe_late_limits;
 use super::takeovers;
 use crate::ids::parts::Part;
 use crate::record::causes::{Cause, FailureReason};
@@ -11,6 +12,7 @@ use crate::record::findings::{
     Component, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, PartState, RunFindings,
     TimeBreakdown,
 };
+use crate::record::lateness::LateLimits;
 use crate::record::{Record, Results};
 use crate::units::Span;
 
@@ -66,7 +68,8 @@ pub(crate) fn summarise_faxes(results: &Results) -> String {
 }
 
 fn run_sentences(results: &Results) -> Vec<String> {
-    let mut sentences = fax_sentences(&results.run.findings.faxes);
+    let mut sentences =
+        fax_sentences(&results.run.findings.faxes, &results.run.findings.late_limits);
     sentences.extend(join_nonzero_counts(&[(
         results.run.not_submitted,
         "more fax was not submitted, because its client was down.",
@@ -75,7 +78,9 @@ fn run_sentences(results: &Results) -> Vec<String> {
     sentences
 }
 
-fn fax_sentences(faxes: &FaxCounts) -> Vec<String> {
+fn fax_sentences(faxes: &FaxCounts, limits: &LateLimits) -> Vec<String> {
+    let [one_late, late] = ["fax was", "faxes were"]
+        .map(|faxes| format!("{faxes} late (over {})", describe_late_limits(limits)));
     let lost_among_them =
         format!("faxes were undelivered ({} of them lost)", format_thousands(faxes.lost));
     let harms = [
@@ -91,7 +96,7 @@ fn fax_sentences(faxes: &FaxCounts) -> Vec<String> {
             "duplicate results were reported",
         ),
         (faxes.damaged, "fax was damaged", "faxes were damaged"),
-        (faxes.late, "fax was late", "faxes were late"),
+        (faxes.late, &*one_late, &*late),
     ];
     let delivered = match (faxes.delivered, faxes.offered) {
         (_, 0) => return vec!["No faxes were offered.".to_owned()],
@@ -191,7 +196,7 @@ fn describe_outage_state(component: &Component, findings: &RunFindings) -> Strin
 /// Returns a sentence that states a harm and its reason.
 fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
     let Harm { kind, direction, count, failed_component, .. } = harm;
-    let (direction_name, late_after) = (direction.name(), findings.late_after);
+    let direction_name = direction.name();
     let faxes =
         pluralise(*count, &format!("{direction_name} fax"), &format!("{direction_name} faxes"));
     let verb = if *count == 1 { "was" } else { "were" };
@@ -204,9 +209,7 @@ fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
             )
         }
         HarmKind::Failed => format!("{faxes} {verb} undelivered"),
-        HarmKind::Late => {
-            format!("{faxes} {verb} late (over {})", short_span(late_after.as_secs_f64()))
-        }
+        HarmKind::Late => format!("{faxes} {verb} late"),
     };
     let explanation = explain_harm(harm, findings);
     let domain = failed_component.as_ref().and_then(|it| failed_domain(it, findings));
@@ -460,7 +463,13 @@ mod tests {
 
     #[test]
     fn summary_lists_harm_first_in_order_of_severity() {
-        let summarise_faxes = |faxes: &FaxCounts| fax_sentences(faxes).join(" ");
+        let summarise_faxes = |faxes: &FaxCounts| {
+            fax_sentences(
+                faxes,
+                &LateLimits { late_after: Span::from_secs(1_800), deadlines: Vec::new() },
+            )
+            .join(" ")
+        };
         let all_delivered = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
         assert_eq!(summarise_faxes(&all_delivered), "All 30 faxes were delivered.");
         let summary_with_duplicates =

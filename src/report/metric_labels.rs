@@ -4,6 +4,7 @@ use super::capacity::spell_out_span;
 use super::chart::axis::time_unit_for;
 use super::comparison::format_estimate;
 use super::format;
+use crate::record::lateness::LateLimits;
 use crate::record::metrics::{self, Better, MetricSpec};
 use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyMetric};
@@ -13,11 +14,27 @@ use crate::statistics::significance::Difference;
 /// Returns the title of a metric, for use within a sentence.
 pub(super) fn metric_title(name: &str) -> String {
     let Some(spec) = MetricSpec::find(name) else { return name.to_owned() };
-    match (spec.placeholder().zip(name.split_once('.')), metrics::span(name)) {
-        (Some((placeholder, (part, _))), _) => spec.title.replace(placeholder, part),
-        (None, Some(span)) => spec.title.replace("SPAN", &spell_out_span(span)),
-        (None, None) => spec.title.to_owned(),
+    let mut title = spec.title.to_owned();
+    if let Some(span) = metrics::span(name) {
+        title = title.replace("SPAN", &spell_out_span(span));
     }
+    match spec.placeholder().zip(name.split_once('.')) {
+        Some((placeholder, (part, _))) => title.replace(placeholder, part),
+        None => title,
+    }
+}
+
+/// Returns a phrase such as "30 min, or 6 h for nightly".
+pub(super) fn describe_late_limits(limits: &LateLimits) -> String {
+    let mut text = format::short_span(limits.late_after.as_secs_f64());
+    let mut others = Vec::new();
+    for (_, source, deadline) in &limits.deadlines {
+        others.push(format!("{} for {source}", format::short_span(deadline.as_secs_f64())));
+    }
+    if !others.is_empty() {
+        text = format!("{text}, or {}", format::join_with_and(&others));
+    }
+    text
 }
 
 pub(super) fn metric_heading(name: &str) -> String {

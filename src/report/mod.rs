@@ -3,6 +3,7 @@
 //! and never run a simulation.
 
 pub(crate) mod animation;
+pub(crate) mod batch_advice;
 pub(crate) mod busy_calls;
 pub(crate) mod capacity;
 pub(crate) mod chart;

@@ -629,11 +629,7 @@ impl Core<'_, '_> {
             .map(|job| {
                 (
                     faxes::ledger::settlement(job),
-                    faxes::ledger::latency_breakdown(
-                        job,
-                        self.context.now,
-                        self.context.scenario.late_after,
-                    ),
+                    faxes::ledger::latency_breakdown(job, self.context.now, self.context.scenario),
                 )
             })
             .collect();

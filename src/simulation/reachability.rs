@@ -19,7 +19,6 @@ use std::cmp::Reverse;
 use super::access::{Access, TrunkAccess};
 use super::call_loads::{self, CallLoad, overflow_fraction};
 use super::detection::Detection;
-use super::faxes::traffic::expires_after;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
@@ -122,7 +121,7 @@ impl<'s> ServiceModel<'s> {
         for (traffic, faxes) in active_traffic(scenario) {
             for_each_demand(scenario, traffic, &mut |demand, fraction| {
                 if let Demand::Outgoing(..) = demand {
-                    let lifetime = expires_after(traffic, Direction::Outgoing);
+                    let lifetime = traffic.lifetime(Direction::Outgoing);
                     outbound_lifetime = outbound_lifetime.max(lifetime.unwrap_or(Span::MAX));
                 }
                 volumes[demand.direction() as usize] += faxes * fraction;

@@ -524,7 +524,7 @@ impl Core<'_, '_> {
         let now = self.context.now;
         let job = self.faxes.get_mut(id);
         job.deliveries += 1;
-        let (counted, direction, is_duplicate) = (job.counted, job.direction, job.deliveries > 1);
+        let (direction, is_duplicate) = (job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
         self.annotate(id, AnnotationKind::Call(id, CallFact::Delivered));
         if is_duplicate {
@@ -534,7 +534,7 @@ impl Core<'_, '_> {
             if direction == Direction::Outgoing {
                 self.report_damage(id);
             }
-            self.emit_if_counted(counted, TraceEvent::Delivered(direction, latency));
+            self.emit_duration(id, &TraceEvent::Delivered(direction, latency));
             self.settle(id, Outcome::Delivered);
         }
     }
@@ -649,7 +649,7 @@ impl Core<'_, '_> {
         if std::mem::replace(&mut job.has_result, true) {
             return;
         }
-        let (counted, direction, latency) = (job.counted, job.direction, now.since(job.arrived));
-        self.emit_if_counted(counted, TraceEvent::Result(direction, latency));
+        let event = TraceEvent::Result(job.direction, now.since(job.arrived));
+        self.emit_duration(id, &event);
     }
 }

@@ -21,10 +21,11 @@ const SVG_START: &str = r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox=""#;
 #[derive(Clone, Copy)]
 pub(crate) enum Signature {
     /// CSV with the columns of `header`, then with all or none of those that a later release has
-    /// `added`, and then with one for each varied key.
+    /// `added`, then with one for each varied key, and perhaps with the `last` one.
     Table {
         header: &'static str,
         added: &'static str,
+        last: Option<&'static str>,
     },
     /// A JSON object with the `required` keys, and no others but the `optional` ones.
     Object {
@@ -49,10 +50,12 @@ pub(crate) enum Signature {
 }
 
 impl Signature {
-    pub(crate) const FAX_RECORDS: Self = Self::table(
-        "variation,rules,replication,job,direction,terminal,server,pages,arrived_s,ended_s,outcome,\
-         dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
-    );
+    pub(crate) const FAX_RECORDS: Self = Self::Table {
+        header: "variation,rules,replication,job,direction,terminal,server,pages,arrived_s,ended_s,\
+                 outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
+        added: "",
+        last: Some("source"),
+    };
     pub(crate) const JUNIT: Self = Self::Markup {
         start: "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"faxsim test\" ",
         marks: &["<testsuite "],
@@ -72,7 +75,7 @@ impl Signature {
     };
 
     const fn table(header: &'static str) -> Self {
-        Self::Table { header, added: "" }
+        Self::Table { header, added: "", last: None }
     }
 
     /// Returns the signature of the result `name` in a study's folder.
@@ -102,7 +105,7 @@ impl Signature {
             ("failover", "json") => Self::Object {
                 required: "revision,verdict,outage_s,outages_s,end_s,replications,runs,rules,\
                            single_points,failures,baseline",
-                optional: "assumed_redundant,policies,year,proposal,comparisons,warnings",
+                optional: "assumed_redundant,policies,year,proposal,comparisons,batch_advice,warnings",
             },
             (_, "html") => Self::PAGE,
             (_, "svg") => Self::CHART,
@@ -120,6 +123,7 @@ impl Signature {
             ("jobs", "csv") => Self::Table {
                 header: "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials",
                 added: "due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
+                last: Some("source"),
             },
             ("servers", "csv") => Self::Table {
                 header: "server,lines,storage,sent,received,pages,not_answered,asked,unhelped,\
@@ -129,6 +133,7 @@ impl Signature {
                          storage.time_to_short,imaging_busy",
                 added: "calls.made,calls.busy,calls.busy.busiest_hour,calls.incoming.made,\
                         calls.incoming.busy,calls.incoming.busy.busiest_hour,calls.engaged",
+                last: None,
             },
             ("index", "html") => Self::PAGE,
             // The first releases gave each kind of chart a style of its own.
@@ -139,7 +144,7 @@ impl Signature {
 
     pub(super) fn matches(self, path: &Path) -> io::Result<bool> {
         Ok(match self {
-            Self::Table { header, added } => is_table(path, header, added)?,
+            Self::Table { header, added, last } => is_table(path, header, added, last)?,
             Self::Object { required, optional } => is_object(path, required, optional)?,
             Self::Markup { start, marks, end } => {
                 let text = fs::read_to_string(path)?.replace('\r', "");
@@ -164,7 +169,7 @@ impl Signature {
 }
 
 /// Fails if the rows differ in length.
-fn is_table(path: &Path, header: &str, added: &str) -> csv::Result<bool> {
+fn is_table(path: &Path, header: &str, added: &str, last: Option<&str>) -> csv::Result<bool> {
     let mut reader = csv::Reader::from_path(path)?;
     let headings = reader.headers()?.clone();
     let headings: Vec<_> = headings.iter().collect();
@@ -172,6 +177,7 @@ fn is_table(path: &Path, header: &str, added: &str) -> csv::Result<bool> {
     let added: Vec<_> = added.split_terminator(',').collect();
     let Some(further) = headings.strip_prefix(&header[..]) else { return Ok(false) };
     let varied_keys = further.strip_prefix(&added[..]).unwrap_or(further);
+    let varied_keys = varied_keys.strip_suffix(last.as_slice()).unwrap_or(varied_keys);
     let mut row = csv::StringRecord::new();
     while reader.read_record(&mut row)? {
         if !varied_keys.iter().all(|key| varies(&row[0], key)) {

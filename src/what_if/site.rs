@@ -6,10 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::cases::{CaseError, Requirements};
-use crate::experiment::cases::{Outage, times};
+use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks, times};
 use crate::experiment::criteria::Targets;
-use crate::experiment::evaluation::RunLimit;
+use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
@@ -226,11 +225,16 @@ impl Site {
     /// Adds the outage of each server and trunk, at the times that `faxsim plan` tries.
     fn add_outage_control(&mut self, scenario: &Scenario) {
         let duration = Some(OUTAGE_DURATION);
-        let starts = times::for_sizing(scenario, None, duration).unwrap_or_default();
+        let measured = WorkPeaks::of(scenario).and_then(|peaks| peaks.simulate(&mut || true).ok());
+        let starts = times::outage_starts(
+            scenario,
+            duration,
+            &WorkPeaks::times(&measured.unwrap_or_default()),
+        );
         let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
         let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
         let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];
-        for part in parts.take(if starts.is_empty() { 0 } else { MAX_OUTAGE_CHOICES }) {
+        for part in parts.take(MAX_OUTAGE_CHOICES) {
             let outages = starts.iter().map(|&at| Outage::new(scenario, vec![part], at, duration));
             choices
                 .push((scenario.component(part).path(), ScenarioChange::Outage(outages.collect())));
@@ -362,6 +366,7 @@ impl Site {
             duration,
             window,
             includes_whole_run: false,
+            is_further_time: false,
         }))
     }
 
@@ -387,6 +392,11 @@ impl Site {
         }
         let scenario = &loaded.scenario;
         let Some(targets) = self.parse_targets(loaded)? else { return Ok(Vec::new()) };
+        let outages = self.chosen_outages(choices).iter();
+        let outages: Vec<_> = outages
+            .filter_map(|outage| scenario.outage_window(outage.at, outage.duration))
+            .collect();
+        let targets = targets.for_times(scenario, &outages);
         let kind = self.situation_kind(scenario, choices)?;
         let mut sliders: Vec<_> = (0..self.resources.len()).collect();
         sliders.retain(|slider| !is_cut_off(&self.resources[*slider], scenario, &kind));

@@ -1,19 +1,22 @@
-//! Runs the analyses that follow the ranking: the search for a design, and the capacity check.
+//! Runs the analyses that follow the ranking: the advice on batches, the search for a design, and the
+//! capacity check.
 
 use super::request::{CaseOptions, FailoverRequest};
 use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, missing_targets, plan_capacity};
-use crate::experiment::cases::Outage;
+use crate::experiment::capacity::{CapacityRequest, Situation, missing_targets, plan_capacity};
+use crate::experiment::cases::{Outage, RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
 use crate::experiment::failover::FailureQuery;
 use crate::experiment::failover::proposal::{SearchError, SearchRun, propose};
+use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
 use crate::record::decision::{CapacityCheck, Decision};
 use crate::record::failover::FailoverFindings;
 use crate::record::proposal::Proposal;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, display_policy_name};
 
 impl FailoverRequest {
@@ -55,6 +58,31 @@ impl FailoverRequest {
         })
     }
 
+    /// Returns the advice, if the site without a failure misses its targets only for lack of a deadline.
+    pub(super) fn batch_advice(
+        &self,
+        site: &LoadedScenario,
+        findings: &FailoverFindings,
+        mut store: &RunStore,
+    ) -> Result<Option<BatchAdvice>, AnalysisError> {
+        if findings.main().baseline.verdict() != Some(TargetVerdict::No) {
+            return Ok(None);
+        }
+        let site = without_incidents(site, findings)?;
+        let Some(relaxed) = RelaxedBatches::of(&site, &self.options.targets)? else {
+            return Ok(None);
+        };
+        let mut targets = Requirements { targets: &relaxed.targets, ..Requirements::default() }
+            .targets(&relaxed.site)?;
+        // Here, the targets of a command hold in the peak hours.
+        targets.compared_windows = (!relaxed.targets.is_empty()).then(Vec::new);
+        let situation =
+            Situation::new(SituationKind::Baseline, relaxed.site.scenario, &targets, None)?;
+        let verdict =
+            situation.verdict(RunLimit::new(self.replications, &site.scenario), &mut store)?;
+        Ok((verdict == TargetVerdict::Yes).then_some(relaxed.advice))
+    }
+
     /// Returns the options of this command that the proposed file does not hold.
     fn confirming_options(&self, proposal: &Proposal) -> Option<Vec<String>> {
         let mut options = CaseOptions {
@@ -78,9 +106,7 @@ impl FailoverRequest {
         findings: &FailoverFindings,
         mut store: &RunStore,
     ) -> Result<Option<CapacityCheck>, AnalysisError> {
-        let mut set = Outage::of_nothing(findings.measured).replacing_options(&loaded.scenario);
-        set.push(format!("rules={}", display_policy_name(findings.main().policy)));
-        let loaded = loaded.with_overrides(&set)?;
+        let loaded = without_incidents(loaded, findings)?;
         let Ok(resource) = SizedResource::from_scenario(&loaded.scenario) else { return Ok(None) };
         let mut targets = analysis.targets.clone();
         let added = missing_targets(&loaded.scenario, &targets.claims);
@@ -109,4 +135,14 @@ impl FailoverRequest {
         let is_usable = !assessment.is_vacuous() && verdict == findings.main().baseline.verdict();
         Ok(is_usable.then_some(CapacityCheck { plan, added_target_count: added.len() }))
     }
+}
+
+/// Returns the site under the first policy, without the scenario's own faults, drains and disturbances.
+fn without_incidents(
+    site: &LoadedScenario,
+    findings: &FailoverFindings,
+) -> Result<LoadedScenario, AnalysisError> {
+    let mut set = Outage::of_nothing(findings.measured).replacing_options(&site.scenario);
+    set.push(format!("rules={}", display_policy_name(findings.main().policy)));
+    Ok(site.with_overrides(&set)?)
 }

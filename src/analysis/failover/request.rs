@@ -14,7 +14,7 @@ use crate::scenario::{LoadedScenario, ScenarioFile};
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
 
-/// The options of `faxsim failover`. The default fails every part for an hour, at each peak of traffic.
+/// The options of `faxsim failover`. The default fails every part for an hour, at its worst time.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct FailoverRequest {
@@ -152,6 +152,8 @@ impl CaseOptions {
         };
         Ok(FailureQuery {
             source,
+            work_peaks: Vec::new(),
+            compares_times: policies.len() > 1,
             set: self.set.clone(),
             policies,
             parts: self.parts.clone(),

@@ -9,7 +9,9 @@ use crate::analysis::store::study::{StudyRuns, check_replications};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::evaluation::{Measured, RunSource};
-use crate::experiment::failover::{FailoverDesign, FailureQuery, RunValues, analyse, failure_runs};
+use crate::experiment::failover::{
+    FailoverDesign, FailureQuery, RunValues, analyse, failure_runs, pilot_runs,
+};
 use crate::ordering::StableSort as _;
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
@@ -83,7 +85,8 @@ impl Analysis {
         let (monitor, count) = (&self.store.monitor, request.first_replications());
         let options = options_for(&request.options, file, &self.files, storage)?;
         let loaded = file.loaded.file().load(options.set.clone())?;
-        let query = options.query(file.loaded.file(), &loaded)?;
+        let mut query = options.query(file.loaded.file(), &loaded)?;
+        query.compares_times |= self.files.len() > 1;
         let pairs = query.max_pairs(&loaded.scenario);
         let most_runs = pairs * u64::from(count) * query.policies.len().max(1) as u64;
         if most_runs > MANY_RUNS {
@@ -93,9 +96,17 @@ impl Analysis {
             );
             monitor.message("warning: ", &warning);
         }
-        let mut design = match storage.outdated_study() {
-            Some(study) => released::failover_design(&query, study.revision)?,
-            None => FailoverDesign::new(&query, &loaded.scenario)?,
+        let mut design = if let Some(study) = storage.outdated_study() {
+            released::failover_design(&query, study.revision)?
+        } else {
+            // All files are tried at the same times.
+            for other in self.files.iter().filter(|_| query.at.is_none()) {
+                let set = options_for(&request.options, other, &self.files, storage)?.set;
+                query
+                    .work_peaks
+                    .extend(self.store.work_peaks(&other.loaded.file().load(set)?.scenario)?);
+            }
+            FailoverDesign::new(&query, &loaded.scenario)?
         };
         if query.tries_pairs {
             monitor.note(&format!(
@@ -145,14 +156,13 @@ fn options_for(
 }
 
 impl FailureStudy<'_> {
-    fn first_units(&self, request: &FailoverRequest) -> Vec<WorkUnit> {
-        failure_runs(&self.design, request.first_replications()).iter().map(unit_of).collect()
-    }
-
-    /// Makes the runs of one shard, and returns their number.
+    /// Makes all pilot runs, on which the others depend, and those others that belong to one shard.
+    /// Returns their number.
     pub(crate) fn run_shard(&mut self, request: &FailoverRequest) -> Result<usize, AnalysisError> {
-        let mut units = self.runs.own_share(self.first_units(request));
-        CaseRuns { design: &self.design, runs: &mut self.runs }.complete("failures", &mut units)?;
+        let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
+        let runs = failure_runs(&self.design, request.replications, &mut source)?;
+        let mut units = source.runs.own_share(runs.iter().map(unit_of).collect());
+        source.complete("failures", &mut units)?;
         Ok(units.len())
     }
 
@@ -160,14 +170,12 @@ impl FailureStudy<'_> {
         &mut self,
         request: &FailoverRequest,
     ) -> Result<FailoverFindings, AnalysisError> {
-        let units = self.first_units(request);
-        if let (true, missing @ 1..) = (request.is_merge, self.runs.missing(&units).len()) {
-            return Err(AnalysisError::incomplete(format_args!(
-                "{missing} of {} runs are missing; rerun the shards",
-                units.len()
-            )));
-        }
         let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
+        if request.is_merge {
+            source.check_complete(&pilot_runs(&self.design))?;
+            let runs = failure_runs(&self.design, request.replications, &mut source)?;
+            source.check_complete(&runs)?;
+        }
         let findings = analyse(&self.design, request.replications, &mut source)?;
         Ok(FailoverFindings { revision: self.runs.journal.revision(), ..findings })
     }
@@ -183,6 +191,16 @@ struct CaseRuns<'r, 'a> {
 }
 
 impl CaseRuns<'_, '_> {
+    fn check_complete(&self, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
+        match self.runs.missing(&runs.iter().map(unit_of).collect::<Vec<_>>()).len() {
+            0 => Ok(()),
+            missing => Err(AnalysisError::incomplete(format_args!(
+                "{missing} of {} runs are missing; rerun the shards",
+                runs.len()
+            ))),
+        }
+    }
+
     fn complete(&mut self, purpose: &str, units: &mut [WorkUnit]) -> Result<(), AnalysisError> {
         let run_of = |unit: WorkUnit| (unit.variation as usize, unit.replication);
         units.stable_sort_by_key(|&unit| self.design.execution_rank(run_of(unit)));

@@ -3,12 +3,13 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
+use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::designs::DesignPlan;
 use crate::record::revision::REVISION;
 use crate::report::capacity::{self, days, verdict};
 use crate::report::format::with_patent_name;
-use crate::report::{json, sizing};
+use crate::report::{batch_advice, json, sizing};
 
 #[derive(Clone, Debug)]
 pub(crate) enum Answer {
@@ -61,7 +62,9 @@ impl Plan {
     }
 
     pub(crate) fn render_json(&self) -> String {
-        json::pretty_print(&self.answer.to_json(self.revision))
+        let mut document = self.answer.to_json(self.revision);
+        batch_advice::add_to_json(&mut document, self.answer.batch_advice());
+        json::pretty_print(&document)
     }
 }
 
@@ -71,6 +74,27 @@ impl Answer {
             Self::Capacity(plan) => &mut plan.caveats,
             Self::Designs(plan) => &mut plan.caveats,
             Self::KeySearch(search) => &mut search.warnings,
+        }
+    }
+
+    pub(super) fn set_batch_advice(&mut self, advice: Option<BatchAdvice>) {
+        match self {
+            Self::Capacity(plan) => plan.batch_advice = advice,
+            Self::Designs(plan) => plan.batch_advice = advice,
+            Self::KeySearch(search) => {
+                search.batch_advice.clone_from(&advice);
+                if let Some(page) = &mut search.page {
+                    page.set_batch_advice(advice);
+                }
+            }
+        }
+    }
+
+    const fn batch_advice(&self) -> Option<&BatchAdvice> {
+        match self {
+            Self::Capacity(plan) => plan.batch_advice.as_ref(),
+            Self::Designs(plan) => plan.batch_advice.as_ref(),
+            Self::KeySearch(search) => search.batch_advice.as_ref(),
         }
     }
 
@@ -103,7 +127,9 @@ impl Answer {
                     .map(|day| days::describe_search(sizing, day))
                     .unwrap_or_default();
                 remarks.extend(warnings.iter().map(|warning| verdict::warning(warning) + "\n"));
-                sizing::text_with_notes(sizing, &remarks, notes)
+                let advice = batch_advice::sentences(self.batch_advice()).into_iter();
+                advice.map(|sentence| sentence + "\n").collect::<String>()
+                    + &sizing::text_with_notes(sizing, &remarks, notes)
             }
         }
     }

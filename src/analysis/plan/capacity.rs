@@ -20,7 +20,7 @@ impl PlanSearch<'_> {
             source,
             &mut |assessment| {
                 if let Some(verdict) = early_verdict(&self.site.scenario, resource, assessment)
-                    .filter(|_| !self.is_saved)
+                    .filter(|_| !self.is_saved && !self.is_brief)
                 {
                     self.analysis.store.monitor.message("", &verdict);
                 }
@@ -58,7 +58,14 @@ impl PlanSearch<'_> {
             situations,
             self.limit,
         )?;
-        Ok(CapacityRequest { candidates, prices, wants_curves: self.request.wants_page, ..request })
+        Ok(CapacityRequest {
+            candidates,
+            prices,
+            wants_curves: self.request.wants_page,
+            wants_headroom: !self.is_brief,
+            sizes_remedies: !self.is_brief,
+            ..request
+        })
     }
 }
 

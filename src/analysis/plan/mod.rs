@@ -3,6 +3,7 @@
 mod answer;
 #[cfg(test)]
 mod answer_tests;
+mod batches;
 mod capacity;
 mod designs;
 mod search;
@@ -30,7 +31,7 @@ use crate::report::origin::{Command, option_args};
 use crate::scenario::Axis;
 use crate::scenario::LoadedScenario;
 use crate::study_store::journal::read_headers;
-use crate::units::Span;
+use crate::units::{Span, Time};
 
 /// The runs after which a search along one key gives up on a value that is near its limit.
 const KEY_SEARCH_RUNS: u32 = 1_000;
@@ -88,12 +89,14 @@ impl PlanRequest {
         self
     }
 
-    fn requirements(&self) -> Requirements<'_> {
+    fn requirements<'r>(&'r self, work_peaks: &'r [Time]) -> Requirements<'r> {
         Requirements {
             targets: &self.targets,
             situations: &self.also,
             survives_server: self.survives_server,
             server_downtime: self.server_downtime,
+            work_peaks,
+            released_starts: None,
         }
     }
 
@@ -124,11 +127,11 @@ impl Analysis {
     pub fn plan(&self, request: &PlanRequest) -> Result<Plan, AnalysisError> {
         check_least_replications(request.replications)?;
         check_replications(request.replications.unwrap_or(0).into())?;
-        let (loaded, requirements) = (self.site(), request.requirements());
+        let loaded = self.site();
         if let Some(program) = loaded.scenario.policy().program() {
             program.mark_as_used();
         }
-        requirements.targets(loaded)?;
+        request.requirements(&[]).targets(loaded)?;
         let mut axes = Vec::new();
         for text in &request.choose {
             axes.push(
@@ -138,7 +141,11 @@ impl Analysis {
         }
         self.store.monitor.notes_for_choices(loaded, &ends_of(&axes));
         let limit = RunLimit::new(request.replications, &loaded.scenario);
+        let work_peaks = self.work_peaks(request)?;
+        let requirements = request.requirements(&work_peaks);
         let search = PlanSearch {
+            work_peaks: &work_peaks,
+            is_brief: false,
             analysis: self,
             site: loaded,
             request,
@@ -148,10 +155,20 @@ impl Analysis {
             is_saved: false,
         };
         let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
-        if axes.len() == 1 && request.also.is_empty() && !has_prices {
-            search.in_study()
+        let is_along_key = axes.len() == 1 && request.also.is_empty() && !has_prices;
+        let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
+        if plan.revision == REVISION {
+            plan.answer.set_batch_advice(search.batch_advice(&plan)?);
+        }
+        Ok(plan)
+    }
+
+    /// Measures the peaks of work, if they add to the times of an outage.
+    fn work_peaks(&self, request: &PlanRequest) -> Result<Vec<Time>, AnalysisError> {
+        if request.requirements(&[]).has_open_time() {
+            self.store.work_peaks(&self.site().scenario)
         } else {
-            search.in_log()
+            Ok(Vec::new())
         }
     }
 }
@@ -167,6 +184,9 @@ struct PlanSearch<'a> {
     limit: RunLimit,
     /// Whether the runs are those of an earlier model, to which none can be added.
     is_saved: bool,
+    /// Whether only the minimum is wanted.
+    is_brief: bool,
+    work_peaks: &'a [Time],
 }
 
 impl<'a> PlanSearch<'a> {
@@ -184,7 +204,7 @@ impl<'a> PlanSearch<'a> {
         let (Some(study), Some(folder)) = (storage.outdated_study(), &storage.folder) else {
             return Ok(Plan::new(self.along_key(storage)?));
         };
-        let released = ReleasedRequirements::new(self.request.requirements(), study.revision);
+        let released = ReleasedRequirements::new(self.request.requirements(&[]), study.revision);
         let limit = released.limit(self.limit, KEY_SEARCH_RUNS);
         let site = &self.site.read_as_released()?;
         let saved = PlanSearch { site, requirements: &released, limit, is_saved: true, ..self }
@@ -205,7 +225,7 @@ impl<'a> PlanSearch<'a> {
                 log.revision.filter(|revision| *revision != REVISION && !storage.force)
             {
                 let released =
-                    ReleasedRequirements::new(self.request.requirements(), Some(revision));
+                    ReleasedRequirements::new(self.request.requirements(&[]), Some(revision));
                 let limit = released.limit(self.limit, self.limit.usual);
                 let mut runs = SavedRuns::new(log, revision, self.site.file().name);
                 let site = &self.site.read_as_released()?;

@@ -19,6 +19,7 @@ use crate::experiment::evaluation::{Judge, RunLimit};
 use crate::experiment::formula::comparison;
 use crate::experiment::offered::PilotRuns;
 use crate::experiment::sizing::Search;
+use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetResult};
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::report::capacity::{RunClock, details, verdict};
@@ -44,6 +45,7 @@ pub(crate) struct KeySearch {
     pub(super) as_written: Assessments,
     pub(super) warnings: Vec<String>,
     pub(super) notes: String,
+    pub(super) batch_advice: Option<BatchAdvice>,
     /// The same result with the further figures of a report.
     pub(crate) page: Option<Answer>,
 }
@@ -79,7 +81,7 @@ impl PlanSearch<'_> {
         warnings.extend(found.warning.clone().into_iter().chain(candidates.order_warning()));
         warnings.extend(outage_notes(&candidates.situations(&[index])?));
         // No earlier model saved the runs from here on, so they follow the current rules.
-        let current = self.request.requirements();
+        let current = self.request.requirements(self.work_peaks);
         let candidates = Candidates { requirements: &current, ..candidates };
         let busy_day = bisection::search_busy_day(candidates, found.count, self.limit, &mut store)?;
         let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
@@ -107,6 +109,7 @@ impl PlanSearch<'_> {
             as_written,
             warnings,
             notes,
+            batch_advice: None,
             page,
         })))
     }
@@ -233,7 +236,8 @@ impl PlanSearch<'_> {
             )
         };
         let reported_index = search.answer().unwrap_or(axis.values.len() - 1);
-        let mut notes = String::new();
+        let mut assessments = assess(reported_index)?;
+        let mut notes = details::describe_windows(clock, &assessments[0].1) + "\n";
         let mut last_heading_index = None;
         let mut add_notes = |index: usize, sentences: &[String]| {
             for sentence in sentences {
@@ -244,7 +248,6 @@ impl PlanSearch<'_> {
                 let _ = writeln!(notes, "  {sentence}");
             }
         };
-        let mut assessments = assess(reported_index)?;
         for (kind, assessment, _) in &assessments {
             warnings.extend(verdict::design_warnings(clock, kind, assessment));
             if kind.outage().is_none() {
@@ -368,7 +371,7 @@ fn describe_other_peaks(scenario: &Scenario, outages: &[&OutageSpec]) -> String 
     match &times.collect::<Vec<_>>()[..] {
         [] => String::new(),
         times => format!(
-            "Traffic has several peaks, so each server also fails at {}, in separate runs.\n",
+            "Each server also fails at {}, in separate runs.\n",
             format::join_with_and(times)
         ),
     }

@@ -53,7 +53,7 @@ pub(in crate::cli) fn job_row<'s>(
 ) -> (JobRow<'s>, JobCauses<'s>) {
     let component_path = |part| scenario.component(part).path();
     // `harm` is set, with its reason, if the fax was lost, failed or late.
-    let harm = classify_harm(settlement, breakdown, scenario.late_after);
+    let harm = classify_harm(settlement, breakdown, scenario.late_limit(settlement.flow));
     let causes = JobCauses {
         due_s: breakdown.due.as_secs_f64(),
         stored_s: settlement.stored.map(Time::as_secs_f64),
@@ -87,7 +87,8 @@ impl Observer for JobCsvWriter<'_> {
 
     fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
         let (row, causes) = job_row(self.scenario, now, settlement, breakdown);
-        if let Err(error) = self.writer.write_with_causes(&row, &causes) {
+        let source = &self.scenario.traffic[settlement.flow as usize].name;
+        if let Err(error) = self.writer.write_with_causes(&row, &causes, source) {
             let failure = Failure::writing(&self.path, error);
             self.error_slot.borrow_mut().get_or_insert(failure);
         }

@@ -10,7 +10,7 @@ use crate::cli::output::output_file::OutputFile;
 use crate::cli::runner;
 use crate::experiment::design::Design;
 use crate::record::causes::LatencyBreakdown;
-use crate::report::csv::{CAUSE_COLUMNS, JOB_COLUMNS, text_cell};
+use crate::report::csv::{CAUSE_COLUMNS, JOB_COLUMNS, SOURCE_COLUMN, text_cell};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Settlement, TraceEvent};
 use crate::units::Time;
@@ -35,7 +35,8 @@ pub(in crate::cli) fn write(
     jobs: Option<NonZeroUsize>,
 ) -> Result<(), Failure> {
     let plan = &design.plan;
-    let columns = [&RUN_COLUMNS[..], &JOB_COLUMNS, &CAUSE_COLUMNS, &plan.varied()].concat();
+    let columns =
+        [&RUN_COLUMNS[..], &JOB_COLUMNS, &CAUSE_COLUMNS, &plan.varied(), &[SOURCE_COLUMN]].concat();
     let mut header = csv::Writer::from_writer(Vec::new());
     header.write_record(columns).expect("writing to memory succeeds");
     file.append(&into_bytes(header))?;
@@ -91,8 +92,9 @@ impl Observer for FaxRows<'_> {
 
     fn reckon(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
         let (job, causes) = job_row(self.scenario, now, settlement, breakdown);
+        let source = text_cell(&self.scenario.traffic[settlement.flow as usize].name);
         self.out
-            .serialize((&self.run, job, causes, &self.varied))
+            .serialize((&self.run, job, causes, &self.varied, source))
             .expect("writing to memory succeeds");
     }
 }

@@ -1,9 +1,9 @@
 //! Detects blind spots: failures that the user's targets do not measure. For example, `calls.busy`
 //! is zero while a server is down, and delivery times exclude faxes that are never delivered.
 
-use super::default_targets_by_direction;
 use super::observer::RunObservation;
 use super::trial::Trial;
+use crate::experiment::cases::capacity_targets;
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::formula::{is_incoming, is_outgoing, traffic_directions};
 use crate::record::capacity::{BlindSpot, Counter};
@@ -139,13 +139,15 @@ fn failed_fraction(runs: &[RunObservation]) -> f64 {
 
 /// Returns the default targets for the directions in which none of `claims` limits the effects of
 /// too few lines.
-pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<&'static str> {
+pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<String> {
     let limits = |metric: &str, direction| {
         counts_failures(metric, direction) || counts_busy(metric, direction)
     };
     let is_limited = |direction| covers_all_calls(scenario, claims, direction, limits);
-    let missing = default_targets_by_direction(scenario).filter(|it| !is_limited(it.0));
-    missing.map(|(_, target)| target).collect()
+    let unlimited = [Direction::Incoming, Direction::Outgoing]
+        .into_iter()
+        .filter(|&direction| !is_limited(direction));
+    unlimited.flat_map(|direction| capacity_targets(scenario, direction)).collect()
 }
 
 /// Returns whether the `claims` whose metric `counts` calls in `direction` cover all of those. A
@@ -178,13 +180,13 @@ fn covers_all_calls(
 /// instead.
 fn counts_busy(metric: &str, direction: Direction) -> bool {
     direction == Direction::Incoming
-        && metric.contains(".busy")
+        && metrics::template(metric).contains(".busy")
         && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 
 /// Returns whether `metric` measures how long faxes in `direction` take.
 fn counts_delay(metric: &str, direction: Direction) -> bool {
-    ["delivery_time", "wait."].iter().any(|name| metric.contains(name))
+    ["delivery_time", "wait."].iter().any(|name| metrics::template(metric).contains(name))
         && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 

@@ -112,6 +112,7 @@ impl DesignRequest<'_> {
             end: scenario.measured_window().until,
             days_differ: scenario.has_day_variation(),
             caveats,
+            batch_advice: None,
         })
     }
 

@@ -39,34 +39,15 @@ pub(crate) use self::situation_builder::SituationBuilder;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::cases::moved_numbers;
 use crate::experiment::evaluation::{Measured, RunLimit, RunSource};
-use crate::experiment::formula;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
-use crate::record::events::Direction;
 use crate::record::failover::MovedNumber;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::scenario::{SiteFault, short_list};
 use planner::Planner;
 use trial::Trial;
-
-/// Returns the targets that apply if the user gives none: inbound calls are answered, and the faxes
-/// of both directions arrive in time. Each applies only if the scenario has such traffic.
-pub(crate) fn default_targets(scenario: &Scenario) -> Vec<&'static str> {
-    let [_, has_incoming] = formula::traffic_directions(scenario);
-    let arrival = has_incoming.then_some("incoming.within(1 h) >= 95 %");
-    default_targets_by_direction(scenario).map(|(_, target)| target).chain(arrival).collect()
-}
-
-fn default_targets_by_direction(
-    scenario: &Scenario,
-) -> impl Iterator<Item = (Direction, &'static str)> {
-    let [has_outgoing, has_incoming] = formula::traffic_directions(scenario);
-    let incoming = (Direction::Incoming, "calls.incoming.answered.busiest_hour >= 99 %");
-    let outgoing = (Direction::Outgoing, "outgoing.within(10 min) >= 95 %");
-    has_incoming.then_some(incoming).into_iter().chain(has_outgoing.then_some(outgoing))
-}
 
 /// Evaluates every situation of `request`, and the costs if it has prices.
 pub(crate) fn plan_capacity<E>(
@@ -87,13 +68,12 @@ pub(crate) fn plan_capacity_reporting<E>(
     let mut source = WithProgress { source, needed: &needed, noun: request.resource.noun() };
     let mut planner = Planner::new(request, &mut source, &needed);
     on_verdict(&planner.assess_current_capacity(0)?);
-    let situations = (0..request.situations.len()).map(|index| planner.evaluate_situation(index));
-    let situations = situations.collect::<Result<_, _>>()?;
+    let (indices, situations): (Vec<_>, Vec<_>) = planner.evaluate_all()?.into_iter().unzip();
     let mut answer =
         request.build_answer(situations, planner.trial(0, request.current_capacity()).0);
     let costs = request.prices.map(|prices| planner.optimize_costs(prices)).transpose()?;
     // The curves come last, so that their runs change no other result.
-    for (index, result) in answer.situations.iter_mut().enumerate() {
+    for (index, result) in indices.into_iter().zip(&mut answer.situations) {
         if request.wants_curves && !result.at_current_capacity.is_vacuous() {
             result.curve = planner.compute_curve(index, result)?;
         }

@@ -487,6 +487,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::NotSubmitted
+            | AnnotationKind::TimedFax { .. }
             | AnnotationKind::Backlog(_)
             | AnnotationKind::TookOver(..)
             | AnnotationKind::Returned(..)

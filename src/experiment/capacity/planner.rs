@@ -16,8 +16,8 @@ use crate::experiment::sizing::Search;
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, JointCapacity, Remedy, RequiredCapacity, SituationKind,
-    SituationResult,
+    Assessment, BlindSpot, Bottleneck, Counter, JointCapacity, Remedy, RequiredCapacity,
+    SituationKind, SituationResult, TargetResult,
 };
 use crate::record::sizing::TargetVerdict;
 
@@ -111,6 +111,59 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         trial.run_and_assess(source, &progress)
     }
 
+    /// Returns the index and the result of each situation. An outage at a further time is left out
+    /// if it adds nothing to those before it.
+    pub(super) fn evaluate_all(&mut self) -> Result<Vec<(usize, SituationResult)>, E> {
+        let (situations, mut results) =
+            (&self.request.situations, Vec::<(usize, SituationResult)>::new());
+        for (index, situation) in situations.iter().enumerate() {
+            let mut earlier = Vec::new();
+            for (other, result) in results.iter_mut().filter(|_| situation.kind.is_further_time()) {
+                let other = &situations[*other];
+                if other.kind.is_same_outage(&situation.kind)
+                    && other.criteria.claims == situation.criteria.claims
+                {
+                    earlier.push(result);
+                }
+            }
+            match situation.kind.outage() {
+                Some(outage) if !earlier.is_empty() && self.is_milder(index, &earlier)? => {
+                    earlier[0].milder_times.push(outage.at);
+                }
+                _ => results.push((index, self.evaluate_situation(index)?)),
+            }
+        }
+        Ok(results)
+    }
+
+    /// Returns whether the outage at `index` needs no more than at the `earlier` times, has no further
+    /// target, and loses no more faxes. If no capacity is enough at those, the same miss adds nothing.
+    fn is_milder(&mut self, index: usize, earlier: &[&mut SituationResult]) -> Result<bool, E> {
+        let assessed = earlier.iter().filter(|result| !result.at_current_capacity.is_vacuous());
+        let needed =
+            assessed.clone().map(|result| result.needed.min_sufficient).collect::<Option<Vec<_>>>();
+        let capacity =
+            needed.and_then(|needed| needed.into_iter().max()).unwrap_or(self.current_capacity);
+        let (trial, source) = self.trial(index, capacity);
+        trial.extend_all(trial.evaluator.judge().first_checkpoint(), source, "worst times")?;
+        trial.decide(source, "worst times")?;
+        let own = trial.assess();
+        let is_known = |(target, result): (usize, &TargetResult)| {
+            assessed.clone().any(|other| {
+                let known = &other.at_current_capacity.targets[target];
+                let is_no_better = other.needed.min_sufficient.is_none()
+                    && known.verdict.rank() <= result.verdict.rank();
+                known.applies && (result.verdict == TargetVerdict::Yes || is_no_better)
+            })
+        };
+        let most_lost = assessed
+            .clone()
+            .map(|result| result.at_current_capacity.counts.get(Counter::Lost))
+            .fold(0.0, f64::max);
+        Ok(own.targets.iter().enumerate().filter(|(_, result)| result.applies).all(is_known)
+            && own.counts.get(Counter::Lost) < 2.0 * most_lost + 1.0)
+    }
+
     /// Evaluates the situation at `index`: whether the current capacity meets the targets, and what
     /// capacity is required. Where they apply, also finds the remedy (what to change if more
     /// capacity does not help) and the headroom (how far
@@ -131,6 +184,9 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             result.needed = needed;
         }
         self.needed_so_far.set(self.needed_so_far.get().max(result.needed.min_sufficient));
+        if let Some(needed) = result.needed.min_sufficient.filter(|&needed| needed != current) {
+            result.missed_peaks_if_changed = self.trial(index, needed).0.missed_peaks();
+        }
         let total = |capacity| f64::from(request.resource.total(capacity));
         let staffing = result.needed.min_sufficient.and_then(|needed| {
             Staffing::new(result.at_current_capacity.peak_use()[0], total(needed))
@@ -476,6 +532,8 @@ impl SituationResult {
                 max_tried: current,
             },
             blind_spots_if_reduced: Vec::new(),
+            missed_peaks_if_changed: Vec::new(),
+            milder_times: Vec::new(),
             limiting_target: 0,
             curve: Vec::new(),
             remedy: None,

@@ -150,7 +150,7 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
         "delivered",
         "accessibility",
     ];
-    let direction = metrics::direction(metric);
+    let (direction, metric) = (metrics::direction(metric), metrics::template(metric));
     match subject {
         Affected::RejectedCall => metric.contains("calls.busy"),
         // `engaged` metrics count outgoing calls to a busy number, which are unrelated to

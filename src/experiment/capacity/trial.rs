@@ -16,6 +16,7 @@ use crate::experiment::evaluation::{
 };
 use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::ids::parts::Part;
+use crate::ordering::StableSort as _;
 use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
@@ -127,6 +128,8 @@ pub(crate) struct Situation {
     pub(super) day_start: Time,
     /// Extra measurements that reveal poor service which the targets do not cover.
     pub(crate) blind_spots: BlindSpotProbes,
+    /// The peak hours of the targets that cover only the whole run. They are measured, but not judged.
+    unjudged_peaks: Option<Criteria>,
     /// The probe for the faults that never happened, if any can fail to.
     pub(crate) untriggered_probe: Option<usize>,
     /// The judge of a search along one key, if verdicts must be those of that search. Such a search
@@ -155,9 +158,11 @@ impl Situation {
         let mut cases = cases::expand(&kind, scenario.clone())?;
         let repair_hours: Vec<_> =
             cases.iter().flat_map(|case| case.scenario.repair_hours()).collect();
-        for &hour in repair_hours.iter().filter(|_| outage.is_some() || targets.are_default) {
+        for &hour in repair_hours.iter().filter(|_| outage.is_some() || targets.are_default()) {
             criteria.add_repair_hour(&scenario, hour);
         }
+        let unjudged_peaks =
+            outage.is_none().then(|| criteria.observe_peak_hours(&scenario, targets)).flatten();
         let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
         let untriggered_probe = scenario
             .has_triggered_faults()
@@ -179,6 +184,7 @@ impl Situation {
             resource,
             day_start,
             blind_spots,
+            unjudged_peaks,
             untriggered_probe,
             search_judge: None,
             known_answer: None,
@@ -223,6 +229,15 @@ impl Situation {
     /// Returns the judge of one configuration in this situation.
     pub(super) fn judge(&self, limit: RunLimit) -> Judge {
         self.search_judge.unwrap_or_else(|| Judge::new(limit, self.check_count()))
+    }
+
+    /// Returns whether the site meets the targets as it is.
+    pub(crate) fn verdict<E>(
+        &self,
+        limit: RunLimit,
+        source: PlanRuns<'_, E>,
+    ) -> Result<TargetVerdict, E> {
+        Trial::new(self, self.judge(limit), &|_| {}).decide(source, "batches")
     }
 
     /// Returns this situation with only the case at index `case`, which gets `scenario`.
@@ -272,6 +287,17 @@ impl Situation {
             }
         }
         evaluated
+    }
+
+    fn peak_hours(&self) -> Vec<Window> {
+        let (criteria, run) = (&self.criteria, self.scenario().measured_window());
+        let checks = (0..criteria.checks.len()).filter(|&check| !criteria.is_in_outage(check));
+        let mut hours: Vec<_> =
+            checks.filter_map(|check| criteria.probe_of(check).window).collect();
+        hours.retain(|&hour| hour != run);
+        hours.stable_sort_by_key(|hour| hour.from);
+        hours.dedup();
+        hours
     }
 
     /// Returns the components that are down in the case at index `case`, if any.
@@ -447,6 +473,18 @@ impl<'s> Trial<'s> {
         Ok(Evaluation { verdict, targets: self.target_results() })
     }
 
+    /// Returns the worst result of each target that is met, but not in a peak hour.
+    pub(super) fn missed_peaks(&self) -> Vec<TargetResult> {
+        let Some(peaks) = &self.situation.unjudged_peaks else { return Vec::new() };
+        let in_peaks =
+            Evaluator::measure(peaks, self.scenario(0), self.evaluator.runs(0).iter().collect());
+        let results = in_peaks.into_iter().zip(self.target_results());
+        results
+            .filter(|(peak, whole)| peak.slack < 0.0 && whole.slack >= 0.0)
+            .map(|(peak, _)| peak)
+            .collect()
+    }
+
     fn fault_warning(&self, runs: &[RunObservation]) -> Option<String> {
         let probe = self.situation.untriggered_probe?;
         let lacking = runs.iter().filter(|run| run.values[probe] > Some(0.0)).count();
@@ -471,13 +509,27 @@ impl<'s> Trial<'s> {
             targets: self.target_results(),
             failed_part: situation.failed_part(worst_case),
             busy_hours: situation.busy_hours(),
+            peak_hours: situation.peak_hours(),
+            late_limits: situation
+                .criteria
+                .claims
+                .iter()
+                .any(|claim| claim.measure.rsplit('.').next() == Some("late"))
+                .then(|| situation.scenario().late_limits()),
             blind_spots: situation.blind_spots.find(self),
+            missed_peaks: self.missed_peaks(),
             fault_warning: self.fault_warning(observations),
             counts,
             main_wait: None,
             in_use: (0..observations[0].in_use.len()).map(hourly_usage).collect(),
             runs: if evaluator.is_exact(worst_case) { 1 } else { observations.len() as u32 },
         };
+        // An outage that begins after all its faxes have ended is like one without any check.
+        if assessment.is_vacuous()
+            && situation.criteria.checks.iter().all(|check| check.unfinished_probe.is_some())
+        {
+            assessment.verdict = TargetVerdict::Undecided;
+        }
         assessment.main_wait = self.main_wait(&assessment);
         assessment
     }

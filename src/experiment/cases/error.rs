@@ -1,9 +1,9 @@
 //! The reasons why a request cannot be expanded into cases.
 
 use crate::record::window::Window;
-use crate::scenario::ScenarioError;
 use crate::scenario::calendar::Clock;
 use crate::scenario::limits::MAX_LOAD;
+use crate::scenario::{Scenario, ScenarioError};
 use crate::units::Span;
 
 /// An invalid target, situation or outage.
@@ -87,13 +87,9 @@ pub(crate) enum CaseError {
     )]
     TooManyCombinations { limit: usize, example: Vec<String> },
 
-    #[error("the outage starts before the run begins")]
-    StartsBeforeRun,
-    #[error("the outage starts after the run ends")]
-    StartsAfterRun,
     #[error("the outage lies outside the measured period")]
     InWarmUp,
-    #[error("the outage starts outside the run, which is measured {0}; change --at")]
+    #[error("the outage starts outside the run, which is measured {0}; change its time")]
     StartsOutsideRun(RunExtent),
     #[error(
         "an outage of {duration} from {start} ends outside the run, which is measured {run}; \
@@ -105,8 +101,14 @@ pub(crate) enum CaseError {
 /// The measured part of a run, for messages.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RunExtent {
-    pub(super) start: Clock,
-    pub(super) measured: Window,
+    start: Clock,
+    measured: Window,
+}
+
+impl RunExtent {
+    pub(crate) fn of(scenario: &Scenario) -> Self {
+        Self { start: scenario.start, measured: scenario.measured_window() }
+    }
 }
 
 impl std::fmt::Display for RunExtent {

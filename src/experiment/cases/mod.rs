@@ -1,11 +1,14 @@
 //! Expands what the user asks for into cases: scenarios in which targets must hold. Every command
 //! that sizes a site or ranks its failures gets its outages here.
 //!
-//! - `requirements` lists the situations (operating conditions) with their targets, and `situations`
-//!   parses their descriptions.
-//! - `parts` chooses what fails, and `times` when.
+//! - `requirements` lists the situations (operating conditions) with their targets or the
+//!   `default_targets`, and `situations` parses their descriptions.
+//! - `parts` chooses what fails, and `times` when, with the help of `work_peaks`.
 //! - `outage` adds the result to a scenario, and `moved_numbers` finds what it asks of the carriers.
+//! - `batches` relaxes the targets of batches.
 
+mod batches;
+mod default_targets;
 mod error;
 mod moved_numbers;
 mod outage;
@@ -13,18 +16,21 @@ mod parts;
 mod requirements;
 mod situations;
 pub(crate) mod times;
+mod work_peaks;
 
-pub(crate) use self::error::CaseError;
+pub(crate) use self::batches::RelaxedBatches;
+pub(crate) use self::default_targets::{capacity_targets, default_targets};
+pub(crate) use self::error::{CaseError, RunExtent};
 pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::Requirements;
+pub(crate) use self::work_peaks::WorkPeaks;
 use super::criteria::Period;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Scenario, Traffic};
-use crate::units::Span;
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]
@@ -38,20 +44,6 @@ impl Case {
     pub(crate) fn failed_parts(&self) -> &[Part] {
         self.outage.as_ref().map_or(&[], |outage| &outage.parts)
     }
-}
-
-/// Returns the outages of `subject` for which capacity is sized; see [`times::for_sizing`].
-pub(crate) fn schedule(
-    subject: &OutageSubject,
-    at: Option<Span>,
-    duration: Option<Span>,
-    scenario: &Scenario,
-) -> Result<Vec<OutageSpec>, CaseError> {
-    let spec = |at| {
-        let window = scenario.outage_window(at, duration).ok_or(CaseError::InWarmUp)?;
-        Ok(OutageSpec { part: subject.clone(), at, duration, window, includes_whole_run: false })
-    };
-    times::for_sizing(scenario, at, duration)?.into_iter().map(spec).collect()
 }
 
 /// Returns the part of a run in which the targets of a situation of this `kind` must hold.

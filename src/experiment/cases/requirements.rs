@@ -1,13 +1,15 @@
 //! What a site must achieve: the targets, and the situations in which they must hold.
 
 use super::error::CaseError;
-use super::{schedule, situations};
-use crate::experiment::capacity::default_targets;
-use crate::experiment::criteria::{Criteria, Period, Targets};
+use super::{default_targets, situations, times};
+use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
-use crate::scenario::Scenario;
-use crate::scenario::{Comparison, LoadedScenario, MetricClaim};
-use crate::units::Span;
+use crate::scenario::calendar::Moment;
+use crate::scenario::{Comparison, LoadedScenario, MetricClaim, Scenario};
+use crate::units::{Span, Time};
+
+/// Returns the starts of an outage with a duration.
+type OutageStarts = fn(&Scenario, Option<Span>) -> Vec<Time>;
 
 /// The user's requirements as text. Names of parts and metrics are resolved for each candidate
 /// design, because designs may differ in their servers.
@@ -21,80 +23,132 @@ pub(crate) struct Requirements<'r> {
     pub(crate) survives_server: bool,
     /// How long that server is down. `None` is until the end of the run.
     pub(crate) server_downtime: Option<Span>,
+    /// The measured [peaks of work](super::WorkPeaks).
+    pub(crate) work_peaks: &'r [Time],
+    /// The times of an earlier release. All of them are judged.
+    pub(crate) released_starts: Option<OutageStarts>,
 }
 
 impl Requirements<'_> {
-    /// Returns the targets of the command, or else those of the scenario.
-    pub(crate) fn given_targets<'t>(&'t self, scenario: &'t Scenario) -> &'t [String] {
-        if self.targets.is_empty() { scenario.targets() } else { self.targets }
-    }
-
     /// Returns the targets of all situations that have none of their own.
     pub(crate) fn targets(&self, loaded: &LoadedScenario) -> Result<Targets, CaseError> {
-        let given = self.given_targets(&loaded.scenario);
-        let are_default = given.is_empty();
-        let texts: Vec<_> = if are_default {
-            default_targets(&loaded.scenario)
-        } else {
-            given.iter().map(String::as_str).collect()
+        let scenario = &loaded.scenario;
+        let (texts, origin) = match (self.targets, scenario.targets()) {
+            ([], []) => (default_targets(scenario), TargetOrigin::Default),
+            ([], texts) => (texts.to_vec(), TargetOrigin::File),
+            (texts, _) => (texts.to_vec(), TargetOrigin::Command),
         };
         if texts.is_empty() {
             return Err(CaseError::NoDefaultTarget);
         }
-        Ok(Targets {
-            claims: parse_targets(&texts, loaded)?,
-            are_default,
-
-            compared_windows: None,
-            added_defaults: 0,
-        })
+        let texts: Vec<_> = texts.iter().map(String::as_str).collect();
+        Ok(Targets::new(parse_targets(&texts, loaded)?, origin))
     }
 
-    /// Returns the baseline and the other situations, each with its targets. Outages at other peaks
-    /// come last, so that the rest keep their positions, and are left out if no target covers their
-    /// traffic.
+    /// Returns whether a part fails at a time that is not given.
+    pub(crate) fn has_open_time(&self) -> bool {
+        let has_word = |text: &str, word: &str| text.split([' ', ':']).any(|other| other == word);
+        self.survives_server
+            || self.situations.iter().any(|text| has_word(text, "down") && !has_word(text, "at"))
+    }
+
+    /// Returns the outage of `subject` that starts `at`, or else one for each time that may be the worst.
+    pub(super) fn schedule(
+        &self,
+        subject: &OutageSubject,
+        at: Option<Moment>,
+        duration: Option<Span>,
+        scenario: &Scenario,
+    ) -> Result<Vec<OutageSpec>, CaseError> {
+        let starts = match (at, self.released_starts) {
+            (Some(at), _) => vec![times::given_start(scenario, at, duration)?],
+            (None, Some(released_starts)) => released_starts(scenario, duration),
+            (None, None) => times::outage_starts(scenario, duration, self.work_peaks),
+        };
+        let mut outages = Vec::new();
+        for at in starts {
+            let window = scenario.outage_window(at, duration).ok_or(CaseError::InWarmUp)?;
+            outages.push(OutageSpec {
+                part: subject.clone(),
+                at,
+                duration,
+                window,
+                includes_whole_run: false,
+                is_further_time: false,
+            });
+        }
+        Ok(outages)
+    }
+
+    /// Returns the baseline and the other situations, each with its targets. Outages at further times
+    /// come last, so that the rest keep their positions, and times are left out if no target
+    /// covers their traffic.
     pub(crate) fn situations(
         &self,
         loaded: &LoadedScenario,
     ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
-        let targets = self.targets(loaded)?;
+        self.situations_with(loaded, &|_| {})
+    }
+
+    /// Like [`Self::situations`], but first applies `change` to all targets.
+    pub(crate) fn situations_with(
+        &self,
+        loaded: &LoadedScenario,
+        change: &dyn Fn(&mut Targets),
+    ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
+        let mut targets = self.targets(loaded)?;
+        change(&mut targets);
         let mut listed = vec![(SituationKind::Baseline, targets.clone())];
-        let mut at_other_peaks = Vec::new();
+        let mut at_further_times = Vec::new();
         let mut add = |kinds: Vec<SituationKind>, targets: &Targets| {
-            let mut situations = kinds.into_iter().map(|kind| (kind, targets.clone()));
-            listed.extend(situations.next());
-            at_other_peaks.extend(situations);
+            let outages: Vec<_> =
+                kinds.iter().filter_map(|kind| Some(kind.outage()?.window)).collect();
+            let targets = targets.for_times(&loaded.scenario, &outages);
+            let is_covered = |kind: &SituationKind| {
+                let period =
+                    kind.outage().map_or(Period::WholeRun, |outage| Period::Outage(outage.window));
+                !Criteria::new(&loaded.scenario, &targets, period).checks.is_empty()
+            };
+            let first = kinds
+                .iter()
+                .position(|kind| self.released_starts.is_some() || is_covered(kind))
+                .unwrap_or(0);
+            let mut situations = kinds.into_iter().skip(first);
+            listed.extend(situations.next().map(|kind| (kind, targets.clone())));
+            for mut kind in situations.filter(is_covered) {
+                if self.released_starts.is_none() {
+                    kind.mark_as_further_time();
+                }
+                at_further_times.push((kind, targets.clone()));
+            }
         };
         for text in self.situations {
-            let (kinds, own_targets) = parse_situation(text, loaded).map_err(|cause| {
+            let (kinds, mut own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
                 CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
             })?;
+            own_targets.iter_mut().for_each(change);
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
         }
         if self.survives_server {
             let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
-            let outages = schedule(&subject, None, self.server_downtime, scenario)?;
+            let outages = self.schedule(&subject, None, self.server_downtime, scenario)?;
             let kind = |it| SituationKind::Outage(OutageSpec { includes_whole_run: true, ..it });
             add(outages.into_iter().map(kind).collect(), &targets);
         }
-        at_other_peaks.retain(|(kind, targets)| {
-            let period = kind.outage().map_or(Period::WholeRun, |it| Period::Outage(it.window));
-            !Criteria::new(&loaded.scenario, targets, period).checks.is_empty()
-        });
-        listed.extend(at_other_peaks);
+        listed.extend(at_further_times);
         Ok(listed)
     }
-}
 
-/// Returns a situation with its copies for other peaks, and its own targets if it has any.
-fn parse_situation(
-    text: &str,
-    loaded: &LoadedScenario,
-) -> Result<(Vec<SituationKind>, Option<Targets>), CaseError> {
-    let (kinds, target_texts) = situations::parse(text, loaded)?;
-    let claims = parse_targets(&target_texts, loaded)?;
-    let targets = Targets { claims, are_default: false, compared_windows: None, added_defaults: 0 };
-    Ok((kinds, Some(targets).filter(|it| !it.claims.is_empty())))
+    /// Returns a situation with its copies for further times, and its own targets if it has any.
+    fn parse_situation(
+        &self,
+        text: &str,
+        loaded: &LoadedScenario,
+    ) -> Result<(Vec<SituationKind>, Option<Targets>), CaseError> {
+        let (kinds, target_texts) = situations::parse(text, loaded, self)?;
+        let claims = parse_targets(&target_texts, loaded)?;
+        Ok((kinds, (!claims.is_empty()).then(|| Targets::new(claims, TargetOrigin::Command))))
+    }
 }
 
 fn parse_targets(texts: &[&str], loaded: &LoadedScenario) -> Result<Vec<MetricClaim>, CaseError> {

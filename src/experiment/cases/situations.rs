@@ -3,9 +3,10 @@
 
 use super::error::CaseError;
 use super::parts::select_parts;
-use super::schedule;
+use super::requirements::Requirements;
 use crate::record::capacity::{OutageSpec, SituationKind};
 use crate::scenario::LoadedScenario;
+use crate::scenario::calendar::Moment;
 use crate::units::Span;
 
 /// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
@@ -14,16 +15,18 @@ use crate::units::Span;
 pub(super) fn parse<'t>(
     text: &'t str,
     baseline: &LoadedScenario,
+    requirements: &Requirements<'_>,
 ) -> Result<(Vec<SituationKind>, Vec<&'t str>), CaseError> {
     let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
-    Ok((parse_kinds(description.trim(), baseline)?, targets.collect()))
+    Ok((parse_kinds(description.trim(), baseline, requirements)?, targets.collect()))
 }
 
 /// Parses a situation without its targets: one change, or several that are joined by "and".
 fn parse_kinds(
     description: &str,
     baseline: &LoadedScenario,
+    requirements: &Requirements<'_>,
 ) -> Result<Vec<SituationKind>, CaseError> {
     let (mut overrides, mut factor, mut outage_clauses) = (Vec::new(), None, Vec::new());
     for clause in description.split(" and ").map(str::trim) {
@@ -50,10 +53,10 @@ fn parse_kinds(
     // Overrides may add servers or move the busy hour, so they apply before the outage is read.
     let outages = match (&outage_clauses[..], &overrides[..]) {
         ([], _) => return Ok(vec![combine(None)]),
-        (clauses, []) => parse_outage(clauses, baseline)?,
+        (clauses, []) => parse_outage(clauses, baseline, requirements)?,
         (clauses, overrides) => {
             let changed = baseline.with_overrides(overrides)?;
-            parse_outage(clauses, &changed)?
+            parse_outage(clauses, &changed, requirements)?
         }
     };
     Ok(outages.into_iter().map(Some).map(combine).collect())
@@ -76,7 +79,11 @@ fn parse_load_factor(clause: &str) -> Option<f64> {
 
 /// Parses the clauses of an outage, such as "fax1, fax2" and "sip down at 10:00". The last one must
 /// contain "down". An outage without a time is followed by its copies for other peaks.
-fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<Vec<OutageSpec>, CaseError> {
+fn parse_outage(
+    clauses: &[&str],
+    loaded: &LoadedScenario,
+    requirements: &Requirements<'_>,
+) -> Result<Vec<OutageSpec>, CaseError> {
     let (mut subjects, mut timing, mut is_complete) = (Vec::new(), None, false);
     for clause in clauses {
         let words: Vec<_> = clause.split_whitespace().collect();
@@ -97,26 +104,18 @@ fn parse_outage(clauses: &[&str], loaded: &LoadedScenario) -> Result<Vec<OutageS
         return Err(CaseError::UnknownSituation);
     }
     let (at, duration) = timing.unwrap_or_default();
-    schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
+    requirements.schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
 }
 
-/// Parses the words of "at 10:00 for 4 h" into the time of day and the duration. Either may be
-/// absent.
-fn parse_timing(words: &[&str]) -> Result<(Option<Span>, Option<Span>), CaseError> {
+/// Parses the words of "at Mon 10:00 for 4 h" into the start and the duration. Either may be absent, and
+/// so may the weekday.
+fn parse_timing(words: &[&str]) -> Result<(Option<Moment>, Option<Span>), CaseError> {
     let (mut at, mut duration) = (None, None);
-    let mut words = words.iter().copied().peekable();
-    while let Some(word) = words.next() {
-        match word {
-            "at" => {
-                at = Some(
-                    words.next().and_then(parse_time_of_day).ok_or(CaseError::UnknownSituation)?,
-                );
-            }
+    for clause in words.chunk_by(|_, next| !["at", "for"].contains(next)) {
+        let text = clause[1..].join(" ");
+        match clause[0] {
+            "at" => at = Some(text.parse().map_err(|_| CaseError::UnknownSituation)?),
             "for" => {
-                let mut text = words.next().unwrap_or_default().to_owned();
-                while let Some(continuation) = words.next_if(|word| *word != "at") {
-                    text = format!("{text} {continuation}");
-                }
                 let span = text.parse::<Span>();
                 duration = Some(span.map_err(|error| CaseError::Syntax(error.explain::<Span>()))?);
             }
@@ -124,11 +123,4 @@ fn parse_timing(words: &[&str]) -> Result<(Option<Span>, Option<Span>), CaseErro
         }
     }
     Ok((at, duration))
-}
-
-/// Parses a time such as "10:00" into the time since midnight.
-fn parse_time_of_day(text: &str) -> Option<Span> {
-    let (hours, minutes) = text.split_once(':')?;
-    let [hours, minutes] = [hours.parse::<u64>().ok()?, minutes.parse::<u64>().ok()?];
-    (hours < 24 && minutes < 60).then(|| Span::from_secs(hours * 3_600 + minutes * 60))
 }

@@ -2,6 +2,7 @@
 //! one target in one time window.
 
 use super::judge::{Evidence, Judge};
+use super::run_limit::RunLimit;
 use super::run_source::{CaseRun, Extent, RunSource};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::excerpts::CorrectedEstimate;
@@ -52,6 +53,18 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             settles_each_target: false,
             excerpts: None,
         }
+    }
+
+    /// Returns the value of each target in some `runs` of `scenario`, without judging it.
+    pub(crate) fn measure(
+        criteria: &'c Criteria,
+        scenario: &Scenario,
+        runs: Vec<R>,
+    ) -> Vec<TargetResult> {
+        let judge = Judge::rough(RunLimit::fixed(runs.len() as u32));
+        let mut evaluator = Self { runs: vec![runs], ..Self::new(criteria, 1, judge) };
+        evaluator.skip_inapplicable_checks(0, scenario);
+        evaluator.target_results(&|_| None)
     }
 
     /// Allows excerpts for the checks in `criteria`, or for none.
@@ -224,6 +237,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             days: self.criteria.sampled_days(check, runs.len()),
             has_random_surges: self.criteria.has_random_surges,
             are_most_undelivered: self.criteria.checks[check].are_most_undelivered(runs),
+            is_minor: self.criteria.checks[check].is_minor,
         }
     }
 
@@ -255,7 +269,17 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                     TargetVerdict::Yes => evidence.slack() < 0.0,
                     TargetVerdict::No => false,
                 };
-                if is_open && !self.skipped.contains(&(case, check)) {
+                if !is_open || self.skipped.contains(&(case, check)) {
+                    continue;
+                }
+                let runs = &self.runs[case];
+                if evidence.slack() >= 0.0
+                    && !runs.is_empty()
+                    && self.criteria.checks[check].has_ended_early(runs)
+                {
+                    self.skipped.push((case, check));
+                    self.verdicts[case][check] = TargetVerdict::Yes;
+                } else {
                     self.verdicts[case][check] = self.judge.verdict(&evidence);
                 }
             }

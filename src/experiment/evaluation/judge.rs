@@ -41,11 +41,20 @@ const FUTILITY_DEVIATIONS: f64 = 1.5;
 /// A value is near its limit if they differ by less than this part of what the limit allows.
 const NEAR: f64 = 0.2;
 
+/// With less slack than this, a value is over half of what its limit allows.
+pub(super) const AMPLE_SLACK: f64 = 0.5;
+
+/// A minor check with ample slack is met once the target allows this many failures in its runs, or
+/// after `MINOR_CHECK_RUNS`. Full confidence would take thousands of runs in a quiet hour.
+const MINOR_CHECK_FAILURES: f64 = 2.0;
+const MINOR_CHECK_RUNS: usize = 60;
+
 /// This many equal values are significant in any test.
 const ENOUGH_VALUES: f64 = 20.0;
 
 /// The knowledge about one check in one case.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Evidence<'c> {
     pub(super) claim: &'c MetricClaim,
     pub(super) estimate: Estimate,
@@ -63,6 +72,8 @@ pub(super) struct Evidence<'c> {
     pub(super) has_random_surges: bool,
     /// Whether the check is of a time per fax, but most faxes never arrive.
     pub(super) are_most_undelivered: bool,
+    /// Whether the target is also judged at a time with far more faxes.
+    pub(super) is_minor: bool,
 }
 
 impl Evidence<'_> {
@@ -202,10 +213,14 @@ impl Judge {
             evidence.allowed_failures().is_some_and(|failures| failures < min_failures)
                 || evidence.days.is_some_and(|days| days < min_days)
                 || evidence.has_random_surges && (full_runs as f64) < MIN_DAYS && !is_final;
-        if verdict == TargetVerdict::Yes && is_premature {
-            TargetVerdict::Undecided
-        } else {
-            verdict
+        let is_screened = evidence.is_minor
+            && (evidence.slack() >= AMPLE_SLACK || evidence.estimate.value().is_none())
+            && (evidence.allowed_failures() >= Some(MINOR_CHECK_FAILURES)
+                || runs >= MINOR_CHECK_RUNS.min(judge.limit.most as usize));
+        match verdict {
+            TargetVerdict::Yes | TargetVerdict::Undecided if is_screened => TargetVerdict::Yes,
+            TargetVerdict::Yes if is_premature => TargetVerdict::Undecided,
+            _ => verdict,
         }
     }
 

@@ -6,11 +6,13 @@
 //! | [`crate::statistics::estimate`] | A metric's value and interval, or a paired difference |
 //! | [`Judge`] | Met, missed, or how many runs it needs within a [`RunLimit`] |
 //! | [`Evaluator`] | Whether one design meets all targets in all cases, and which case limits it |
+//! | [`worst_time`] | At which of several times an outage is judged |
 
 mod evaluator;
 pub(crate) mod judge;
 mod run_limit;
 mod run_source;
+pub(crate) mod worst_time;
 
 pub(crate) use self::evaluator::Evaluator;
 pub(crate) use self::judge::Judge;

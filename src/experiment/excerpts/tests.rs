@@ -27,7 +27,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     );
     let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
     let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
-    let targets = Targets { claims, are_default: true, compared_windows: None, added_defaults: 0 };
+    let targets = Targets::new(claims, crate::experiment::criteria::TargetOrigin::Default);
     let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
     (loaded.scenario, criteria)
 }

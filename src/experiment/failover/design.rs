@@ -1,7 +1,8 @@
 //! Turns the user's request into a numbered list of cases. A case is the scenario with some `--set`
 //! options, measured for one outage time, so the options that reports print are the ones that were
 //! simulated. The numbering does not depend on any result, which lets shards and resumed studies
-//! share their runs.
+//! share their runs. If runs choose among the outage times, the cases are followed by their pilots,
+//! which differ only in their seeds.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -14,7 +15,7 @@ use super::remedies::{self, Remedy};
 use super::splicing::Replication;
 use crate::engine::chance;
 use crate::experiment::cases::{CaseError, Outage, times};
-use crate::experiment::criteria::{Criteria, Targets};
+use crate::experiment::criteria::{Criteria, TargetOrigin, Targets};
 use crate::experiment::evaluation::Measured;
 use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
@@ -23,10 +24,13 @@ use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
 use crate::scenario::{LoadedScenario, Scenario, ScenarioError, ScenarioFile, display_policy_name};
 use crate::simulation::RunStopped;
-use crate::units::Span;
+use crate::units::{Span, Time};
 
 /// A run with fewer faxes costs less than the checkpoints of its baseline.
 const MIN_SPLICED_FAXES: f64 = 200.0;
+
+/// No run that judges a target gets as far as these seeds.
+const FIRST_PILOT_SEED: u32 = 2_000_000;
 
 /// The options of an analysis.
 #[derive(Clone, Debug)]
@@ -42,6 +46,10 @@ pub(crate) struct FailureQuery<'a> {
     pub(crate) at: Option<Moment>,
     pub(crate) duration: Option<Span>,
     pub(crate) targets: Targets,
+    /// The measured [peaks of work](crate::experiment::cases::WorkPeaks).
+    pub(crate) work_peaks: Vec<Time>,
+    /// Whether every failure is judged at all times, so that alternatives can be compared at each.
+    pub(crate) compares_times: bool,
 }
 
 /// The times, failures, remedies and measurements from which the cases are made.
@@ -79,6 +87,8 @@ pub(crate) struct FailoverDesign<'a> {
     cases: Vec<Case>,
     /// The number of cases without a remedy, which come first.
     pub(super) failure_case_count: usize,
+    /// Whether pilots choose the times at which each failure is judged.
+    pub(super) has_pilots: bool,
     baselines: BaselineCache,
 }
 
@@ -152,12 +162,29 @@ impl CaseList<'_> {
 impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
     pub(crate) fn new(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
-        let outages = times::for_ranking(scenario, request.at, request.duration)?;
-        // The site without a failure is judged at its peaks, wherever the outage is.
-        let peaks = times::for_ranking(scenario, None, None)?.into_iter();
+        let outages =
+            times::repaired_outages(scenario, (request.at, request.duration), &request.work_peaks)?;
+        Self::at_times(
+            request,
+            scenario,
+            outages,
+            &times::repaired_outages(scenario, (None, None), &[])?,
+        )
+    }
+
+    /// Plans an analysis of these `outages`. The site without a failure is judged at its `peaks`.
+    pub(crate) fn at_times(
+        request: &FailureQuery<'a>,
+        scenario: &Scenario,
+        outages: Vec<Window>,
+        peaks: &[Window],
+    ) -> Result<Self, CaseError> {
         let choice = CaseChoice {
             outages,
-            peaks: peaks.filter_map(|peak| peak.intersection(scenario.measured_window())).collect(),
+            peaks: peaks
+                .iter()
+                .filter_map(|peak| peak.intersection(scenario.measured_window()))
+                .collect(),
             is_tried: &|failure, scenario| !failure.is_of_redundant_part(scenario),
             remedies: &remedies::propose,
             place_new_parts: &|remedy, loaded, failure| {
@@ -242,6 +269,7 @@ impl<'a> FailoverDesign<'a> {
             remedies,
             cases: list.cases,
             failure_case_count,
+            has_pilots: outages.len() > 1 && !request.compares_times,
             baselines: BaselineCache::default(),
         })
     }
@@ -249,6 +277,16 @@ impl<'a> FailoverDesign<'a> {
     /// Leaves the remedies out of the analysis.
     pub(crate) fn clear_remedies(&mut self) {
         self.remedies.fill_with(Vec::new);
+    }
+
+    /// Returns the number under which the pilot runs of `case` are kept.
+    pub(super) const fn pilot_of(&self, case: usize) -> usize {
+        case + self.cases.len()
+    }
+
+    /// Returns the case that has the `number`, or whose pilot does, and which of the two it is.
+    pub(super) const fn case_of(&self, number: usize) -> (usize, bool) {
+        (number % self.cases.len(), number >= self.cases.len())
     }
 
     /// Returns the `--set` options of `case`.
@@ -340,32 +378,35 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the rank of a run in the order of execution. Baselines go a little ahead of their
     /// failures, so that threads seldom wait for one.
-    pub(crate) fn execution_rank(&self, (case, replication): (usize, u32)) -> impl Ord + use<> {
+    pub(crate) fn execution_rank(&self, (number, replication): (usize, u32)) -> impl Ord + use<> {
+        let (case, _) = self.case_of(number);
         (replication / 32, self.cases[case].baseline != case)
     }
 
     /// Runs one replication of `case`, and returns a value for each metric of [`Self::study_plan`].
     pub(crate) fn run(
         &self,
-        (case, replication): (usize, u32),
+        (number, replication): (usize, u32),
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Result<RunValues, RunStopped> {
+        let (case, is_pilot) = self.case_of(number);
+        let seed = replication + if is_pilot { FIRST_PILOT_SEED } else { 0 };
         let scenario_of = |case| self.scenario(case).expect("only valid cases are run");
         let (measurement, unfailed) = (self.measurement(case), self.cases[case].baseline);
         let mut runs = Replication {
             measurement,
             normal_probes: &self.criteria(unfailed).probes,
-            seed: replication,
+            seed,
             should_continue,
         };
         let scenario = scenario_of(case);
         let values = if scenario.simulated_faxes() < MIN_SPLICED_FAXES
             || !scenario.allows_excerpts()
-            || !scenario.repair_hours().is_empty()
+            || measurement.criteria.extends_beyond(measurement.outage.until)
         {
             runs.run_alone(&scenario, &self.criteria(case).probes)?
         } else {
-            let baseline = self.baselines.get((unfailed, replication), || {
+            let baseline = self.baselines.get((unfailed, seed), || {
                 Measured::by(|| runs.run_baseline(&scenario_of(unfailed)))
             })?;
             if !baseline.is_exact {
@@ -393,8 +434,13 @@ impl<'a> FailoverDesign<'a> {
             let prefix = if time == 0 { String::new() } else { format!("outage{}:", time + 1) };
             measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
         });
+        let mut variations: Vec<_> = (1..).zip(&self.cases).map(variation).collect();
+        for index in (0..self.cases.len()).filter(|_| self.has_pilots) {
+            let Variation { name, set } = variations[index].clone();
+            variations.push(Variation { name: format!("pilot of {name}"), set });
+        }
         StudyPlan {
-            variations: (1..).zip(&self.cases).map(variation).collect(),
+            variations,
             rules: vec![self.policies[0].policy.to_owned()],
             baseline: 0,
             metrics: names.map(metric).collect(),
@@ -405,9 +451,10 @@ impl<'a> FailoverDesign<'a> {
 
 impl FailureQuery<'_> {
     /// Returns the windows, besides its peaks, in which the site without a failure is judged. With
-    /// the default targets and times there are none, so that its verdict is that of `faxsim plan`.
+    /// the site's own targets and the default times there are none, so that its verdict is that of `faxsim plan`.
     pub(crate) fn compared_windows(&self, outages: &[Window]) -> Option<Vec<Window>> {
-        (!self.targets.are_default || self.at.is_some()).then(|| outages.to_vec())
+        (self.targets.origin == TargetOrigin::Command || self.at.is_some())
+            .then(|| outages.to_vec())
     }
 
     fn measurements(
@@ -416,9 +463,10 @@ impl FailureQuery<'_> {
         outages: &[Window],
         failures: &[Failure],
     ) -> Vec<Measurement> {
-        let mut measurements = Vec::new();
+        let (mut measurements, in_failure) =
+            (Vec::new(), self.targets.for_times(scenario, outages));
         for (time, &outage) in outages.iter().enumerate() {
-            let mut measurement = Measurement::new(scenario, &self.targets, outage, failures);
+            let mut measurement = Measurement::new(scenario, &in_failure, outage, failures);
             let targets = Targets {
                 compared_windows: self.compared_windows(&[outage]),
                 ..self.targets.clone()

@@ -6,6 +6,7 @@ use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::failover::HarmEstimates;
 use crate::record::findings::HarmKind;
+use crate::record::lateness::LateLimits;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Settlement, TraceEvent, classify_harm};
@@ -24,7 +25,7 @@ pub(super) type HarmCounts = [u32; HarmEstimates::NAMES.len() + FURTHER_COUNTS.l
 /// The harm of a run so far.
 #[derive(Clone, Debug)]
 pub(super) struct HarmTally {
-    late_after: Span,
+    late_limits: LateLimits,
     outage: Window,
     pub(super) counts: HarmCounts,
     pub(super) backlog: BacklogSeries,
@@ -33,7 +34,7 @@ pub(super) struct HarmTally {
 impl HarmTally {
     pub(super) fn new(scenario: &Scenario, outage: Window) -> Self {
         let backlog = BacklogSeries::new(scenario.measured_window());
-        Self { late_after: scenario.late_after, outage, counts: HarmCounts::default(), backlog }
+        Self { late_limits: scenario.late_limits(), outage, counts: HarmCounts::default(), backlog }
     }
 }
 
@@ -62,7 +63,8 @@ impl Observer for &RefCell<HarmTally> {
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let mut tally = self.borrow_mut();
-        let harm = classify_harm(job, breakdown, tally.late_after).map(|(kind, _)| kind);
+        let harm =
+            classify_harm(job, breakdown, tally.late_limits.of(job.flow)).map(|(kind, _)| kind);
         let (outage, end) = (tally.outage, tally.backlog.window.until);
         let [missed, late, lost, _, unfinished, unreadable, through @ .., _] = &mut tally.counts;
         *missed += u32::from(matches!(harm, Some(HarmKind::Failed | HarmKind::Lost)));

@@ -126,6 +126,15 @@ impl Measurement {
         runs.iter().filter_map(|run| run[column]).sum::<f64>() / runs.len() as f64
     }
 
+    /// Returns the mean undelivered faxes of `runs`, and those plus the late ones.
+    pub(super) fn mean_harm(&self, runs: &[RunValues]) -> [f64; 2] {
+        let mean = |column: usize| {
+            runs.iter().filter_map(|run| run[column]).sum::<f64>() / runs.len() as f64
+        };
+        let [undelivered, late] = [0, 1].map(|count| mean(self.probes().len() + count));
+        [undelivered, undelivered + late]
+    }
+
     /// Withdraws the statement that a direction is down if its faxes get through in `runs`. Downtime
     /// comes from a model of the wiring, which may miss a way that a protocol finds.
     fn check_stop(&self, impact: &mut Impact, runs: &[RunValues], baseline: &[RunValues]) {

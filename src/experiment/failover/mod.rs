@@ -22,11 +22,12 @@ use std::ops::Range;
 pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery};
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::measurement::{Measurement, RunValues};
+use super::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
 use super::evaluation::{CaseRun, Evaluator, Judge, Measured, RunLimit, RunSource};
 use crate::experiment::cases::moved_numbers;
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::record::capacity::TargetResult;
+use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
@@ -47,10 +48,50 @@ const UNSAVED_REMEDIES: &str = "Remedies without saved runs are left out.";
 /// case by case, so that its memory does not grow with their number.
 type FailoverRuns<'r, E> = &'r mut dyn RunSource<(usize, u32), RunValues, E>;
 
-/// Returns the runs that every analysis needs, whatever their results.
-pub(crate) fn failure_runs(design: &FailoverDesign<'_>, replications: u32) -> Vec<(usize, u32)> {
-    let of_replication = |number| (0..design.failure_case_count).map(move |case| (case, number));
-    (1..=replications).flat_map(of_replication).collect()
+/// Returns the cases of each failure under each policy, each with those of the site without it.
+fn failure_cases<'d>(design: &'d FailoverDesign<'_>) -> Vec<[&'d Cases; 2]> {
+    let mut all = Vec::new();
+    for PolicyCases { baseline, failures, .. } in &design.policies {
+        all.push([baseline, baseline]);
+        all.extend(failures.iter().map(|(_, failed)| [failed, baseline]));
+    }
+    all
+}
+
+/// Returns whether pilots choose among the `cases`, which differ in their times.
+fn needs_pilots(design: &FailoverDesign<'_>, [cases, baseline]: [&Cases; 2]) -> bool {
+    design.has_pilots
+        && (cases != baseline
+            || cases[1..].iter().any(|&case| !design.criteria(case).checks.is_empty()))
+}
+
+/// Returns some `replications` of each of `cases`, which may have duplicates.
+fn runs_of_cases(mut cases: Vec<usize>, replications: u32) -> Vec<(usize, u32)> {
+    cases.stable_sort();
+    cases.dedup();
+    (1..=replications).flat_map(|number| cases.iter().map(move |&case| (case, number))).collect()
+}
+
+fn pilot_runs_of(design: &FailoverDesign<'_>, failures: &[[&Cases; 2]]) -> Vec<(usize, u32)> {
+    let piloted = failures.iter().filter(|&&cases| needs_pilots(design, cases));
+    runs_of_cases(
+        piloted.flat_map(|[cases, _]| *cases).map(|&case| design.pilot_of(case)).collect(),
+        PILOT_RUNS,
+    )
+}
+
+/// Returns the runs that choose the times of the failures.
+pub(crate) fn pilot_runs(design: &FailoverDesign<'_>) -> Vec<(usize, u32)> {
+    pilot_runs_of(design, &failure_cases(design))
+}
+
+/// Makes the [`pilot_runs`], and returns the further runs that the analysis needs whatever their results.
+pub(crate) fn failure_runs<E>(
+    design: &FailoverDesign<'_>,
+    replications: Option<u32>,
+    source: FailoverRuns<'_, E>,
+) -> Result<Vec<(usize, u32)>, E> {
+    Analysis::new(design, replications, source).first_runs(&failure_cases(design))
 }
 
 /// Runs the analysis. Without `replications`, each case gets [`DEFAULT_REPLICATIONS`] runs, and
@@ -62,14 +103,15 @@ pub(crate) fn analyse<E>(
 ) -> Result<FailoverFindings, E> {
     let count = replications.unwrap_or(DEFAULT_REPLICATIONS);
     let mut analysis = Analysis::new(design, replications, source);
-    analysis.execute("failures", &failure_runs(design, count))?;
+    let runs = analysis.first_runs(&failure_cases(design))?;
+    analysis.execute("failures", &runs)?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
         revision: REVISION,
         outages: design.measurements.iter().map(|it| it.outage).collect(),
         measured: scenario.measured_window(),
         start: scenario.start.since_monday(),
-        late_after: scenario.late_after,
+        late_limits: scenario.late_limits(),
         has_chosen_parts: design.has_chosen_parts,
         replications: count,
         runs: 0,
@@ -80,6 +122,7 @@ pub(crate) fn analyse<E>(
         assumed_redundant: design.assumed_redundant(),
         load_balancers: design.untried_balancers(),
         year: None,
+        batch_advice: None,
     };
 
     let baselines = design.policies.iter().filter_map(|it| design.scenario(it.baseline[0]));
@@ -135,13 +178,40 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         }
     }
 
-    /// Executes all replications of `cases`, which may have duplicates.
-    fn execute_cases(&mut self, purpose: &str, cases: &[usize]) -> Result<(), E> {
-        let mut cases = cases.to_vec();
-        cases.stable_sort();
-        cases.dedup();
-        let of_replication = |number| cases.iter().map(move |&case| (case, number));
-        self.execute(purpose, &(1..=self.replications).flat_map(of_replication).collect::<Vec<_>>())
+    /// Chooses the times of some `failures`, and returns the runs at those that are always judged.
+    fn first_runs(&mut self, failures: &[[&Cases; 2]]) -> Result<Vec<(usize, u32)>, E> {
+        self.execute("worst times", &pilot_runs_of(self.design, failures))?;
+        let mut chosen = Vec::new();
+        for &[cases, baseline] in failures {
+            for time in self.choose_times([cases, baseline])?.first {
+                chosen.extend([cases[time], baseline[time]]);
+            }
+        }
+        Ok(runs_of_cases(chosen, self.replications))
+    }
+
+    /// Chooses among the `cases` of one failure. Without a failure, they are those of the `baseline`.
+    fn choose_times(&mut self, [cases, baseline]: [&Cases; 2]) -> Result<TimeChoice, E> {
+        let design = self.design;
+        if !needs_pilots(design, [cases, baseline]) {
+            return Ok(TimeChoice::of_all(if design.has_pilots { 1 } else { cases.len() }));
+        }
+        let mut pilots = Vec::new();
+        for &case in cases {
+            let runs = self.fetch(design.pilot_of(case), 1..=PILOT_RUNS, design.columns(case))?;
+            let runs: Vec<_> = runs.into_iter().map(|run| run.value).collect();
+            let (criteria, harm) =
+                (design.criteria(case), design.measurement(case).mean_harm(&runs));
+            let scenario = design.scenario(case).expect("only valid cases are run");
+            let results = Evaluator::measure(criteria, &scenario, runs);
+            pilots.push(Pilot { results, loads: criteria.loads.clone(), harm });
+        }
+        let mut choice = TimeChoice::new(&pilots);
+        // The runs of the first time cover the peaks of the site without a failure.
+        if cases == baseline && choice.first[0] != 0 {
+            choice.first.insert(0, 0);
+        }
+        Ok(choice)
     }
 
     fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
@@ -194,16 +264,20 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     }
 
     /// Returns the case with the worst of the outage times, and its impact. Each target has its
-    /// worst result at any of the times.
+    /// worst result at any of the times that are judged.
     fn worst_impact(
         &mut self,
         cases: &Cases,
         baseline: Option<&Cases>,
     ) -> Result<(usize, Impact), E> {
-        let mut impacts = Vec::new();
-        for (time, &case) in cases.iter().enumerate() {
-            impacts
-                .push((case, self.impact_of_case(case, baseline.map(|baseline| baseline[time]))?));
+        let choice = self.choose_times([cases, baseline.unwrap_or(cases)])?;
+        let (mut impacts, mut times, mut results) = (Vec::new(), Vec::new(), Vec::new());
+        while let Some(time) = choice.next(&times, &results) {
+            let impact =
+                self.impact_of_case(cases[time], baseline.map(|baseline| baseline[time]))?;
+            keep_worse_results(&mut results, impact.targets.clone());
+            impacts.push((cases[time], impact));
+            times.push(time);
         }
         let worse_of = |a: (usize, Impact), b: (usize, Impact)| {
             let (mut worse, milder) = if b.1.compare(&a.1).is_gt() { (b, a) } else { (a, b) };
@@ -322,24 +396,29 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))
         };
         let all_remedies = worst.iter().flat_map(|&index| remedies_for(index));
-        let (cases, unsaved): (Vec<_>, Vec<_>) =
-            all_remedies.flat_map(RemedyCases::cases).partition(|&case| self.has_runs(case));
-        self.execute_cases("remedies", &cases)?;
+        let (saved, unsaved): (Vec<_>, Vec<_>) =
+            all_remedies.partition(|remedy| remedy.cases().all(|case| self.has_runs(case)));
+        let cases: Vec<_> = saved.iter().map(|remedy| [&remedy.failed, &remedy.baseline]).collect();
+        let runs = self.first_runs(&cases)?;
+        self.execute("remedies", &runs)?;
         for index in worst {
             let mut remedies = Vec::new();
             for RemedyCases { remedy, baseline, failed } in remedies_for(index) {
-                if baseline.iter().chain(failed).any(|case| unsaved.contains(case)) {
+                if unsaved.iter().any(|remedy| remedy.failed == *failed) {
                     continue;
                 }
-                let normal = design.measurement(baseline[0]).summarise(
-                    &self.runs_of(baseline[0])?,
+                let (case, impact) = self.worst_impact(failed, Some(baseline))?;
+                let unfailed =
+                    baseline[failed.iter().position(|&other| other == case).unwrap_or(0)];
+                let normal = design.measurement(unfailed).summarise(
+                    &self.runs_of(unfailed)?,
                     None,
                     Vec::new(),
                 );
                 remedies.push(RemedyFinding {
                     description: remedy.description.clone(),
                     set: remedy.set.clone(),
-                    impact: self.worst_impact(failed, Some(baseline))?.1,
+                    impact,
                     missed_without_failure: normal.faxes.missed,
                 });
             }

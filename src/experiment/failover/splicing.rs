@@ -147,7 +147,10 @@ impl Replication<'_> {
         baseline: &Baseline,
     ) -> Result<RunValues, RunStopped> {
         let scenario = self.prepare(scenario);
-        if let Some((state, _)) = &baseline.before {
+        // The state at the outage says nothing about the faxes that have ended by then.
+        let mut windows = self.measurement.criteria.probes.iter().filter_map(|probe| probe.window);
+        let covers_earlier_faxes = windows.any(|window| window.from < self.measurement.outage.from);
+        if let Some((state, _)) = baseline.before.as_ref().filter(|_| !covers_earlier_faxes) {
             let from = Time::from_nanos(
                 state.oldest_arrival.as_nanos().saturating_sub(LEAD_IN.as_nanos()),
             );
@@ -278,7 +281,7 @@ mod tests {
             "rules = '{policy}'\nlength = '12 h'\nfailover = {}\nlans.lan.rate = '100 Mbit/s'\n{feature}\n\
              servers.fax = {{ count = 2, lines = {lines}, storage = '{storage}' }}\ntrunks.sip.channels = {channels}\n\
              traffic = [{{ rate = '{rate} /h' }}, {{ from = 'remote', rate = '{rate} /h' }}, \
-             {{ at = '9 h', batch = {batch} }}]\n",
+             {{ at = ['1 h', '9 h'], batch = {batch}, deadline = '2 h' }}]\n",
             random.random_bool(0.5)
         )
     }

@@ -55,11 +55,18 @@ impl ErlangTarget {
             return None;
         }
         let MetricClaim { measure: metric, limit, .. } = target;
+        let template = metrics::template(metric);
+        // The formulas treat all faxes alike, so they cannot tell how long those of one source take.
+        if template.starts_with("TRAFFIC.")
+            && (target.unit == "s" && !template.contains(".wait.") || template.contains("SPAN"))
+        {
+            return None;
+        }
         // Converts a delivery time in seconds to the wait that it allows, in mean holding times.
         // The delivery time includes the call itself.
         let allowed_wait =
             |delivery_secs: f64| ((delivery_secs - holding_time) / holding_time).max(0.0);
-        let is_blocking = ["blocked", ".busy"].iter().any(|word| metric.contains(word));
+        let is_blocking = ["blocked", ".busy"].iter().any(|word| template.contains(word));
         // A duration in the metric's name, as in `within(5 min)`, is a delivery deadline. The unit
         // is "1" for a fraction and "s" for a time.
         let (quantity, limit) = match (metrics::span(metric), target.unit, target.is_upper_bound())

@@ -1,7 +1,9 @@
 //! The metrics table, with one row per metric. To add a metric, add its row here and the field that
 //! it reads.
 
-use super::Accessor::{self, Bridge, Lan, Run, Server, Service, Traffic, Trunk, Within};
+use super::Accessor::{
+    self, Bridge, Faxes, Lan, Run, Server, Service, SourceWithin, Traffic, Trunk, Within,
+};
 use super::Better::{self, Less, More};
 use super::ValueKind::{self, Count, Erlang, Fraction, Index, Octets, Time};
 use super::{Metric, MetricSpec};
@@ -50,7 +52,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("stranded", "faxes stranded without failover", Count, LOWER, "faxes that waited or failed for lack of failover: their client or caller found its server down or unreachable while another was up", Run(|r| count(r.stranded))),
     row("accessibility", "service accessibility", Fraction, HIGHER, "fraction of offered faxes that were not rejected: service accessibility (ITU-T E.800)", Run(|r| ratio(r.jobs().offered as f64 - r.jobs().refused as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
     row("doubled", "duplicates", Count, LOWER, "duplicates: deliveries and result reports beyond the first", Run(|r| count(r.doubled))),
-    row("late", "faxes with a late result", Count, LOWER, "faxes whose result took longer than late-after, or was still missing after that time", Run(|r| count(r.late))),
+    row("late", "faxes with a late result", Count, LOWER, "faxes whose result took longer than late-after, or was still missing after that time; the deadline of a source replaces that limit, and counts from when a fax is due", Run(|r| count(r.late))),
     row("outgoing.offered", "offered outgoing faxes", Count, NEITHER, "outgoing faxes offered: those from clients to remote fax machines", Run(|r| count(r.outgoing.offered))),
     row("outgoing.delivered", "delivered outgoing faxes", Count, HIGHER, "outgoing faxes that were delivered", Run(|r| count(r.outgoing.delivered))),
     row("outgoing.refused", "rejected outgoing faxes", Count, LOWER, "outgoing faxes that were rejected", Run(|r| count(r.outgoing.refused))),
@@ -288,6 +290,39 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("downtime.max", "longest service outage", Time(""), LOWER, "longest service outage: time until service resumes, for comparison with a recovery time objective (RTO); down_time.max is that of a server", Service(|s| s.if_used(s.longest_outage))).meaningful_without_jobs(),
     row("backlog.max", "peak backlog", Count, LOWER, "peak backlog (queue length): the most faxes that waited at once for a line, a server or another component, at clients, servers or callers", Service(|s| s.if_measured(s.peak_backlog as f64))).meaningful_without_jobs(),
     row("recovery_time", "time to clear the backlog", Time(""), LOWER, "longest time from a repair until the backlog is cleared, that is, back to its normal level; 0 without failures, and 10000000000 (never) if the run ends first", Service(|s| s.if_measured(s.recovery_time))).meaningful_without_jobs(),
+    row("TRAFFIC.refused", "rejected faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected", Faxes(|f| count(f.jobs.refused))),
+    row("TRAFFIC.abandoned", "failed faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that failed after they were accepted", Faxes(|f| count(f.jobs.abandoned))),
+    row("TRAFFIC.lost", "lost faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were lost", Faxes(|f| count(f.jobs.lost))),
+    row("TRAFFIC.in_flight", "unfinished faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source still in flight when the run ended", Faxes(|f| count(f.jobs.in_flight))),
+    row("TRAFFIC.undelivered", "undelivered faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected, failed or were lost", Faxes(|f| undelivered(f.jobs))),
+    row("TRAFFIC.late", "faxes with a late result for TRAFFIC", Count, LOWER, "late for the source's faxes", Faxes(|f| count(f.late))),
+    row("TRAFFIC.delivery_time.mean", "mean delivery time for TRAFFIC", Time(DELIVERED_ONLY), LOWER, "delivery_time.mean for the source's faxes", Faxes(|f| time_statistic(f.delivery_time, |t| t.mean))).per(Faxes(|f| count(f.delivery_time.count))),
+    row("TRAFFIC.delivery_time.p50", "median delivery time for TRAFFIC", Time(DELIVERED_ONLY), LOWER, "delivery_time.p50 for the source's faxes", Faxes(|f| time_statistic(f.delivery_time, |t| t.p50))),
+    row("TRAFFIC.delivery_time.p95", "95th percentile delivery time for TRAFFIC", Time(DELIVERED_ONLY), LOWER, "delivery_time.p95 for the source's faxes", Faxes(|f| time_statistic(f.delivery_time, |t| t.p95))),
+    row("TRAFFIC.delivery_time.p99", "99th percentile delivery time for TRAFFIC", Time(DELIVERED_ONLY), LOWER, "delivery_time.p99 for the source's faxes", Faxes(|f| time_statistic(f.delivery_time, |t| t.p99))),
+    row("TRAFFIC.delivery_time.max", "maximum delivery time for TRAFFIC", Time(DELIVERED_ONLY), LOWER, "delivery_time.max for the source's faxes", Faxes(|f| time_statistic(f.delivery_time, |t| t.max))),
+    row("TRAFFIC.result_time.mean", "mean result time for TRAFFIC", Time(""), LOWER, "result_time.mean for the source's faxes", Faxes(|f| time_statistic(f.result_time, |t| t.mean))).per(Faxes(|f| count(f.result_time.count))),
+    row("TRAFFIC.result_time.p50", "median result time for TRAFFIC", Time(""), LOWER, "result_time.p50 for the source's faxes", Faxes(|f| time_statistic(f.result_time, |t| t.p50))),
+    row("TRAFFIC.result_time.p95", "95th percentile result time for TRAFFIC", Time(""), LOWER, "result_time.p95 for the source's faxes", Faxes(|f| time_statistic(f.result_time, |t| t.p95))),
+    row("TRAFFIC.result_time.p99", "99th percentile result time for TRAFFIC", Time(""), LOWER, "result_time.p99 for the source's faxes", Faxes(|f| time_statistic(f.result_time, |t| t.p99))),
+    row("TRAFFIC.result_time.max", "maximum result time for TRAFFIC", Time(""), LOWER, "result_time.max for the source's faxes", Faxes(|f| time_statistic(f.result_time, |t| t.max))),
+    row("TRAFFIC.spent.calls", "call time per fax for TRAFFIC", Time(""), NEITHER, "outgoing.spent.calls for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Call))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.lan", "LAN transit time per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.lan for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Transfer))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.coding", "rendering time per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.coding for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Coding))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.later", "wait for the send window per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.later for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Later))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.pauses", "time in retry intervals per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.pauses for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Pause))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.number", "wait for the same number per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.number for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Number))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.down", "time lost to outages per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.down for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Down))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.storage", "wait for disk space per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.storage for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Storage))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.line", "wait for a line per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.line for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Line))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.channel", "wait for a channel per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.channel for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Channel))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.peers", "wait for peers per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.peers for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Peers))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.reader", "wait for the reader per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.reader for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Reader))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.caller", "wait for the caller's retry per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.caller for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::Caller))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.spent.copy", "wait for a second copy per fax for TRAFFIC", Time(""), LOWER, "outgoing.spent.copy for the source's faxes, in any direction", Faxes(|f| f.causes.mean(Cause::SecondCopy))).per(Faxes(|f| count(f.causes.faxes))),
+    row("TRAFFIC.within(SPAN)", "faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the source's faxes", SourceWithin(|w| on_time_fraction(w.outgoing + w.incoming + w.internal))).per(SourceWithin(|w| count((w.outgoing + w.incoming + w.internal).offered))),
+    row("TRAFFIC.outgoing.within(SPAN)", "outgoing faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the outgoing faxes of a source that has several directions, such as a log", SourceWithin(|w| on_time_fraction(w.outgoing))).per(SourceWithin(|w| count(w.outgoing.offered))),
+    row("TRAFFIC.incoming.within(SPAN)", "incoming faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the incoming faxes of a source that has several directions, such as a log", SourceWithin(|w| on_time_fraction(w.incoming))).per(SourceWithin(|w| count(w.incoming.offered))),
 ];
 
 const fn row(

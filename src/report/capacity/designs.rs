@@ -10,6 +10,7 @@ use super::{
 use crate::record::capacity::{SituationKind, TargetResult};
 use crate::record::designs::{Design, DesignPlan, SearchedRange};
 use crate::record::sizing::TargetVerdict;
+use crate::report::batch_advice;
 use crate::report::format::{capitalise, join_with_and};
 use crate::report::text_table::render_table;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -49,14 +50,22 @@ pub(crate) fn question(plan: &DesignPlan) -> String {
     format!("{prices}. Which is the cheapest design that meets the targets?")
 }
 
-/// Returns the answer, and a sentence on the designs that could not be ruled out, if any.
 pub(crate) fn headline(plan: &DesignPlan) -> Vec<String> {
+    [batch_advice::sentences(plan.batch_advice.as_ref()), describe_answer(plan)].concat()
+}
+
+/// Returns the answer, and a sentence on the designs that could not be ruled out, if any.
+fn describe_answer(plan: &DesignPlan) -> Vec<String> {
     let design = plan.assessed();
     let name = name(plan, design);
     if design.verdict != TargetVerdict::Yes {
         return describe_failure(plan, &name);
     }
-    let evaluated = plan.situations.iter().skip(1).filter(|(_, it, _)| !it.is_vacuous());
+    let evaluated = plan
+        .situations
+        .iter()
+        .skip(1)
+        .filter(|(kind, assessment, _)| !assessment.is_vacuous() && !kind.is_further_time());
     let conditions: Vec<_> =
         evaluated.map(|(kind, ..)| describe_condition(clock(plan), kind)).collect();
     let even = if conditions.is_empty() {

@@ -19,6 +19,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::report::failover::MIN_NAMED_FAXES;
 use crate::report::format;
+use crate::report::metric_labels::describe_late_limits;
 
 /// The smallest fraction of calls worth mentioning.
 const MIN_REPORTED_FRACTION: f64 = 0.005;
@@ -60,7 +61,18 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         && !plan.busy_hours.is_empty()
         && plan.averages_over_run
     {
-        notes.push("Your targets are measured over the whole run. `faxsim failover` judges its worst hour.".to_owned());
+        notes.push(
+            "Targets in the file, and those of `faxsim failover`, also hold in the peak hours."
+                .to_owned(),
+        );
+    }
+    if !situation.milder_times.is_empty() {
+        let times: Vec<_> =
+            situation.milder_times.iter().map(|&time| clock.format_instant(time)).collect();
+        notes.push(format!(
+            "The outage was also tried at {}, and needs no more then.",
+            format::join_with_and(&times)
+        ));
     }
     notes.extend(trunks::notes(plan, situation));
     notes.extend(unsent_fax_notes(assessment));
@@ -82,6 +94,41 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         sampling_error_note(result, assessment.runs, plan.busy_day_factor.is_some())
     }));
     notes
+}
+
+/// Returns the [`notes`], which for the baseline follow the windows of its targets.
+pub(crate) fn notes_with_windows(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
+    let windows = (situation.kind == SituationKind::Baseline)
+        .then(|| describe_windows(RunClock::for_plan(plan), &situation.at_current_capacity));
+    windows.into_iter().chain(notes(plan, situation)).collect()
+}
+
+/// Says where the targets of a situation without an outage are evaluated.
+pub(crate) fn describe_windows(clock: RunClock, assessment: &Assessment) -> String {
+    let mut windows = vec!["over the whole run".to_owned()];
+    let has_busy_hour = |result: &TargetResult| {
+        metrics::without_busy_hour(&result.target.metric) != result.target.metric
+    };
+    if assessment.targets.iter().all(has_busy_hour) {
+        windows.clear();
+    }
+    match &assessment.peak_hours[..] {
+        [] => windows.extend(
+            assessment.targets.iter().any(has_busy_hour).then(|| "in the busy hour".to_owned()),
+        ),
+        [hour] => windows.push(format!("in the peak hour, {}", clock.format_window(*hour))),
+        hours => {
+            let starts: Vec<_> = hours.iter().map(|hour| clock.format_instant(hour.from)).collect();
+            windows.push(format!("in the peak hours from {}", format::join_with_and(&starts)));
+        }
+    }
+    let limits = assessment.late_limits.as_ref().map(|limits| {
+        format!(
+            " A result is `late` after {}. Without a `deadline`, that includes any wait for `send-at` or `hours`.",
+            describe_late_limits(limits)
+        )
+    });
+    format!("Targets are evaluated {}.{}", windows.join(" and "), limits.unwrap_or_default())
 }
 
 /// Describes an outage: the worst case, the windows in which targets are evaluated, and the harm
@@ -116,10 +163,20 @@ pub(crate) fn outage_notes(
         .iter()
         .filter(|result| result.is_in_outage)
         .filter_map(|result| result.window);
+    let start = kind.outage().map(|outage| outage.window.from);
+    if let Some(window) = windows.clone().find(|window| Some(window.from) < start) {
+        sentences.push(format!(
+            "They include the faxes from {} on, which may still be under way.",
+            clock.format_instant(window.from)
+        ));
+    }
     let repair = kind.outage().map(|outage| outage.window.until);
     if windows.clone().any(|window| Some(window.from) == repair) {
-        sentences.push("Targets also apply to the hour after the repair, when the batches that have waited are \
-             submitted together.".to_owned());
+        sentences.push(
+            "Targets also apply to the hour after the repair, when the batches that have waited \
+             go out together."
+                .to_owned(),
+        );
     }
     sentences.extend(windows.find(is_early_part).map(|window| {
         format!(

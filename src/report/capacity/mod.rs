@@ -74,7 +74,7 @@ fn format_money(amount: f64, highest: f64) -> String {
 }
 
 /// Formats `count` with the resource being sized, such as "4 lines per server".
-fn format_capacity(plan: &CapacityPlan, count: u32) -> String {
+pub(crate) fn format_capacity(plan: &CapacityPlan, count: u32) -> String {
     let noun = plan.resource;
     let noun = if count == 1 { noun.trim_end_matches('s') } else { noun };
     format!("{count} {noun}{}", capacity_scope(plan))

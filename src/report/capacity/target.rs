@@ -3,6 +3,7 @@
 //! a count.
 
 use crate::record::capacity::{ServiceTarget, TargetResult};
+use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
@@ -34,9 +35,14 @@ pub(crate) struct TargetLabels {
 /// Returns the server, trunk or traffic source to which a metric of calls, blocked faxes or faxes
 /// within a time is limited.
 fn scope_of(metric: &str) -> Option<&str> {
-    let (first, rest) = metric.split_once('.')?;
-    let is_scoped = ["calls.", "within", "blocked"].iter().any(|name| rest.starts_with(name));
-    (is_scoped && !["calls", "incoming", "outgoing"].contains(&first)).then_some(first)
+    let (placeholder, rest) = metrics::template(metric).split_once('.')?;
+    let is_scoped = ["calls.", "within", "outgoing.", "incoming.", "blocked"]
+        .iter()
+        .any(|name| rest.starts_with(name));
+    metric
+        .split('.')
+        .next()
+        .filter(|_| is_scoped && placeholder.chars().all(|letter| letter.is_ascii_uppercase()))
 }
 
 impl TargetLabels {
@@ -75,11 +81,14 @@ impl TargetLabels {
         }
         if target.unit == "1"
             && target.is_upper_bound
-            && target.metric.contains("calls.")
+            && metrics::is_about_calls(&target.metric)
             && target.metric.contains(".busy")
         {
-            let calls =
-                if target.metric.contains("incoming.") { "incoming calls" } else { "calls" };
+            let calls = if metrics::template(&target.metric).contains("incoming.") {
+                "incoming calls"
+            } else {
+                "calls"
+            };
             let threshold = format_percent(1.0 - limit);
             return Self {
                 heading: format!("{} without a busy signal{busy_hour_suffix}", capitalise(calls)),
@@ -97,9 +106,9 @@ impl TargetLabels {
             };
         }
         if let (Some(span), false) = (metrics::span(&target.metric), target.is_upper_bound) {
-            let subject = match target.metric.split('.').next() {
-                Some("outgoing") => "outgoing faxes",
-                Some("incoming") => "incoming faxes",
+            let subject = match metrics::direction(&target.metric) {
+                Some(Direction::Outgoing) => "outgoing faxes",
+                Some(Direction::Incoming) => "incoming faxes",
                 _ => "faxes",
             };
             let (threshold, span) = (format_percent(limit), spell_out_span(span));
@@ -255,8 +264,8 @@ impl TargetResult {
         let ServiceTarget { metric, text, .. } = &self.target;
         let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
         let name = match metrics::span(metric) {
-            Some(span) if metric.starts_with("outgoing") => format!("sent in {span}"),
-            Some(span) if metric.starts_with("incoming") => format!("received in {span}"),
+            Some(span) if metric.starts_with("outgoing.") => format!("sent in {span}"),
+            Some(span) if metric.starts_with("incoming.") => format!("received in {span}"),
             _ if metric.starts_with("calls.incoming.answered") => "answered".to_owned(),
             _ => metric.clone(),
         };

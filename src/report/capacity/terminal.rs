@@ -90,7 +90,7 @@ fn situation_table(plan: &CapacityPlan) -> String {
 /// analytical estimate. Its headroom is added here, whereas `details::notes` covers the headroom
 /// during an outage. The main wait is omitted if it is the same as the baseline's.
 fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
-    let mut notes = details::notes(plan, situation);
+    let mut notes = details::notes_with_windows(plan, situation);
     let is_baseline = situation.kind == SituationKind::Baseline;
     if is_baseline
         || situation.at_current_capacity.main_wait

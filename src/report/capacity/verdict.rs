@@ -15,6 +15,7 @@ use crate::record::capacity::{
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::report::batch_advice;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
 
@@ -27,14 +28,15 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
             .iter()
             .filter(move |situation| situation.at_current_capacity.verdict == verdict)
     };
-    let mut sentences: Vec<_> =
-        plan.costs.iter().map(|it| costs::describe_cheapest(plan, it)).collect();
+    let mut sentences = batch_advice::sentences(plan.batch_advice.as_ref());
+    sentences.extend(plan.costs.iter().map(|analysis| costs::describe_cheapest(plan, analysis)));
     for situation in with_verdict(TargetVerdict::No).chain(with_verdict(TargetVerdict::Undecided)) {
         sentences.push(qualify_statement(plan, situation, &describe_shortfall(plan, situation)));
     }
     let passing: Vec<_> = with_verdict(TargetVerdict::Yes).collect();
-    let conditions = passing.iter().map(|situation| condition_of(plan, situation));
-    let conditions: Vec<_> = conditions.collect();
+    let is_all_met = passing.len() == plan.situations.len();
+    let named = passing.iter().filter(|situation| !is_all_met || !situation.kind.is_further_time());
+    let conditions: Vec<_> = named.map(|situation| condition_of(plan, situation)).collect();
     let statement = describe_sufficient(
         plan,
         passing.iter().any(|situation| has_none_to_spare(plan, situation)),
@@ -505,6 +507,19 @@ fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
             warnings.push(describe_blind_spot(spot, &context));
         }
     }
+    for situation in plan
+        .situations
+        .iter()
+        .filter(|situation| situation.at_current_capacity.missed_peaks.is_empty())
+    {
+        let (clock, needed) =
+            (RunClock::for_plan(plan), situation.needed.min_sufficient.unwrap_or(plan.current));
+        let lead = format!("with {}, ", format_capacity(plan, needed));
+        let missed = situation.missed_peaks_if_changed.iter();
+        warnings.extend(
+            missed.filter_map(|result| describe_missed_peak(&lead, clock, &situation.kind, result)),
+        );
+    }
     warnings
 }
 
@@ -543,7 +558,30 @@ fn blind_spot_warnings(
     };
     let fault_warning =
         assessment.fault_warning.clone().filter(|_| *kind == SituationKind::Baseline);
-    assessment.blind_spots.iter().map(sentence).chain(fault_warning).collect()
+    let peaks = assessment
+        .missed_peaks
+        .iter()
+        .filter_map(|result| describe_missed_peak(lead, clock, kind, result));
+    peaks.chain(assessment.blind_spots.iter().map(sentence)).chain(fault_warning).collect()
+}
+
+fn describe_missed_peak(
+    lead: &str,
+    clock: RunClock,
+    kind: &SituationKind,
+    result: &TargetResult,
+) -> Option<String> {
+    let condition = if *kind == SituationKind::Baseline {
+        String::new()
+    } else {
+        describe_condition(clock, kind) + ", "
+    };
+    Some(format!(
+        "--target covers the whole run, but {lead}{condition}the peak hour {} misses it: {}. To size for the peak, \
+         put it in the file's `targets` instead.",
+        clock.format_window(result.window?),
+        result.value_and_limit()?
+    ))
 }
 
 fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: &str) -> String {

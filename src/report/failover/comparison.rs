@@ -15,8 +15,9 @@ use crate::record::failure_changes::{
 };
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::{join_with_and, policy_name, short_span};
+use crate::report::format::{join_with_and, policy_name};
 use crate::report::headline::pluralise;
+use crate::report::metric_labels::describe_late_limits;
 
 /// The number of lines that the failures may take in a brief table.
 const BRIEF_LINES: usize = 8;
@@ -94,18 +95,17 @@ impl<'a> FailoverComparison<'a> {
     /// Says what the figures in the table and the charts are.
     pub(in crate::report) fn method(&self) -> String {
         let findings = self.last_findings();
-        let windows: Vec<_> =
-            findings.outages.iter().map(|&outage| clock(findings).format_window(outage)).collect();
+        let windows = super::outage_times(findings);
         let is_uniform = self.alternatives.iter().all(|other| {
-            (&other.findings.outages, other.findings.late_after)
-                == (&findings.outages, findings.late_after)
+            other.findings.outages == findings.outages
+                && other.findings.late_limits.is_like(&findings.late_limits)
         });
         format!(
             "{} part is down {}, and a fax is late after {}. Faxes are totals, including those that suffer without the failure: \
              {}.",
             if is_uniform { "Each" } else { "In the last file, each" },
             windows.join(" or "),
-            short_span(findings.late_after.as_secs_f64()),
+            describe_late_limits(&findings.late_limits),
             if self.alternatives.iter().all(|other| other.findings.is_exact) {
                 super::EXACT_VALUES.to_owned()
             } else {

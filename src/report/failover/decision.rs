@@ -78,7 +78,7 @@ pub(in crate::report) fn assumptions(
     let targets = findings.main().baseline.targets.iter();
     let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
     let (outage, clock) = (findings.outages[0], clock(findings));
-    let windows: Vec<_> = findings.outages.iter().map(|&it| clock.format_window(it)).collect();
+    let windows = super::outage_times(findings);
     let worst_counts = if windows.len() > 1 { " The worst of these times counts." } else { "" };
     let has_pairs = findings.main().failures.iter().any(FailureFinding::is_pair);
     let subject = if has_pairs { "One or two parts are" } else { "One part at a time is" };

@@ -16,8 +16,10 @@ pub(super) mod tables;
 mod terminal;
 
 pub(crate) use self::terminal::{render_brief, render_text, render_warnings};
+use super::batch_advice;
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
+use super::metric_labels::describe_late_limits;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
@@ -118,6 +120,7 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         .extend(main.failures.iter().find_map(|failure| describe_repair_hour(findings, failure)));
     sentences.extend(describe_uncounted(main));
     sentences.extend(describe_assumptions(findings));
+    sentences.splice(0..0, batch_advice::sentences(findings.batch_advice.as_ref()));
     (sentences.remove(0), sentences)
 }
 
@@ -132,7 +135,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
         {
             return Some(format!(
                 "With {} down {}, a target is missed after the repair, when the batches that have \
-                 waited are submitted together.",
+                 waited go out together.",
                 failure.name(),
                 clock(findings).format_window(impact.outage)
             ));
@@ -145,6 +148,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
 fn baseline_window(findings: &FailoverFindings) -> Option<String> {
     let TargetResult { metric, window, .. } = findings.main().baseline.worst_target()?;
     Some(match window {
+        Some(window) if *window == findings.measured => "over the whole run".to_owned(),
         Some(window) => clock(findings).format_window(*window),
         None if metrics::without_busy_hour(metric) == metric => "over the whole run".to_owned(),
         None => "in the busy hour".to_owned(),
@@ -320,21 +324,28 @@ pub(super) fn label(failure: &FailureFinding) -> String {
 
 /// Describes the experiment, such as "Each part is down from 10:00 to 11:00 ...".
 pub(super) fn method(findings: &FailoverFindings) -> String {
-    let windows = findings.outages.iter().map(|&outage| clock(findings).format_window(outage));
     let reason = match findings.outages.len() {
         1 => "",
-        _ => ", in separate runs, because traffic has several peaks. The worst time counts",
+        _ => ", in separate runs. The worst time counts",
     };
     format!(
-        "Each part is down {}{reason}. Counts are additional faxes, compared with the same traffic \
-         without the failure: {}.",
-        join_with_and(&windows.collect::<Vec<_>>()),
+        "Each part is down {}{reason}. Targets are evaluated over the outage, and a fax is late after {}. Counts are \
+         additional faxes, compared with the same traffic without the failure: {}.",
+        list(outage_times(findings), MAX_LISTED),
+        describe_late_limits(&findings.late_limits),
         if findings.is_exact {
             EXACT_VALUES.to_owned()
         } else {
             format!("means of {} runs, ± 95 % confidence", findings.replications)
         }
     )
+}
+
+/// Returns the window of each outage, in order of time.
+fn outage_times(findings: &FailoverFindings) -> Vec<String> {
+    let mut outages = findings.outages.clone();
+    outages.stable_sort_by_key(|outage| outage.from);
+    outages.into_iter().map(|outage| clock(findings).format_window(outage)).collect()
 }
 
 const fn clock(findings: &FailoverFindings) -> RunClock {
@@ -346,7 +357,7 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
     let failures = &findings.main().failures;
     let mut notes = vec![format!(
         "Undelivered faxes are rejected, failed or lost. Late ones take more than {}.",
-        format::short_span(findings.late_after.as_secs_f64())
+        describe_late_limits(&findings.late_limits)
     )];
     if tables::has_fewer_undelivered_than_lost(findings) {
         notes.push(
@@ -382,11 +393,12 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
     let targets = findings.main().baseline.targets.iter();
     let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
     notes.push(format!("Targets: {}.", targets.join("; ")));
-    notes.extend(
-        baseline_window(findings)
-            .map(|window| format!("Without a failure, the result shown is that {window}.")),
-    );
+    notes.extend(baseline_note(findings));
     notes
+}
+
+fn baseline_note(findings: &FailoverFindings) -> Option<String> {
+    Some(format!("Without a failure, the result shown is that {}.", baseline_window(findings)?))
 }
 
 /// Formats `set` as options for a shell.

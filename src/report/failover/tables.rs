@@ -117,6 +117,8 @@ pub(in crate::report) fn worst_target(impact: &Impact) -> String {
     impact.worst_target().and_then(TargetResult::value_and_limit).unwrap_or_default()
 }
 
+pub(super) const WORST_TIME: &str = "worst\ntime";
+
 /// The number of counts that tables show: all, or all but the unfinished faxes.
 fn shown_counts(findings: &FailoverFindings) -> usize {
     HarmEstimates::NAMES.len() - usize::from(!has_unfinished(findings))
@@ -125,7 +127,7 @@ fn shown_counts(findings: &FailoverFindings) -> usize {
 /// Returns the headings of a table of impacts, whose first column is called `first`.
 fn impact_headings(first: &str, findings: &FailoverFindings) -> Vec<String> {
     let others = ["service", "peak\nbacklog", "cleared\nafter repair", "targets"];
-    let time: &[_] = if findings.outages.len() > 1 { &["worst\ntime"] } else { &[] };
+    let time: &[_] = if findings.outages.len() > 1 { &[WORST_TIME] } else { &[] };
     let headings =
         [&[first], &COUNT_HEADINGS[..shown_counts(findings)], &others, time, &[WORST_TARGET]];
     headings.concat().into_iter().map(str::to_owned).collect()

@@ -7,8 +7,8 @@ use anstyle::Style;
 
 use super::tables::{self, TextTable};
 use super::{
-    changes, describe_assumptions, method, notes, proposal, remedy_notes, replay_command,
-    set_options, summary,
+    baseline_note, changes, describe_assumptions, method, notes, proposal, remedy_notes,
+    replay_command, set_options, summary,
 };
 use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
@@ -41,8 +41,15 @@ pub(crate) fn render_warnings(caveats: &[String]) -> String {
 
 /// Renders what fits on a screen: the conclusions, the worst failures, and any proposal.
 pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
-    const COLUMNS: [&str; 6] =
-        ["failure", "undelivered", "late", "service", "targets", tables::WORST_TARGET];
+    const COLUMNS: [&str; 7] = [
+        "failure",
+        "undelivered",
+        "late",
+        "service",
+        "targets",
+        tables::WORST_TIME,
+        tables::WORST_TARGET,
+    ];
     let (mut text, omitted);
     if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
         text = comparison.to_brief_text() + &render_warnings(&findings.caveats);
@@ -57,6 +64,7 @@ pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decisi
             count => format!("{count} more rows, "),
         };
         text = render_conclusions(findings) + &render(table);
+        text.extend(baseline_note(findings).map(|note| note + "\n"));
     }
     text.push('\n');
     if let Some(year) = &findings.year {

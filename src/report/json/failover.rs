@@ -50,6 +50,7 @@ pub(crate) fn render(
     if of_files.clone().next().is_some() {
         document["comparisons"] = of_files.map(comparison_json).collect();
     }
+    crate::report::batch_advice::add_to_json(&mut document, findings.batch_advice.as_ref());
     pretty_print(&with_warnings(document, &findings.caveats))
 }
 

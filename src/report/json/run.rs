@@ -31,7 +31,7 @@ pub(crate) fn render(results: &Results) -> String {
             "failed": faxes.failed,
             "late": faxes.late,
         },
-        "late_after_s": findings.late_after.as_secs_f64(),
+        "late_after_s": findings.late_limits.late_after.as_secs_f64(),
         "harms": findings.harms.iter().map(harm_json).collect::<Vec<_>>(),
         "outages": findings.outages.iter().map(outage_json).collect::<Vec<_>>(),
         "times": findings.times.iter().map(time_breakdown_json).collect::<Vec<_>>(),

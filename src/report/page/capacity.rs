@@ -68,7 +68,7 @@ pub(crate) fn html(
         (situations_table(plan))
         (what_if_link(files))
         @for situation in &plan.situations {
-            @let notes = details::notes(plan, situation);
+            @let notes = details::notes_with_windows(plan, situation);
             @if !notes.is_empty() { p.effects { b { (situation_name(plan, situation)) "." } " " (prose(&notes.join(" "))) } }
         }
         div.more {

@@ -1,9 +1,12 @@
 //! Notes about values that are valid, but may not have the effect that the user expects. A note
 //! points at its value like an error does.
 
+use std::fmt;
+
 use super::unusable::{self, UnusablePart};
 use crate::scenario::hours::hylafax_difference;
 use crate::scenario::sections::custom_strategies::truncation_warnings;
+use crate::scenario::sections::deadline::expiry_warnings;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::trunk_quality::TrunkWarnings;
 use crate::scenario::sections::v34::V34Effect;
@@ -16,7 +19,7 @@ const DEFAULT_POLICY: &str = "`policy` is not set, so it is `patent`, under whic
     share load; for standalone servers, set `policy = \"conventional\"`";
 
 /// The notes about one scenario.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub(in crate::scenario) struct Notes {
     default_policy: Option<ScenarioError>,
     send_windows: Vec<ScenarioError>,
@@ -24,6 +27,22 @@ pub(in crate::scenario) struct Notes {
     unusable_parts: Vec<UnusablePart>,
     truncations: Vec<ScenarioError>,
     trunks: TrunkWarnings,
+    early_expiries: Vec<ScenarioError>,
+}
+
+/// The keys of released searches hash this output, so it has only the fields of their time.
+#[expect(clippy::missing_fields_in_debug)]
+impl fmt::Debug for Notes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Notes")
+            .field("default_policy", &self.default_policy)
+            .field("send_windows", &self.send_windows)
+            .field("v34", &self.v34)
+            .field("unusable_parts", &self.unusable_parts)
+            .field("truncations", &self.truncations)
+            .field("trunks", &self.trunks)
+            .finish()
+    }
 }
 
 /// Notes depend on the wording and layout of the file, which do not make scenarios differ.
@@ -54,6 +73,7 @@ impl Notes {
             unusable_parts: unusable::find(scenario, reader),
             truncations: truncation_warnings(scenario, reader),
             trunks: TrunkWarnings::collect(scenario, reader),
+            early_expiries: expiry_warnings(scenario, reader),
         }
     }
 }
@@ -84,6 +104,7 @@ pub(crate) fn warnings<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError
     let truncations = all().flat_map(|notes| &notes.truncations);
     let mut warnings: Vec<_> =
         unusable.into_iter().map(|part| &part.warning).chain(truncations).collect();
+    warnings.extend(all().flat_map(|notes| &notes.early_expiries));
     for trunks in all().map(|notes| &notes.trunks) {
         warnings.extend(&trunks.unmeasured);
         for (name, warning) in &trunks.ineffective {

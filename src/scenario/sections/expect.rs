@@ -301,7 +301,7 @@ fn fragment_location(
 fn metric_names(reader: &ScenarioReader) -> Vec<String> {
     let mut names = Vec::new();
     for spec in metrics::specs() {
-        let name = spec.metric.name;
+        let name = spec.metric.name.replace("SPAN", "5 min");
         let placeholder_entry =
             PLACEHOLDERS.iter().find(|(placeholder, _)| spec.placeholder() == Some(placeholder));
         match placeholder_entry {
@@ -309,7 +309,7 @@ fn metric_names(reader: &ScenarioReader) -> Vec<String> {
                 let with_entity = |entity| name.replacen(placeholder, entity, 1);
                 names.extend(reader.names.of_kinds(kinds).into_iter().map(with_entity));
             }
-            None => names.push(name.replace("SPAN", "5 min")),
+            None => names.push(name),
         }
     }
     for index in 0..names.len() {

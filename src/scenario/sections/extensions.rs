@@ -10,6 +10,7 @@ use std::marker::PhantomData;
 use super::batch_spacing::BatchSpacing;
 use super::call_paths::CallPaths;
 use super::day_variation::DayVariation;
+use super::deadline;
 use super::failure_domains::{FailureDomain, FailureDomains};
 use super::load_balancers::LoadBalancers;
 use super::redundancy::{AssumedParts, FailoverKeys};
@@ -34,6 +35,7 @@ use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{Extensible, Section, SectionDescription};
 use crate::scenario::syntax::tree::{Table, Value};
+use crate::units::Span;
 
 /// The section `S` with the further keys of `E`. Reading it yields the output of `S`;
 /// [`Extensions::read`] reads `E`.
@@ -92,6 +94,8 @@ pub(crate) struct Extensions {
     pub(super) call_paths: CallPaths,
     /// The faults of load balancers and clients.
     pub(super) private_faults: Vec<SiteFault>,
+    /// Has entries only for the traffic sources that have a deadline.
+    pub(super) deadlines: CompactMap<String, Span>,
     pub(super) assumed_redundant: Vec<Part>,
     /// Not a key: the warnings about replayed logs that can be read in two ways.
     pub(in crate::scenario) log_warnings: Vec<String>,
@@ -100,7 +104,7 @@ pub(crate) struct Extensions {
 has_content!(struct Extensions {
     replays, server_behaviour, server_v34, facsimile_v34, remote_behaviour, trunk_v34, trunk_quality,
     call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover,
-    call_paths, private_faults
+    call_paths, private_faults, deadlines
 } ignoring fit_warnings, notes, targets, assumed_redundant, log_warnings);
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
@@ -128,6 +132,7 @@ impl fmt::Debug for Extensions {
             failover,
             call_paths,
             private_faults,
+            deadlines,
             // No run depends on these.
             assumed_redundant: _,
             log_warnings: _,
@@ -158,6 +163,9 @@ impl fmt::Debug for Extensions {
         }
         if call_paths.has_keys() || !private_faults.is_empty() {
             output.field("call_paths", call_paths).field("private_faults", private_faults);
+        }
+        if !deadlines.is_empty() {
+            output.field("deadlines", deadlines);
         }
         output.finish()
     }
@@ -203,6 +211,7 @@ impl Extensions {
             trunk_quality: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             call_limits: read_each(named_tables(root, EntityKind::Trunk), reader)?,
             day_variation: read_each(traffic_tables.clone(), reader)?,
+            deadlines: deadline::read(traffic_tables.clone(), reader)?,
             batch_spacing: read_each(traffic_tables, reader)?,
             call_paths: CallPaths::read(scenario, reader)?,
             private_faults: Vec::new(),

@@ -10,6 +10,7 @@ mod batch_spacing;
 pub(super) mod call_paths;
 pub(super) mod custom_strategies;
 pub(super) mod day_variation;
+pub(super) mod deadline;
 pub(super) mod defaults;
 pub(super) mod design;
 pub(super) mod disturbances;

@@ -4,6 +4,7 @@ use super::batch_spacing::BatchSpacing;
 use super::call_paths::{LineUse, Place, TrunkRouting};
 use super::custom_strategies::PolicyKeys;
 use super::day_variation::DayVariation;
+use super::deadline::DeadlineKey;
 use super::design::{DESIGN_KEY, DesignKey};
 use super::disturbances::Disturbance;
 use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
@@ -58,7 +59,8 @@ pub(in crate::scenario) type HuntGroupTable =
 type PlacedTrunk = Extended<Extended<TrunkSpec, Place>, TrunkRouting>;
 type TrunkTable = Extended<Extended<Extended<PlacedTrunk, TrunkV34>, TrunkQuality>, CallLimits>;
 type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
-type TrafficTable = Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>;
+type TrafficTable =
+    Extended<Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>, DeadlineKey>;
 
 section! {
     /// A fax network with its traffic, faults and drains.
@@ -79,7 +81,7 @@ section! {
         load: f64 = float(0.0, MAX_LOAD), default "1.0";
         /// Weekday and time of day at the start.
         start: Clock = clock(), default r#""Mon 00:00""#;
-        /// A fax whose result takes longer than this counts as late.
+        /// A fax whose result takes longer than this counts as late, unless its source has a `deadline`.
         late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
         /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
         acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;

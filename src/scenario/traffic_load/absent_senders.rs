@@ -41,14 +41,9 @@ impl Scenario {
     /// Returns the hour after `outage`, if `part` is a client that then submits the batches it has missed.
     pub(crate) fn repair_hour(&self, part: Part, outage: Window) -> Option<Window> {
         let Part::Client(client) = part else { return None };
-        let has_missed_batch = |traffic: &Traffic| {
-            let Arrivals::At { instants, .. } = &traffic.arrivals else { return false };
-            instants.iter().any(|&at| outage.contains(at))
-                && senders_of(traffic).is_some_and(|senders| senders.contains(&client))
-        };
         let run = self.measured_window();
         if !(run.from..=run.until).contains(&outage.until)
-            || !self.active_traffic().any(has_missed_batch)
+            || !self.active_traffic().any(|traffic| misses_batch(traffic, client, outage))
         {
             return None;
         }
@@ -58,10 +53,18 @@ impl Scenario {
         Some(Window { from: outage.until, until: outage.until + length })
     }
 
+    /// Returns whether a batch of `traffic` is submitted at the repair with which `hour` begins.
+    pub(crate) fn postpones_batch(&self, traffic: &Traffic, hour: Window) -> bool {
+        let mut outages = self.client_outages().into_iter();
+        outages.any(|(client, outage)| {
+            outage.until == hour.from && misses_batch(traffic, client, outage)
+        })
+    }
+
     /// Returns whether faxes that were submitted before `window` become due in it.
     fn has_deferred_faxes(&self, traffic: &Traffic, window: Window) -> bool {
         let earlier = Window { from: Time::ZERO, until: window.from };
-        (traffic.send_at.is_some() || traffic.hours.is_some())
+        traffic.is_deferred()
             && traffic.due_in(self, window, None) > 0.0
             && traffic.expected_arrivals_until(self.load, window.from)
                 > traffic.due_in(self, earlier, None) + 0.5
@@ -81,6 +84,12 @@ impl Scenario {
         }
         outages
     }
+}
+
+fn misses_batch(traffic: &Traffic, client: TerminalId, outage: Window) -> bool {
+    let Arrivals::At { instants, .. } = &traffic.arrivals else { return false };
+    instants.iter().any(|&at| outage.contains(at))
+        && senders_of(traffic).is_some_and(|senders| senders.contains(&client))
 }
 
 fn senders_of(traffic: &Traffic) -> Option<&[TerminalId]> {

@@ -2,13 +2,13 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
+use crate::ids::TerminalId;
 use crate::ids::parts::Part;
 use crate::record::events::Direction;
 use crate::record::window::Window;
-use crate::scenario::Scenario;
-use crate::scenario::SiteFault;
 use crate::scenario::sections::faults::FaultSchedule;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic, TrafficMix};
+use crate::scenario::{LogRow, Scenario, SiteFault};
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -47,54 +47,72 @@ impl Traffic {
         documents.iter().map(weighted_time).sum()
     }
 
-    /// Returns the expected number of faxes in `window`, optionally of one `direction` only.
-    /// `count_until` gives the expected cumulative count up to an instant. It is not used for a
-    /// replayed log, whose rows are counted instead.
-    fn expected_faxes_in(
-        &self,
-        window: Window,
-        direction: Option<Direction>,
-        count_until: &dyn Fn(Time) -> f64,
-    ) -> f64 {
-        let is_selected = |actual: Direction| direction.is_none_or(|wanted| wanted == actual);
-        if let Arrivals::Log(replay) = &self.arrivals {
-            let [first, end] = [window.from, window.until]
-                .map(|at| replay.rows.partition_point(|row| row.at < at));
-            let rows = replay.rows[first..end].iter().filter(|row| match row.direction {
-                crate::scenario::Direction::Outgoing => is_selected(Direction::Outgoing),
-                crate::scenario::Direction::Incoming => is_selected(Direction::Incoming),
-            });
-            return rows.count() as f64;
-        }
-        let matches_direction = self.mix().is_some_and(|mix| match mix.route {
-            Route::ToFacsimile(..) => is_selected(Direction::Outgoing),
-            Route::ToTerminal(..) => is_selected(Direction::Incoming),
-            Route::BetweenTerminals(..) => is_selected(Direction::Internal),
-            // The recipients of a broadcast or the like can be remote machines or clients, so it
-            // counts for both directions.
-            Route::ToAll(..) => {
-                is_selected(Direction::Outgoing) || is_selected(Direction::Internal)
-            }
-        });
-        if matches_direction { count_until(window.until) - count_until(window.from) } else { 0.0 }
+    /// Returns the clients whose servers handle the faxes. A log names them row by row instead.
+    pub(crate) fn clients(&self) -> &[TerminalId] {
+        self.mix().map_or(&[], |mix| match &mix.route {
+            Route::ToFacsimile(clients, _)
+            | Route::ToTerminal(_, clients)
+            | Route::BetweenTerminals(_, clients)
+            | Route::ToAll(_, clients, _) => clients,
+        })
     }
 
-    /// Returns the expected number of faxes that become due in `window`. A fax is due when it
-    /// arrives or, if it is deferred with `send-at`, at its send time.
-    pub(crate) fn due_in(
+    /// Returns the directions that the faxes may have.
+    pub(crate) fn directions(&self) -> Vec<Direction> {
+        match &self.arrivals {
+            Arrivals::Log(replay) => {
+                let mut directions = vec![Direction::Outgoing, Direction::Incoming];
+                directions.retain(|&direction| {
+                    replay.rows.iter().any(|row| direction_of(row) == direction)
+                });
+                directions
+            }
+            _ => {
+                Direction::ALL.into_iter().filter(|&direction| self.has_route(direction)).collect()
+            }
+        }
+    }
+
+    pub(super) fn has_route(&self, direction: Direction) -> bool {
+        self.mix().is_some_and(|mix| match mix.route {
+            Route::ToFacsimile(..) => direction == Direction::Outgoing,
+            Route::ToTerminal(..) => direction == Direction::Incoming,
+            Route::BetweenTerminals(..) => direction == Direction::Internal,
+            // The recipients of a broadcast or the like can be remote machines or clients, so it
+            // counts for both directions.
+            Route::ToAll(..) => direction != Direction::Incoming,
+        })
+    }
+
+    /// Returns the expected number of faxes that are offered in `window`, optionally of one
+    /// `direction` only.
+    pub(crate) fn offered_in(
         &self,
         scenario: &Scenario,
         window: Window,
         direction: Option<Direction>,
     ) -> f64 {
-        // A deferred fax that becomes due exactly at a window boundary belongs to the later window,
-        // so count only up to 1 ns before the boundary.
-        let cutoff = |at: Time| {
-            Time::from_nanos(at.as_nanos().saturating_sub(self.send_at.is_some().into()))
-        };
-        self.expected_faxes_in(window, direction, &|at| {
-            self.expected_due_until(scenario, cutoff(at))
-        })
+        if let Arrivals::Log(replay) = &self.arrivals {
+            let [first, end] = [window.from, window.until]
+                .map(|at| replay.rows.partition_point(|row| row.at < at));
+            let Some(direction) = direction else { return (end - first) as f64 };
+            return replay.rows[first..end]
+                .iter()
+                .filter(|row| direction_of(row) == direction)
+                .count() as f64;
+        }
+        if direction.is_some_and(|direction| !self.has_route(direction)) {
+            return 0.0;
+        }
+        self.expected_arrivals_until(scenario.load, window.until)
+            - self.expected_arrivals_until(scenario.load, window.from)
+    }
+}
+
+pub(super) const fn direction_of(row: &LogRow) -> Direction {
+    match row.direction {
+        crate::scenario::Direction::Outgoing => Direction::Outgoing,
+        crate::scenario::Direction::Incoming => Direction::Incoming,
     }
 }
 
@@ -108,14 +126,17 @@ impl Scenario {
         self.traffic.iter().filter(|traffic| traffic.active)
     }
 
+    /// Returns whether every hour has the same expected traffic.
+    pub(crate) fn has_constant_traffic(&self) -> bool {
+        self.active_traffic().all(|traffic| traffic.is_stationary() && traffic.hours.is_none())
+    }
+
     /// Returns whether any fax (of `direction`, if given) is expected to be offered or to become
     /// due in `window`.
     pub(crate) fn has_traffic(&self, window: Window, direction: Option<Direction>) -> bool {
         self.active_traffic().any(|traffic| {
-            let offered = traffic.expected_faxes_in(window, direction, &|at| {
-                traffic.expected_arrivals_until(self.load, at)
-            });
-            offered > 0.0 || traffic.due_in(self, window, direction) > 0.0
+            traffic.offered_in(self, window, direction) > 0.0
+                || traffic.due_in(self, window, direction) > 0.0
         })
     }
 

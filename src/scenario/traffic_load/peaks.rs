@@ -1,274 +1,369 @@
-//! Finds the peaks of traffic that one outage leaves untested.
+//! Finds the peaks of a scenario's traffic, from its rates and logs.
 //!
-//! The busy hour of all arrivals is not the worst time for every failure. Incoming and outgoing
-//! faxes, or those of different servers, may peak at different times and depend on different parts.
-//! Deferred faxes are sent long after they arrive, and a batch meets a short outage all at once.
+//! No single hour is the worst for every failure, because directions, servers and sources peak at
+//! different times and depend on different parts. So each has its own peak. Bursts are peaks of their
+//! own and are left out of the others, which they would hide.
 
 use super::busy_hour::step_times;
+use super::call_times::CallSource;
+use super::due_times::Burst;
+use super::offered_load::direction_of;
 use super::profile::{Load, LoadProfile};
-use crate::ids::{ServerId, TerminalId};
+use crate::ids::TerminalId;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::events::Direction;
 use crate::record::window::Window;
-use crate::scenario::Scenario;
-use crate::scenario::sections::traffic::{Arrivals, Route, Traffic};
+use crate::scenario::{Arrivals, Scenario, Traffic};
 use crate::units::{Span, Time};
 
-const MINUTE: Span = Span::from_secs(60);
-const QUARTER_HOUR: Span = Span::from_secs(900);
 const HOUR: Span = Span::from_secs(3_600);
-/// An outage tests a peak if it meets at least this fraction of the peak's load.
+const QUARTER_HOUR: Span = Span::from_secs(900);
+/// A window covers a peak if it has at least this fraction of the peak's load.
 const MIN_COVERAGE: f64 = 0.9;
-/// A server's peak counts only if it has at least this fraction of the busiest server's.
-const MIN_SHARE: f64 = 0.1;
-/// A burst is a quarter of an hour with at least this fraction of its hour's faxes.
-const BURST_SHARE: f64 = 0.6;
-/// The fewest faxes that make a burst.
-const MIN_BURST: f64 = 10.0;
+/// An hour with fewer faxes is a peak only of the sources that have none larger.
+const MIN_PEAK: f64 = 3.0;
 /// A long outage moves if it then meets more faxes by this factor.
 const MIN_GAIN: f64 = 1.05;
 /// Volumes within this factor of each other are equal, apart from rounding.
 const TIE: f64 = 1.0 - 1e-9;
-/// The most outages that are added to the first.
-const MAX_OTHER_PEAKS: usize = 3;
 
-/// The start of a peak of traffic.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Peak {
-    pub(crate) from: Time,
-    /// Whether most faxes of the hour become due within minutes, as those of a batch do.
-    pub(crate) is_burst: bool,
-}
-
-/// Some of the faxes of one direction, or of all.
+/// Some of the load of a site.
 #[derive(Clone, Default, PartialEq)]
 struct Stream {
     direction: Option<Direction>,
-    /// The index of each source, and the fraction of its faxes that belongs to the stream.
+    /// The index of each source, and the weight of its faxes.
     sources: Vec<(usize, f64)>,
     /// The times of further faxes, from logs, in ascending order.
     logged: Vec<Time>,
+    /// The indices of the trunks whose seconds of voice calls count too, while there are faxes.
+    trunks: Vec<usize>,
+    /// Whether deferred faxes count when they are offered, rather than when they are due.
+    counts_offers: bool,
 }
 
-impl Stream {
-    fn of(sources: impl Iterator<Item = usize>, direction: Option<Direction>) -> Self {
-        Self { direction, sources: sources.map(|it| (it, 1.0)).collect(), logged: Vec::new() }
-    }
+/// The peaks of a scenario.
+pub(crate) struct Peaks<'s> {
+    scenario: &'s Scenario,
+    steps: Vec<Time>,
+    /// The bursts of each source.
+    bursts: Vec<Vec<Burst>>,
+    /// Each stream with the start of its busiest hour, the most general first.
+    streams: Vec<(Stream, Time)>,
+}
 
-    fn volume(&self, scenario: &Scenario, window: Window) -> f64 {
-        let due = |&(source, fraction): &(usize, f64)| {
-            fraction * scenario.traffic[source].due_in(scenario, window, self.direction)
+/// The busiest hour of some traffic, without its bursts.
+#[derive(Clone, Copy)]
+pub(crate) struct SteadyPeak<'p> {
+    peaks: &'p Peaks<'p>,
+    stream: &'p Stream,
+    pub(crate) from: Time,
+}
+
+impl<'s> Peaks<'s> {
+    pub(crate) fn of(scenario: &'s Scenario) -> Self {
+        let bursts_of = |traffic: &Traffic| {
+            if traffic.active {
+                traffic.bursts(scenario, scenario.measured_window())
+            } else {
+                Vec::new()
+            }
         };
-        let logged_before = |time| self.logged.partition_point(|&it| it < time);
-        let logged = logged_before(window.until) - logged_before(window.from);
-        self.sources.iter().map(due).sum::<f64>() + logged as f64
-    }
-
-    /// Returns the start of the first of the busiest hours between `steps`, and its volume.
-    fn busiest_hour(&self, scenario: &Scenario, steps: &[Time]) -> (Time, f64) {
-        let load_in = |window| Load { faxes: self.volume(scenario, window), seconds: 0.0 };
-        let (hour, faxes) = LoadProfile::new(steps.to_vec(), &load_in).hour_with_most_faxes();
-        (hour.from, faxes)
-    }
-
-    /// Returns where the traffic of the hour after `from` begins: at its burst, or else in its first
-    /// quarter that has any. The earliest of several equally busy hours ends with a short peak.
-    fn peak_in_hour(&self, scenario: &Scenario, from: Time) -> Peak {
-        let run = scenario.measured_window();
-        let volume = |from, length| {
-            let window = Window { from, until: from + length }.intersection(run);
-            window.map_or(0.0, |it| self.volume(scenario, it))
-        };
-        let minutes = (0..60).map(|minute| from + MINUTE * minute);
-        let quarters: Vec<_> = minutes.map(|it| (it, volume(it, QUARTER_HOUR))).collect();
-        let most = quarters.iter().map(|it| it.1).fold(0.0, f64::max);
-        if most >= MIN_BURST.max(BURST_SHARE * volume(from, HOUR)) {
-            let latest = quarters.iter().rfind(|it| it.1 >= MIN_COVERAGE * most);
-            return Peak { from: latest.map_or(from, |it| it.0), is_burst: true };
+        let bursts = scenario.traffic.iter().map(bursts_of).collect();
+        let mut peaks = Self { scenario, steps: step_times(scenario), bursts, streams: Vec::new() };
+        for (stream, least) in peaks.list_streams() {
+            let load_in = |window| Load { faxes: peaks.volume(&stream, window), seconds: 0.0 };
+            let (hour, volume) =
+                LoadProfile::new(peaks.steps.clone(), &load_in).hour_with_most_faxes();
+            // The earliest of several equally busy hours ends with a short peak.
+            let mut quarters = (0..4).map(|quarter| hour.from + QUARTER_HOUR * quarter);
+            let from = quarters
+                .find(|&from| load_in(Window { from, until: from + QUARTER_HOUR }).faxes > 1e-6);
+            if let Some(from) = from.filter(|_| volume >= least) {
+                peaks.streams.push((stream, from));
+            }
         }
-        let first = quarters.iter().step_by(15).find(|it| it.1 > 0.0);
-        Peak { from: first.map_or(from, |it| it.0), is_burst: false }
+        peaks
     }
 
-    /// Returns the start of the outage of `duration` that meets the most faxes, or `usual` if that is
-    /// about as bad. Of neighbouring ones that tie, the last keeps its faxes waiting the longest.
-    fn worst_start(
-        &self,
-        scenario: &Scenario,
-        usual: Time,
-        duration: Span,
-        steps: &[Time],
-    ) -> Time {
-        let volume = |from: Time| {
-            let outage = scenario.outage_window(from, Some(duration));
-            outage.map_or(0.0, |outage| self.volume(scenario, outage))
+    /// Returns the distinct streams, each with the least volume of an hour that is a peak.
+    fn list_streams(&self) -> Vec<(Stream, f64)> {
+        let scenario = self.scenario;
+        let active = (0..scenario.traffic.len()).filter(|&source| scenario.traffic[source].active);
+        let all = Stream {
+            sources: active.clone().map(|source| (source, 1.0)).collect(),
+            ..Stream::default()
         };
-        let end = scenario.measured_window().until;
-        let starts = steps.iter().filter(|&&from| from + duration <= end);
-        let volumes: Vec<_> = starts.map(|&from| (from, volume(from))).collect();
-        let most = volumes.iter().map(|it| it.1).fold(0.0, f64::max);
-        let is_worst = |it: &&(Time, f64)| it.1 >= TIE * most;
-        let tied = volumes.iter().skip_while(|it| !is_worst(it)).take_while(is_worst);
-        tied.last().filter(|_| most > MIN_GAIN * volume(usual)).map_or(usual, |it| it.0)
-    }
-
-    /// Returns the volume of the busiest hour in `outage`, or of the whole outage if it is shorter.
-    fn load(&self, scenario: &Scenario, outage: Window, steps: &[Time]) -> f64 {
-        let starts = steps.iter().copied().filter(|&it| outage.contains(it)).chain([outage.from]);
-        let hours =
-            starts.filter_map(|from| Window { from, until: from + HOUR }.intersection(outage));
-        hours.map(|hour| self.volume(scenario, hour)).fold(0.0, f64::max)
-    }
-}
-
-/// Returns the clients whose servers handle a source's faxes. A log names them row by row instead.
-fn clients(traffic: &Traffic) -> &[TerminalId] {
-    traffic.mix().map_or(&[], |mix| match &mix.route {
-        Route::ToFacsimile(clients, _)
-        | Route::ToTerminal(_, clients)
-        | Route::BetweenTerminals(_, clients)
-        | Route::ToAll(_, clients, _) => clients,
-    })
-}
-
-impl Scenario {
-    fn active_sources(&self) -> impl Iterator<Item = usize> + Clone {
-        (0..self.traffic.len()).filter(|&source| self.traffic[source].active)
-    }
-
-    fn has_constant_traffic(&self) -> bool {
-        self.active_sources().all(|source| self.traffic[source].is_stationary())
-    }
-
-    /// Returns where the traffic of the hour after `from` begins.
-    pub(crate) fn peak_in_hour(&self, from: Time) -> Peak {
-        Stream::of(self.active_sources(), None).peak_in_hour(self, from)
-    }
-
-    /// Returns the start of the outage of `duration` that meets the most faxes, or `usual` if that is
-    /// about as bad.
-    pub(crate) fn worst_start(&self, usual: Time, duration: Span) -> Time {
-        if self.has_constant_traffic() {
-            return usual;
+        let mut streams = vec![(all.clone(), 0.0)];
+        let has_voice =
+            |trunk: &usize| scenario.trunks[*trunk].background_stages(scenario.start).is_some();
+        let trunks: Vec<_> = (0..scenario.trunks.len()).filter(has_voice).collect();
+        if scenario.has_constant_traffic() && trunks.is_empty() {
+            return streams;
         }
-        let all = Stream::of(self.active_sources(), None);
-        all.worst_start(self, usual, duration, &step_times(self))
+        let mut add = |stream: Stream, least: f64| {
+            if streams.iter().all(|(known, _)| *known != stream) {
+                streams.push((stream, least));
+            }
+        };
+        add(
+            Stream {
+                counts_offers: scenario.active_traffic().any(Traffic::is_deferred),
+                ..all.clone()
+            },
+            0.0,
+        );
+        let call_times = self.call_times();
+        add(
+            Stream { sources: call_times.clone(), trunks: trunks.clone(), ..Stream::default() },
+            0.0,
+        );
+        for trunk in trunks {
+            add(
+                Stream { sources: call_times.clone(), trunks: vec![trunk], ..Stream::default() },
+                0.0,
+            );
+        }
+        for direction in Direction::ALL {
+            let mut sources = all.sources.clone();
+            sources
+                .retain(|&(source, _)| scenario.traffic[source].directions().contains(&direction));
+            add(
+                Stream {
+                    direction: Some(direction),
+                    sources: sources.clone(),
+                    ..Stream::default()
+                },
+                0.0,
+            );
+            for stream in self.streams_by_route(&sources, direction) {
+                add(stream, MIN_PEAK);
+            }
+            for source in sources {
+                add(
+                    Stream {
+                        direction: Some(direction),
+                        sources: vec![source],
+                        ..Stream::default()
+                    },
+                    0.0,
+                );
+            }
+        }
+        streams
     }
 
-    /// Divides the faxes of `sources` in `direction` by the servers that they go to first. Servers
-    /// with the same faxes get one stream.
-    fn streams_by_server(&self, sources: &[usize], direction: Direction) -> Vec<Stream> {
-        let servers_of = |client: TerminalId| -> &[ServerId] {
-            let client = &self.terminals[client.index()];
-            if direction == Direction::Incoming { &client.number.servers } else { &client.servers }
+    /// Returns each source that makes calls, with their mean seconds for each of its faxes.
+    fn call_times(&self) -> Vec<(usize, f64)> {
+        let (scenario, run) = (self.scenario, self.scenario.measured_window());
+        let (calls, mut times) = (CallSource::all(scenario), Vec::new());
+        for (source, traffic) in scenario.traffic.iter().enumerate() {
+            let own = calls.iter().filter(|calls| calls.traffic.name == traffic.name);
+            let seconds: f64 = own.map(|calls| calls.load_in(scenario, run).seconds).sum();
+            if seconds > 0.0 {
+                times.push((source, seconds / traffic.offered_in(scenario, run, None)));
+            }
+        }
+        times
+    }
+
+    /// Divides the faxes of `sources` in `direction` by the LANs and the servers of their clients.
+    fn streams_by_route(&self, sources: &[(usize, f64)], direction: Direction) -> Vec<Stream> {
+        let route_of = |client: TerminalId| {
+            let client = &self.scenario.terminals[client.index()];
+            let servers = if direction == Direction::Incoming {
+                &client.number.servers
+            } else {
+                &client.servers
+            };
+            (client.lan.id(), &servers[..])
         };
         let mut streams = CompactMap::<_, Stream>::new();
-        for &source in sources {
-            let (traffic, is_incoming) = (&self.traffic[source], direction == Direction::Incoming);
-            for &client in clients(traffic) {
-                let share = 1.0 / clients(traffic).len() as f64;
-                let sources = &mut streams.entry(servers_of(client)).or_default().sources;
-                match sources.last_mut().filter(|it| it.0 == source) {
-                    Some((_, fraction)) => *fraction += share,
+        for &(source, _) in sources {
+            let traffic = &self.scenario.traffic[source];
+            for &client in traffic.clients() {
+                let share = 1.0 / traffic.clients().len() as f64;
+                let sources = &mut streams.entry(route_of(client)).or_default().sources;
+                match sources.last_mut().filter(|(last, _)| *last == source) {
+                    Some((_, weight)) => *weight += share,
                     None => sources.push((source, share)),
                 }
             }
             let rows = if let Arrivals::Log(log) = &traffic.arrivals { &log.rows[..] } else { &[] };
-            for row in rows
-                .iter()
-                .filter(|it| (it.direction == crate::scenario::Direction::Incoming) == is_incoming)
-            {
-                streams.entry(servers_of(row.terminal)).or_default().logged.push(row.at);
+            for row in rows.iter().filter(|row| direction_of(row) == direction) {
+                streams.entry(route_of(row.terminal)).or_default().logged.push(row.at);
             }
         }
-        let mut distinct = Vec::new();
-        for mut stream in streams.into_values() {
+        let mut streams: Vec<_> = streams.into_values().collect();
+        for stream in &mut streams {
             stream.direction = Some(direction);
-            stream.logged.stable_sort_by_key(|at| *at);
-            if !distinct.contains(&stream) {
-                distinct.push(stream);
-            }
+            stream.logged.stable_sort();
         }
-        distinct
+        streams
     }
 
-    /// Returns the streams whose peaks matter, each with its peak: whole directions first, and then
-    /// servers and batches, the largest first.
-    fn peaks(&self, steps: &[Time]) -> Vec<(Stream, Peak)> {
-        let with_hour = |stream: Stream| (stream.busiest_hour(self, steps), stream);
-        let (mut directions, mut parts) = (Vec::new(), Vec::new());
-        for direction in Direction::ALL {
-            let due = |&source: &usize| {
-                self.traffic[source].due_in(self, self.measured_window(), Some(direction)) > 0.0
-            };
-            let sources: Vec<_> = self.active_sources().filter(due).collect();
-            let whole = Stream::of(sources.iter().copied(), Some(direction));
-            directions.extend((!sources.is_empty()).then(|| with_hour(whole)));
-            let servers = self.streams_by_server(&sources, direction);
-            let servers: Vec<_> = servers.into_iter().map(with_hour).collect();
-            let busiest = servers.iter().map(|((_, volume), _)| *volume).fold(0.0, f64::max);
-            parts.extend(servers.into_iter().filter(|((_, it), _)| *it >= MIN_SHARE * busiest));
-            let batches = sources.into_iter().filter(|&source| {
-                let Traffic { arrivals, send_at, .. } = &self.traffic[source];
-                send_at.is_some() || matches!(arrivals, Arrivals::At { .. })
-            });
-            let batches =
-                batches.map(|it| with_hour(Stream::of([it].into_iter(), Some(direction))));
-            parts.extend(batches.filter(|((_, volume), _)| *volume >= MIN_BURST));
-        }
-        parts.stable_sort_by(|((_, a), _), ((_, b), _)| b.total_cmp(a));
-        let with_peak = |((hour, _), stream): ((Time, f64), Stream)| {
-            let peak = stream.peak_in_hour(self, hour);
-            (stream, peak)
-        };
-        directions.into_iter().chain(parts).map(with_peak).collect()
-    }
-
-    /// Returns further outages, in order of time, for the peaks that `first` does not test.
-    /// `outage_at` places an outage at a peak. One of `long_duration` moves from there to the worst
-    /// time for the peak's traffic.
-    pub(crate) fn outages_at_other_peaks(
-        &self,
-        first: Window,
-        long_duration: Option<Span>,
-        outage_at: &dyn Fn(Peak) -> Option<Window>,
-    ) -> Vec<Window> {
-        if self.has_constant_traffic() {
-            return Vec::new();
-        }
-        let (steps, mut outages) = (step_times(self), vec![first]);
-        for (stream, peak) in self.peaks(&steps) {
-            let Some(ideal) = outage_at(peak).filter(|_| outages.len() <= MAX_OTHER_PEAKS) else {
+    /// Returns the volume of `stream` in the measured part of `window`, without bursts.
+    fn volume(&self, stream: &Stream, window: Window) -> f64 {
+        let scenario = self.scenario;
+        let Some(window) = window.intersection(scenario.measured_window()) else { return 0.0 };
+        let logged_before = |time| stream.logged.partition_point(|&logged| logged < time);
+        let mut volume = (logged_before(window.until) - logged_before(window.from)) as f64;
+        for &(source, weight) in &stream.sources {
+            let traffic = &scenario.traffic[source];
+            if stream.counts_offers && traffic.is_deferred() {
+                volume += weight * traffic.offered_in(scenario, window, stream.direction);
                 continue;
-            };
-            let long_duration = long_duration.filter(|_| !peak.is_burst);
-            let ideal = long_duration.map_or(ideal, |duration| {
-                let from = stream.worst_start(self, ideal.from, duration, &steps);
-                if from == ideal.from { ideal } else { Window { from, until: from + duration } }
-            });
-            let tests_peak = |outage: &Window| {
-                let volume = |outage: Window| {
-                    let measured = outage.intersection(self.measured_window());
-                    measured.map_or(0.0, |it| stream.volume(self, it))
-                };
-                if long_duration.is_some() && volume(*outage) < MIN_COVERAGE * volume(ideal) {
-                    return false;
-                }
-                if peak.is_burst {
-                    // The faxes of a burst meet only the part of the outage that follows it.
-                    let needed = MIN_COVERAGE * ideal.length().min(HOUR).as_secs_f64();
-                    return outage.contains(peak.from)
-                        && outage.until.since(peak.from).as_secs_f64() >= needed;
-                }
-                stream.load(self, *outage, &steps)
-                    >= MIN_COVERAGE * stream.load(self, ideal, &steps)
-            };
-            if !outages.iter().any(tests_peak) {
-                outages.push(ideal);
+            }
+            let in_bursts =
+                self.bursts[source].iter().filter_map(|burst| burst.window.intersection(window));
+            let in_bursts: f64 =
+                in_bursts.map(|part| traffic.due_in(scenario, part, stream.direction)).sum();
+            volume += weight * (traffic.due_in(scenario, window, stream.direction) - in_bursts);
+        }
+        let voice = stream
+            .trunks
+            .iter()
+            .map(|&trunk| scenario.voice_seconds(&scenario.trunks[trunk], window));
+        if volume > 1e-6 { volume + voice.sum::<f64>() } else { 0.0 }
+    }
+
+    pub(crate) fn steady(&self) -> impl Iterator<Item = SteadyPeak<'_>> {
+        self.streams.iter().map(|(stream, from)| SteadyPeak { peaks: self, stream, from: *from })
+    }
+
+    /// Returns the largest burst of each source. Of equal ones, it is the first with the most other
+    /// load in the hour after it.
+    pub(crate) fn largest_bursts(&self) -> Vec<Burst> {
+        let load_after = |burst: &Burst| {
+            let hour = Window { from: burst.window.from, until: burst.window.from + HOUR };
+            let voice =
+                self.scenario.trunks.iter().map(|trunk| self.scenario.voice_seconds(trunk, hour));
+            [self.scenario.faxes_due_in(hour), voice.sum()]
+        };
+        let mut largest = Vec::new();
+        for bursts in &self.bursts {
+            let most = bursts.iter().map(|burst| burst.faxes).fold(0.0, f64::max);
+            let large: Vec<_> = bursts.iter().filter(|burst| burst.faxes >= TIE * most).collect();
+            // The hour with the most voice calls may be another than that with the most faxes.
+            for kind in 0..2 {
+                let highest = large.iter().map(|burst| load_after(burst)[kind]).fold(0.0, f64::max);
+                let worst = large.iter().find(|burst| load_after(burst)[kind] >= TIE * highest);
+                largest.extend(worst.filter(|_| highest > 0.0).copied());
             }
         }
-        let mut others = outages.split_off(1);
-        others.stable_sort_by_key(|outage| outage.from);
-        others
+        largest
+    }
+
+    /// Adds to `hours` the first hour of each peak that lies in `period`, unless one of them covers it.
+    /// A very small peak counts only if it is that of the `source` at this index.
+    pub(crate) fn add_hours(&self, hours: &mut Vec<Window>, period: Window, source: Option<usize>) {
+        let hour_from = |from: Time| {
+            Window { from, until: from + HOUR }
+                .intersection(period)
+                .filter(|_| period.contains(from))
+        };
+        for burst in self.largest_bursts() {
+            if !hours.iter().any(|&hour| burst.is_covered_by(hour, HOUR)) {
+                hours.extend(hour_from(burst.window.from));
+            }
+        }
+        for peak in self.steady() {
+            let is_of_source =
+                matches!(peak.stream.sources[..], [(only, _)] if Some(only) == source);
+            if let Some(own) = hour_from(peak.from)
+                && (is_of_source || self.scenario.faxes_due_in(own) >= MIN_PEAK)
+                && !hours.iter().any(|&hour| peak.is_covered_by(hour, own) && !self.has_burst(hour))
+            {
+                hours.extend((!hours.contains(&own)).then_some(own));
+            }
+        }
+    }
+
+    fn has_burst(&self, window: Window) -> bool {
+        self.bursts.iter().flatten().any(|burst| window.contains(burst.window.from))
+    }
+}
+
+impl Burst {
+    /// Returns whether `window` has the burst, and nearly all of the `length` after its start.
+    pub(crate) fn is_covered_by(self, window: Window, length: Span) -> bool {
+        let from = self.window.from;
+        window.contains(from)
+            && window.until.since(from).as_secs_f64() >= MIN_COVERAGE * length.as_secs_f64()
+    }
+}
+
+impl SteadyPeak<'_> {
+    fn volume(self, from: Time, length: Span) -> f64 {
+        self.peaks.volume(self.stream, Window { from, until: from + length })
+    }
+
+    /// Returns the first time at which the peak's work is in progress, because a failure in an empty
+    /// network drops and loses nothing. Nearly all of an hour's peak is still to come then.
+    pub(crate) fn busy_from(self) -> Time {
+        let most = self.volume(self.from, HOUR);
+        let lasts = |from: Time, coverage: f64| self.volume(from, HOUR) >= coverage * most;
+        // If the peak lasts from the start of the run, queues get up to an hour to build up.
+        for quarters in (1..=4).rev() {
+            let from = Time::ZERO + QUARTER_HOUR * quarters;
+            if self.from < from
+                && self.from == self.peaks.steps[0]
+                && lasts(from + from.since(self.from), TIE)
+            {
+                return from;
+            }
+        }
+        let before = Window { from: self.from.earlier_by(QUARTER_HOUR), until: self.from };
+        let is_warmed_up = self.from > Time::ZERO && self.from == self.peaks.steps[0];
+        if is_warmed_up || self.peaks.volume(self.stream, before) >= most / 8.0 {
+            return self.from;
+        }
+        let mut delays = [(QUARTER_HOUR, TIE), (Span::from_secs(300), MIN_COVERAGE)].into_iter();
+        delays
+            .find(|&(delay, coverage)| lasts(self.from + delay, coverage))
+            .map_or(self.from, |(delay, _)| self.from + delay)
+    }
+
+    /// Returns the start of the outage of `duration` that meets the most faxes, or `usual` if that is
+    /// about as bad. Of neighbouring ones that tie, the last keeps its faxes waiting the longest.
+    pub(crate) fn worst_start(self, usual: Time, duration: Span) -> Time {
+        let end = self.peaks.scenario.measured_window().until;
+        let starts = self.peaks.steps.iter().filter(|&&from| from + duration <= end);
+        let volumes: Vec<_> = starts.map(|&from| (from, self.volume(from, duration))).collect();
+        let most = volumes.iter().map(|(_, volume)| *volume).fold(0.0, f64::max);
+        let is_worst = |(_, volume): &&(Time, f64)| *volume >= TIE * most;
+        let tied = volumes.iter().skip_while(|start| !is_worst(start)).take_while(is_worst);
+        tied.last()
+            .filter(|_| most > MIN_GAIN * self.volume(usual, duration))
+            .map_or(usual, |(from, _)| *from)
+    }
+
+    /// Returns whether the busiest hour of `window` has nearly the load of that of `ideal`.
+    pub(crate) fn is_covered_by(self, window: Window, ideal: Window) -> bool {
+        self.highest_load(window) >= MIN_COVERAGE * self.highest_load(ideal)
+    }
+
+    /// Returns whether `window` has nearly as much traffic in all as `ideal`.
+    pub(crate) fn is_as_long_in(self, window: Window, ideal: Window) -> bool {
+        self.peaks.volume(self.stream, window)
+            >= MIN_COVERAGE * self.peaks.volume(self.stream, ideal)
+    }
+
+    /// Returns the volume of the busiest hour in `window`, or of the whole window if it is shorter.
+    fn highest_load(self, window: Window) -> f64 {
+        let starts = self
+            .peaks
+            .steps
+            .iter()
+            .copied()
+            .filter(|&from| window.contains(from))
+            .chain([window.from]);
+        starts.map(|from| self.volume(from, HOUR.min(window.until.since(from)))).fold(0.0, f64::max)
+    }
+}
+
+impl Scenario {
+    /// Returns the expected number of faxes that become due in `window`.
+    pub(crate) fn faxes_due_in(&self, window: Window) -> f64 {
+        self.active_traffic().map(|traffic| traffic.due_in(self, window, None)).sum()
     }
 }

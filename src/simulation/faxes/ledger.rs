@@ -13,6 +13,7 @@ use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::AnnotationKind;
 use crate::record::events::CallFact;
+use crate::scenario::Scenario;
 use crate::simulation::Core;
 use crate::simulation::observer::{Settlement, TraceEvent};
 use crate::units::{Span, Time};
@@ -134,10 +135,10 @@ fn stored_at(job: &Job) -> Option<Time> {
 /// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
 /// server or line) that made the job fail, or else caused its longest delay.
 ///
-/// A job is late if it takes longer than `late_after` from when it is due. If it would have been
+/// A job is late if it takes longer than its source allows from when it is due. If it would have been
 /// late even without an outage, the outage is not blamed.
 #[inline]
-pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> LatencyBreakdown {
+pub(crate) fn latency_breakdown(job: &Job, now: Time, scenario: &Scenario) -> LatencyBreakdown {
     let is_delivered_or_in_flight = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.time_account.totals_at(now);
     assert_eq!(spent.total(), now.since(job.arrived), "every moment has one cause");
@@ -147,9 +148,9 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, late_after: Span) -> Laten
     };
     let (failed_part, saturated_part) = if is_delivered_or_in_flight {
         let delays = || {
-            spent_until_destination
-                .unwrap_or(spent)
-                .times_explaining_lateness(job.due.since(job.arrived) + late_after)
+            spent_until_destination.unwrap_or(spent).times_explaining_lateness(
+                job.due.since(job.arrived) + scenario.late_limit(job.flow),
+            )
         };
         let is_affected = outage.is_some() || job.attribution.affected_by.is_some();
         (
@@ -189,6 +190,15 @@ impl Core<'_, '_> {
         self.emit_if_counted(counted, event);
     }
 
+    /// Like [`Self::emit_for_job`], for an event that gives a duration without naming its job.
+    pub(crate) fn emit_duration(&mut self, id: JobId, event: &TraceEvent) {
+        let &Job { counted, flow, due, arrived, .. } = self.faxes.get(id);
+        if counted {
+            self.emit_annotation(AnnotationKind::TimedFax { flow, deferral: due.since(arrived) });
+            self.emit(event);
+        }
+    }
+
     /// Records the job's outcome, unless it already has one.
     #[inline]
     pub(crate) fn settle(&mut self, id: JobId, outcome: Outcome) {
@@ -208,10 +218,8 @@ impl Core<'_, '_> {
         self.faxes.schedule_after_think_time(&mut self.context, flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
-        let (settlement, breakdown) = (
-            settlement(job),
-            latency_breakdown(job, self.context.now, self.context.scenario.late_after),
-        );
+        let (settlement, breakdown) =
+            (settlement(job), latency_breakdown(job, self.context.now, self.context.scenario));
         self.update_backlog(id);
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
@@ -253,7 +261,7 @@ impl Core<'_, '_> {
     pub(crate) fn report_missing_result(&mut self, id: JobId, waited: Span) {
         let job = self.faxes.get(id);
         if !job.has_result && matches!(job.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
-            self.emit_if_counted(job.counted, TraceEvent::NoResult(waited));
+            self.emit_duration(id, &TraceEvent::NoResult(waited));
             if waited == Span::MAX {
                 self.annotate(id, AnnotationKind::Call(id, CallFact::NeverReported));
             }

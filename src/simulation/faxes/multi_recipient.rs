@@ -5,7 +5,6 @@
 //! forwards the document to the next. The servers are unaware of these services.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
-use super::traffic::expires_after;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
@@ -170,7 +169,7 @@ pub(super) fn due_and_expiry(
     earliest: Time,
 ) -> (Time, Option<Time>) {
     let spec = &scenario.traffic[flow as usize];
-    let lifetime = expires_after(spec, direction);
+    let lifetime = spec.lifetime(direction);
     match spec.hours.as_ref().filter(|_| direction == Direction::Outgoing) {
         None => (earliest, lifetime.map(|lifetime| earliest + lifetime)),
         Some(hours) => {

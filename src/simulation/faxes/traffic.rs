@@ -48,9 +48,6 @@ enum JobEndpoints<'a> {
     MultiRecipient(Service, TerminalId, &'a [Endpoint]),
 }
 
-/// The default lifetime of an outgoing fax, as in HylaFAX.
-const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
-
 /// Samples the next arrival after `from` of a Poisson process with piecewise constant rates. The
 /// rates are those of `stages`, multiplied by `load`, and repeat with `period` if it is given.
 /// Returns `None` if there are no more arrivals.
@@ -97,15 +94,6 @@ fn sample_uniform<T: Copy>(choices: &[T], stream: &mut RandomStream) -> T {
         choices[0]
     } else {
         choices[stream.below(choices.len() as u32) as usize]
-    }
-}
-
-/// Returns the lifetime of a job from traffic source `spec`, or `None` if it never expires.
-pub(crate) fn expires_after(spec: &Traffic, direction: Direction) -> Option<Span> {
-    match direction {
-        Direction::Outgoing => Some(spec.expires_after.unwrap_or(DEFAULT_EXPIRY)),
-        Direction::Internal => spec.expires_after,
-        Direction::Incoming => None,
     }
 }
 

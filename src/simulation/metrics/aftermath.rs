@@ -108,10 +108,10 @@ impl Aftermath {
 
     /// Returns the faxes in flight that no outage has touched, as the end of a run reports them.
     pub(super) fn untouched(&self, run: &Core<'_, '_>) -> Vec<(Settlement, LatencyBreakdown)> {
-        let late_after = run.context.scenario.late_after;
         let jobs = in_flight(run)
             .filter(|job| self.touched.binary_search(&job.id).is_err() && !job.has_no_copy());
-        jobs.map(|job| (settlement(job), latency_breakdown(job, self.end, late_after))).collect()
+        jobs.map(|job| (settlement(job), latency_breakdown(job, self.end, run.context.scenario)))
+            .collect()
     }
 
     pub(super) fn run(&self, run: &mut Core<'_, '_>, progress: Progress) -> Result<(), RunStopped> {
@@ -192,7 +192,7 @@ fn fail_stuck_fax(run: &mut Core<'_, '_>, id: JobId) {
     let waited = (!job.has_result).then(|| run.context.now.since(job.arrived));
     run.settle(id, Outcome::Abandoned);
     if let Some(waited) = waited {
-        run.emit(&TraceEvent::NoResult(waited));
+        run.emit_duration(id, &TraceEvent::NoResult(waited));
     }
 }
 

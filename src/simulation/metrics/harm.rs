@@ -149,7 +149,7 @@ impl HarmCounts {
             .filter_map(|&(part, _)| Some((part, scenario.failed_domain_of(part)?.to_owned())));
         RunFindings {
             faxes,
-            late_after: scenario.late_after,
+            late_limits: scenario.late_limits(),
             harms,
             outages,
             times,

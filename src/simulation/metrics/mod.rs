@@ -13,6 +13,7 @@ pub(crate) mod harm;
 mod health;
 pub(crate) mod inspection;
 mod on_time;
+mod outcomes;
 pub(crate) mod service;
 mod takeovers;
 pub(crate) mod time_series;
@@ -32,7 +33,7 @@ use crate::ids::JobId;
 use crate::ids::ServerId;
 use crate::ids::parts::Part as FailingPart;
 use crate::protocol::{Medium, Message, Part};
-use crate::record::causes::{Cause, CauseTotals, FailureReason, LatencyBreakdown};
+use crate::record::causes::{Cause, FailureReason, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::findings::Downtime;
 use crate::record::service::ServiceRecord;
@@ -44,6 +45,7 @@ use crate::units::{Octets, Span, Time};
 use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
+use outcomes::OutcomeCounter;
 
 /// `(requester, helper, part, medium)`: the server that asked for help, and the peer that took over
 /// the fax. `part` is what the requester lacked, or `None` if the takeover only lowered the cost.
@@ -53,17 +55,10 @@ type TakeoverKey = (ServerId, ServerId, Option<Part>, Medium);
 /// An observer that collects the metrics for a run's [`Record`].
 #[derive(Debug)]
 pub struct MetricsCollector {
-    late_after: Span,
     acceptable_wait: Span,
-    /// Indexed by direction, like the other arrays of three.
-    jobs: [record::JobCounts; 3],
+    outcomes: OutcomeCounter,
     duplicates: u64,
-    /// Faxes whose client was not notified within `late_after`.
-    late: u64,
     on_time: OnTimeCounter,
-    delivery_time: [SpanSample; 3],
-    /// The time until the client was notified of the result or of the received fax.
-    result_time: [SpanSample; 3],
     /// The time until a server has stored all pages of an incoming fax.
     stored_time: SpanSample,
     /// Faxes that were refused, or abandoned because no line was idle and the queue was full.
@@ -116,7 +111,6 @@ pub struct MetricsCollector {
     adopted: u64,
     servers: Vec<ServerCounts>,
     traffic: Vec<record::TrafficRecord>,
-    causes: [CauseTotals; 3],
     harm: HarmCounts,
     blocking: BlockingCounter,
     /// Faxes that were delivered, or are stored on a server and waiting to be read.
@@ -152,14 +146,10 @@ impl MetricsCollector {
     fn with_blocking_counter(blocking: BlockingCounter, scenario: &Scenario) -> Self {
         Self {
             blocking,
-            late_after: scenario.late_after,
             acceptable_wait: scenario.acceptable_wait,
-            jobs: [record::JobCounts::default(); 3],
+            outcomes: OutcomeCounter::new(scenario),
             duplicates: 0,
-            late: 0,
             on_time: OnTimeCounter::new(scenario),
-            delivery_time: Default::default(),
-            result_time: Default::default(),
             stored_time: SpanSample::default(),
             blocked: 0,
             stranded: 0,
@@ -191,7 +181,6 @@ impl MetricsCollector {
             adopted: 0,
             servers: vec![ServerCounts::default(); scenario.sites().len()],
             traffic: scenario.traffic.iter().map(|flow| empty_traffic_record(&flow.name)).collect(),
-            causes: Default::default(),
             harm: HarmCounts::default(),
             delivered_or_stored: 0,
             sole_answerers: sole_answerers(scenario),
@@ -265,18 +254,7 @@ impl MetricsCollector {
         traffic.blocked += u64::from(settlement.blocked);
         self.blocked += u64::from(settlement.blocked);
         self.stranded += u64::from(settlement.stranded);
-        let jobs = &mut self.jobs[settlement.direction as usize];
-        match settlement.outcome {
-            Some(Outcome::Delivered) => jobs.delivered += 1,
-            Some(Outcome::Refused) => jobs.refused += 1,
-            Some(Outcome::Abandoned) => jobs.abandoned += 1,
-            Some(Outcome::Lost) => jobs.lost += 1,
-            None => {
-                jobs.in_flight += 1;
-                let age = now.since(settlement.arrived);
-                self.late += u64::from(!settlement.has_result && age > self.late_after);
-            }
-        }
+        self.outcomes.add_settlement(now, settlement, || self.on_time.due_time(settlement));
     }
 }
 
@@ -290,8 +268,8 @@ impl Observer for MetricsCollector {
     }
 
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        self.causes[job.direction as usize].add(breakdown);
-        self.harm.add(job, breakdown, self.late_after);
+        self.outcomes.add_causes(job, breakdown);
+        self.harm.add(job, breakdown, self.outcomes.limits.of(job.flow));
         self.taken_over.settle(job.job, job.direction);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
         self.delivered_or_stored += u64::from(match job.outcome {
@@ -321,6 +299,9 @@ impl Observer for MetricsCollector {
             | AnnotationKind::Call(..)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::V34Call(_) => {}
+            AnnotationKind::TimedFax { flow, deferral } => {
+                self.outcomes.announce_duration(flow, deferral);
+            }
             AnnotationKind::NotSubmitted => self.not_submitted += 1,
             AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
             AnnotationKind::BlockedByPeerFax => self.blocked_by_peer_faxes += 1,
@@ -347,19 +328,14 @@ impl Observer for MetricsCollector {
                     u64::from(matches!(departure.message, Message::Notice { .. }));
             }
             TraceEvent::Offered { direction, source, counted: true, .. } => {
-                self.jobs[direction as usize].offered += 1;
+                self.outcomes.add_offer(direction, source);
                 self.traffic[source as usize].offered += 1;
             }
             TraceEvent::Dialled(ref dial) => self.blocking.record_dial(now, dial),
             TraceEvent::FirstDialled { flow, waited } => self.record_first_dial(flow, waited),
-            TraceEvent::Delivered(direction, span) => {
-                self.delivery_time[direction as usize].record(span);
-            }
-            TraceEvent::Result(direction, span) => {
-                self.late += u64::from(span > self.late_after);
-                self.result_time[direction as usize].record(span);
-            }
-            TraceEvent::NoResult(waited) => self.late += u64::from(waited > self.late_after),
+            TraceEvent::Delivered(direction, span) => self.outcomes.add_delivery(direction, span),
+            TraceEvent::Result(direction, span) => self.outcomes.add_result(direction, span),
+            TraceEvent::NoResult(waited) => self.outcomes.add_wait_for_result(waited),
             TraceEvent::Shown(span) => self.reading_time.record(span),
             TraceEvent::Doubled(_) => self.duplicates += 1,
             TraceEvent::Settled(ref settlement) => self.record_settlement(now, settlement),
@@ -625,7 +601,8 @@ impl FinishedRun<MetricsCollector> {
 impl MetricsCollector {
     /// Returns the distribution of delivery times for each direction that had deliveries.
     pub(super) fn delivery_times(&self) -> Vec<DeliveryTimeCdf> {
-        let directions = ["outgoing", "incoming", "internal"].into_iter().zip(&self.delivery_time);
+        let samples = self.outcomes.directions.iter().map(|totals| &totals.delivery_time);
+        let directions = ["outgoing", "incoming", "internal"].into_iter().zip(samples);
         let non_empty = directions.filter(|(_, spans)| !spans.is_empty());
         non_empty
             .map(|(direction, spans)| DeliveryTimeCdf { direction, points: spans.cdf() })
@@ -640,8 +617,12 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Results {
-        let (mut run_metrics, mut server_metrics, traffic_metrics) = self.blocking.results();
-        run_metrics.causes.clone_from(&self.causes);
+        let (mut run_metrics, mut server_metrics, mut traffic_metrics) = self.blocking.results();
+        run_metrics.causes =
+            self.outcomes.directions.each_ref().map(|totals| totals.causes.clone());
+        for (flow, metrics) in traffic_metrics.iter_mut().enumerate() {
+            metrics.faxes = Some(self.outcomes.of_source(flow, self.on_time.results(Some(flow))));
+        }
         run_metrics.stored_time = self.stored_time.statistics();
         run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
@@ -677,7 +658,7 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Record {
-        let takeovers = &self.takeovers;
+        let (takeovers, directions) = (&self.takeovers, self.outcomes.directions.each_ref());
         let name = |server: ServerId| scenario.server_name(server).to_owned();
         let sites = scenario.sites();
         let carried_erlangs: f64 = resources.servers.iter().map(|it| it.lines_busy_mean).sum();
@@ -722,14 +703,14 @@ impl MetricsCollector {
             length: scenario.length,
             warm_up: scenario.warm_up,
             start: scenario.known_start(),
-            outgoing: self.jobs[Direction::Outgoing as usize],
-            incoming: self.jobs[Direction::Incoming as usize],
-            internal: self.jobs[Direction::Internal as usize],
+            outgoing: directions[Direction::Outgoing as usize].jobs,
+            incoming: directions[Direction::Incoming as usize].jobs,
+            internal: directions[Direction::Internal as usize].jobs,
             doubled: self.duplicates,
-            late: self.late,
-            within: self.on_time.results(),
-            delivery_time: by_direction(&self.delivery_time),
-            result_time: by_direction(&self.result_time),
+            late: self.outcomes.late,
+            within: self.on_time.results(None),
+            delivery_time: by_direction(directions.map(|totals| &totals.delivery_time)),
+            result_time: by_direction(directions.map(|totals| &totals.result_time)),
             blocked: self.blocked,
             stranded: self.stranded,
             wait: self.first_dial_wait.statistics(),

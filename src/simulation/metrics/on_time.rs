@@ -11,6 +11,7 @@ use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::hours::WeeklyHours;
+use crate::scenario::traffic_load::due_times::due_time;
 use crate::scenario::{Scenario, Traffic};
 use crate::simulation::faxes::jobs::{Direction, Outcome};
 use crate::simulation::observer::Settlement;
@@ -30,14 +31,16 @@ pub(crate) struct OnTimeCounter {
     limits: Vec<Span>,
     /// Indexed by `Direction`: outgoing, incoming, internal.
     directions: [DirectionCounts; 3],
+    /// The same for each traffic source.
+    sources: Vec<[DirectionCounts; 3]>,
     follows_jobs: bool,
 }
 
 /// The counts for the jobs of one direction.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct DirectionCounts {
     offered: u64,
-    /// The number of jobs delivered within each limit.
+    /// The number of jobs delivered within each limit. Empty if there are none.
     on_time: Vec<u64>,
     /// For each limit, the jobs that are not among the `offered`, but count as having missed it.
     /// Empty if there are none.
@@ -55,8 +58,8 @@ struct DirectionCounts {
 const MAX_SAMPLES: usize = 1 << 16;
 
 impl OnTimeCounter {
-    /// Creates a counter for a whole run. Its limits are the default ones, plus any that appear in
-    /// the names of the metrics that the scenario reports or asserts on.
+    /// Creates a counter for a whole run. Its limits are the default ones, the deadlines, and any that
+    /// appear in the names of the metrics that the scenario reports or asserts on.
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let assertions = scenario.expect.iter().flat_map(|expectation| &expectation.that);
         let asserted_metrics = assertions.map(|assertion| &assertion.measure);
@@ -64,17 +67,17 @@ impl OnTimeCounter {
         // `span` extracts the time limit from a metric's name.
         let named_limits = metric_names.filter_map(|name| span(name));
         let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named_limits).collect();
+        limits.extend(scenario.traffic.iter().filter_map(|traffic| scenario.deadline(traffic)));
         limits.sort_unstable();
         limits.dedup();
-        let counts =
-            || DirectionCounts { on_time: vec![0; limits.len()], ..DirectionCounts::default() };
         let deferral = |traffic: &Traffic| (traffic.send_at, traffic.hours.clone());
         Self {
             start: scenario.start,
             deferrals: scenario.traffic.iter().map(deferral).collect(),
             from: Time::ZERO,
             until: Time::ZERO + scenario.length,
-            directions: [counts(), counts(), counts()],
+            directions: Default::default(),
+            sources: vec![Default::default(); scenario.traffic.len()],
             follows_jobs: false,
             limits,
         }
@@ -98,8 +101,7 @@ impl OnTimeCounter {
             return job.arrived;
         }
         let (send_at, hours) = &self.deferrals[job.flow as usize];
-        let due = send_at.map_or(job.arrived, |moment| moment.next(self.start, job.arrived));
-        hours.as_ref().map_or(due, |hours| hours.next(self.start, due))
+        due_time(self.start, job.arrived, *send_at, hours.as_ref())
     }
 
     /// Counts a job that is settled, or still in flight at the end of the interval.
@@ -117,36 +119,43 @@ impl OnTimeCounter {
             Some(Outcome::Lost) if !is_outgoing && self.follows_jobs => job.stored,
             _ => None,
         };
-        let counts = &mut self.directions[job.direction as usize];
-        counts.offered += 1;
         let observed = if self.follows_jobs { Span::MAX } else { self.until.since(due) };
-        counts.max_observed = counts.max_observed.max(observed);
         // A job may fail before it is due.
         let duration = delivered_at.unwrap_or(now).max(due).since(due);
-        if delivered_at.is_none() && job.outcome.is_none() {
-            counts.in_flight_ages.push(duration);
-            return;
-        }
-        counts.add_sample(duration, delivered_at.is_some());
-        if delivered_at.is_some() {
-            let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
-            counts.on_time[first_limit_met..].iter_mut().for_each(|count| *count += 1);
+        let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
+        for groups in [&mut self.directions, &mut self.sources[job.flow as usize]] {
+            let counts = &mut groups[job.direction as usize];
+            counts.offered += 1;
+            counts.max_observed = counts.max_observed.max(observed);
+            if delivered_at.is_none() && job.outcome.is_none() {
+                counts.in_flight_ages.push(duration);
+                continue;
+            }
+            counts.add_sample(duration, delivered_at.is_some());
+            if delivered_at.is_some() {
+                counts.on_time.resize(self.limits.len(), 0);
+                counts.on_time[first_limit_met..].iter_mut().for_each(|count| *count += 1);
+            }
         }
     }
 
     /// Counts a job from outside the interval as offered and late for the limits in `missed`, and not
     /// at all for the others.
-    pub(super) fn add_missed(&mut self, direction: Direction, missed: Range<Span>) {
-        let counts = &mut self.directions[direction as usize].also_missed;
-        counts.resize(self.limits.len(), 0);
-        for (count, limit) in counts.iter_mut().zip(&self.limits) {
-            *count += u64::from(missed.contains(limit));
+    pub(super) fn add_missed(&mut self, job: &Settlement, missed: Range<Span>) {
+        for groups in [&mut self.directions, &mut self.sources[job.flow as usize]] {
+            let counts = &mut groups[job.direction as usize].also_missed;
+            counts.resize(self.limits.len(), 0);
+            for (count, limit) in counts.iter_mut().zip(&self.limits) {
+                *count += u64::from(missed.contains(limit));
+            }
         }
     }
 
-    pub(crate) fn results(&self) -> Vec<ServiceLevel> {
+    /// Returns the service levels of the source at index `flow`, or of all.
+    pub(crate) fn results(&self, flow: Option<usize>) -> Vec<ServiceLevel> {
+        let groups = flow.map_or(&self.directions, |flow| &self.sources[flow]);
         let [outgoing, incoming, internal] =
-            [0, 1, 2].map(|direction| self.directions[direction].estimate_on_time(&self.limits));
+            groups.each_ref().map(|counts| counts.estimate_on_time(&self.limits));
         let limits = self.limits.iter().enumerate();
         limits
             .map(|(index, &limit)| ServiceLevel {
@@ -172,6 +181,9 @@ impl DirectionCounts {
     /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
     /// flight. Both counts are zero for a limit that is longer than any job was observed for.
     fn estimate_on_time(&self, limits: &[Span]) -> Vec<OnTimeCounts> {
+        if self.offered == 0 && self.also_missed.is_empty() {
+            return vec![OnTimeCounts::default(); limits.len()];
+        }
         let mut ages = self.in_flight_ages.clone();
         ages.sort_unstable();
         // A sample goes into bucket `i` if its duration exceeds exactly `i` of the values in
@@ -188,9 +200,10 @@ impl DirectionCounts {
                 on_time[first_limit_met..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
             }
         }
-        let per_limit = limits.iter().zip(&self.on_time).zip(&on_time).enumerate();
+        let per_limit = limits.iter().zip(&on_time).enumerate();
         per_limit
-            .map(|(index, ((&limit, &delivered), buckets))| {
+            .map(|(index, (&limit, buckets))| {
+                let delivered = self.on_time.get(index).copied().unwrap_or(0);
                 let also_missed = self.also_missed.get(index).copied().unwrap_or(0);
                 if self.max_observed < limit && (self.offered > 0 || also_missed == 0) {
                     return OnTimeCounts::default();

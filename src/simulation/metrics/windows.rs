@@ -10,6 +10,7 @@ use crate::record::events::{Annotation, AnnotationKind, Takeover};
 use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
+use crate::scenario::traffic_load::scope::FaxScope;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Core, FinishedRun, Progress, RunStopped, Simulation, StateSummary};
@@ -140,10 +141,11 @@ pub(crate) fn measure_with_checkpoints(
 
 /// Returns the present value of `probe` if it counts the faxes in flight.
 fn count_in_flight(run: &Core<'_, '_>, probe: &WindowedMetric) -> Option<f64> {
-    let direction = metrics::direction(probe.metric.strip_suffix("in_flight")?);
+    probe.metric.strip_suffix("in_flight")?;
+    let scope = FaxScope::of_metric(run.context.scenario, &probe.metric);
     let until = probe.window.map_or(Time::MAX, |window| window.until);
     let jobs = aftermath::in_flight(run).filter(|job| job.arrived < until && !job.has_no_copy());
-    Some(jobs.filter(|job| direction.unwrap_or(job.direction) == job.direction).count() as f64)
+    Some(jobs.filter(|job| scope.includes(job.flow as usize, job.direction)).count() as f64)
 }
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are
@@ -165,7 +167,7 @@ fn is_basic_metric(metric: &str) -> bool {
 struct MetricScope {
     window: Window,
     earliest_arrival: Time,
-    /// Whether an outage starts with the window. The on-time and delivery time metrics then include
+    /// Whether an outage starts in the window. The on-time and delivery time metrics then include
     /// the earlier faxes that the outage holds up.
     opens_outage: bool,
 }
@@ -175,7 +177,7 @@ impl MetricScope {
         let whole_run = Window { from: Time::ZERO, until: end + Span::from_nanos(1) };
         match window {
             Some(window) if !metrics::is_count(metric) => {
-                let opens_outage = outages.iter().any(|outage| outage.from == window.from);
+                let opens_outage = outages.iter().any(|outage| window.contains(outage.from));
                 Self { window, earliest_arrival: window.from, opens_outage }
             }
             // A count also includes the faxes that are already in flight when the window opens.
@@ -241,6 +243,7 @@ impl ScopedCollector {
         let window = self.scope.window;
         match annotation.0 {
             AnnotationKind::Unanswered(ref call) => window.contains(call.dialled_at),
+            AnnotationKind::TimedFax { .. } => true,
             AnnotationKind::TookOver(..) | AnnotationKind::Returned(..) => false,
             AnnotationKind::Damaged(job)
             | AnnotationKind::OneCopy(job)
@@ -285,9 +288,10 @@ impl ScopedCollector {
                 age.max(duration.saturating_sub(spent.on(Cause::Down)))..duration
             }
         };
-        self.metrics.on_time.add_missed(job.direction, missed_limits);
+        self.metrics.on_time.add_missed(job, missed_limits);
         if job.outcome == Some(Outcome::Delivered) && breakdown.spent.on(Cause::Down) > Span::ZERO {
-            self.metrics.see(now, &TraceEvent::Delivered(job.direction, now.since(job.arrived)));
+            self.metrics.outcomes.announce_duration(job.flow, Span::ZERO);
+            self.metrics.outcomes.add_delivery(job.direction, now.since(job.arrived));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Code that the tests of several folders share.
 
 pub(super) mod doc_figures;
+pub(super) mod generated_sites;
 pub(super) mod programs;
 pub(super) mod showcase;
 pub(super) mod size;

@@ -78,7 +78,13 @@ pub(crate) fn propose(
     let least_new_size = if counts_all_calls { 1 } else { erlang_size };
     let site = Site { loaded, chosen_parts: request.parts.clone(), least_new_size };
     let set = [&request.set[..], &proposal.set].concat();
-    let request = FailureQuery { set, policies: Vec::new(), tries_pairs: false, ..request.clone() };
+    let request = FailureQuery {
+        set,
+        policies: Vec::new(),
+        tries_pairs: false,
+        compares_times: false,
+        ..request.clone()
+    };
     let mut search = Search {
         best_so_far: Candidate::new(&Structure::new(&site, Vec::new()), 0),
         site,

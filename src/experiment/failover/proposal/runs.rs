@@ -5,14 +5,16 @@ use std::rc::Rc;
 
 use super::SearchError;
 use super::candidate::Candidate;
-use crate::experiment::cases::Outage;
+use crate::experiment::cases::{Outage, WorkPeaks};
 use crate::experiment::criteria::Criteria;
+use crate::experiment::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
 use crate::experiment::evaluation::{
     CaseRun, Evaluator, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
 };
 use crate::experiment::excerpts::ExcerptPlan;
 use crate::experiment::failover::design::{FailoverDesign, FailureQuery};
 use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
+use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::failover::PolicyFindings;
@@ -66,6 +68,50 @@ impl ScreeningCase {
             Some(ExcerptPlan { windows, criteria }) => Self { criteria, excerpt: windows, outage },
             None => Self { criteria: criteria.clone(), excerpt: Vec::new(), outage },
         }
+    }
+
+    /// Judges the targets with `parts` down in at most `limit` runs, or only measures them in a fixed
+    /// `count` of runs.
+    fn screen(
+        &self,
+        mut scenario: Scenario,
+        parts: &[Part],
+        (count, limit): (Option<u32>, u32),
+        (source, stage): (SearchRuns<'_>, &str),
+    ) -> Result<Screening, SearchError> {
+        let (Self { criteria, excerpt, outage }, probes) = (self, self.criteria.checked_probes());
+        Outage::new(&scenario, parts.to_vec(), outage.from, Some(outage.length()))
+            .add_to(&mut scenario);
+        scenario.restrict_traffic_to(excerpt);
+        scenario.study.metrics = Some(probes.iter().map(|probe| probe.metric.clone()).collect());
+        let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
+            let scenario = Scenario {
+                seed: FIRST_SCREENING_SEED + u64::from(replication),
+                ..scenario.clone()
+            };
+            simulation::measure_probes(&scenario, probes, Some(*outage), &mut (), &mut |_| {
+                should_continue()
+            })
+        };
+        let case = CaseRuns {
+            key: hash_of(&[&SimulatedSite(&scenario), outage, &probes]),
+            simulate: &simulate,
+        };
+        let mut source = |stage: &str, runs: &[CaseRun]| {
+            source.fetch(stage, &case.list(runs.iter().map(|run| run.replication)))
+        };
+        // Confirmation corrects for the number of checks.
+        let mut evaluator = Evaluator::new(criteria, 1, Judge::new(RunLimit::fixed(limit), 1));
+        evaluator.skip_inapplicable_checks(0, &scenario);
+        evaluator.settle_each_target();
+        match count {
+            Some(count) if !probes.is_empty() => evaluator.extend(count, (&mut source, stage))?,
+            _ => _ = evaluator.decide((&mut source, stage))?,
+        }
+        Ok(Screening {
+            results: evaluator.target_results(&|_| None),
+            runs: evaluator.runs(0).len() as u32,
+        })
     }
 }
 
@@ -151,47 +197,27 @@ impl<'a, 's> Runs<'a, 's> {
             Some(Some(failure)) => (&self.outage_cases, failure.parts.clone()),
             Some(None) => return Ok(screening),
         };
-        for ScreeningCase { criteria, excerpt, outage } in cases {
-            let (mut scenario, probes) = (candidate.scenario(), criteria.checked_probes());
-            Outage::new(&scenario, parts.clone(), outage.from, Some(outage.length()))
-                .add_to(&mut scenario);
-            scenario.restrict_traffic_to(excerpt);
-            scenario.study.metrics =
-                Some(probes.iter().map(|probe| probe.metric.clone()).collect());
-            let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
-                let scenario = Scenario {
-                    seed: FIRST_SCREENING_SEED + u64::from(replication),
-                    ..scenario.clone()
-                };
-                simulation::measure_probes(&scenario, probes, Some(*outage), &mut (), &mut |_| {
-                    should_continue()
-                })
-            };
-            let case = CaseRuns {
-                key: hash_of(&[&SimulatedSite(&scenario), outage, &probes]),
-                simulate: &simulate,
-            };
-            let mut source = |stage: &str, runs: &[CaseRun]| {
-                self.source.fetch(stage, &case.list(runs.iter().map(|run| run.replication)))
-            };
-            // Confirmation corrects for the number of checks.
-            let mut evaluator =
-                Evaluator::new(criteria, 1, Judge::new(RunLimit::fixed(self.screening_limit), 1));
-            evaluator.skip_inapplicable_checks(0, &scenario);
-            evaluator.settle_each_target();
-            match count {
-                Some(count) if !probes.is_empty() => {
-                    evaluator.extend(count, (&mut source, self.stage))?;
-                }
-                _ => _ = evaluator.decide((&mut source, self.stage))?,
-            }
-            screening.runs = screening.runs.max(evaluator.runs(0).len() as u32);
-            let results = evaluator.target_results(&|_| None);
-            if screening.results.is_empty() {
-                screening.results = results;
-            } else {
-                keep_worse_results(&mut screening.results, results);
-            }
+        let mut screen_at = |time: usize, count: Option<u32>| {
+            cases[time].screen(
+                candidate.scenario(),
+                &parts,
+                (count, self.screening_limit),
+                (&mut *self.source, self.stage),
+            )
+        };
+        let mut pilots = Vec::new();
+        for (time, case) in cases.iter().enumerate().filter(|_| cases.len() > 1) {
+            let results = screen_at(time, Some(PILOT_RUNS))?.results;
+            pilots.push(Pilot { results, loads: case.criteria.loads.clone(), harm: [0.0; 2] });
+        }
+        let choice =
+            if pilots.is_empty() { TimeChoice::of_all(1) } else { TimeChoice::new(&pilots) };
+        let mut times = Vec::new();
+        while let Some(time) = choice.next(&times, &screening.results) {
+            let Screening { results, runs } = screen_at(time, count)?;
+            screening.runs = screening.runs.max(runs);
+            keep_worse_results(&mut screening.results, results);
+            times.push(time);
         }
         self.screenings.insert(key, screening.clone());
         Ok(screening)
@@ -236,7 +262,15 @@ impl<'a, 's> Runs<'a, 's> {
             return Ok(Rc::clone(design));
         }
         let loaded = self.request.source.load(set.clone())?;
-        let request = FailureQuery { set, ..self.request.clone() };
+        let mut request = FailureQuery { set, work_peaks: Vec::new(), ..self.request.clone() };
+        if let Some(peaks) = WorkPeaks::of(&loaded.scenario).filter(|_| request.at.is_none()) {
+            let case = CaseRuns {
+                key: peaks.case_key(),
+                simulate: &|_, should_continue| peaks.simulate(should_continue),
+            };
+            request.work_peaks =
+                WorkPeaks::times(&self.source.fetch(self.stage, &case.list(1..2))?[0].value);
+        }
         let design = Rc::new(FailoverDesign::new(&request, &loaded.scenario)?);
         self.confirmed = Some((request.set, Rc::clone(&design)));
         Ok(design)
@@ -270,12 +304,12 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
         let (design, mut rows) = (self.design, Vec::new());
         let complete_runs = self.runs.replications.unwrap_or(DEFAULT_REPLICATIONS);
         for runs in runs.chunk_by(|first, next| first.0 == next.0) {
-            let case = runs[0].0;
+            let (number, (case, is_pilot)) = (runs[0].0, design.case_of(runs[0].0));
             let (first_column, probes) =
                 (design.columns(case).start, &design.criteria(case).probes);
             let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
-                let mut values = design.run((case, replication), should_continue)?;
-                if replication > complete_runs {
+                let mut values = design.run((number, replication), should_continue)?;
+                if replication > complete_runs && !is_pilot {
                     // Further runs serve only the targets, and a small site has many thousands.
                     values.truncate(first_column + probes.len());
                 }
@@ -292,6 +326,7 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
                 probes,
                 &first_column,
                 &complete_runs,
+                &is_pilot,
             ]);
             let case = CaseRuns { key, simulate: &simulate };
             rows.extend(

@@ -11,8 +11,8 @@ use crate::record::failover::{
 };
 use crate::record::sizing::TargetVerdict;
 use crate::report::failover::{self as text, changes, decision, proposal, tables};
-use crate::report::format;
 use crate::report::headline::pluralise;
+use crate::report::metric_labels::describe_late_limits;
 use crate::report::page::{collapsible, prose, status_icon};
 use crate::scenario::Scenario;
 
@@ -73,7 +73,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
         h2 { "The failures that matter most" }
         p {
             "Additional faxes, compared with the same traffic without the failure. Single points of failure come first. \"Cut off\" traffic has no route, or is taken by a part that drops it. A fax is late after "
-            (format::short_span(findings.late_after.as_secs_f64())) ". An incoming fax has arrived once it is stored, even if nobody can read it yet."
+            (describe_late_limits(&findings.late_limits)) ". An incoming fax has arrived once it is stored, even if nobody can read it yet."
         }
         table.full.impacts {
             thead { tr {

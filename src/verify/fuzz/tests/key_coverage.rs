@@ -45,7 +45,7 @@ const EXEMPT: &[Exemption] = &[
     ("[[faults]]", "name active", REPORTS),
     ("[[faults]]", "between", "is `at` with a random time, which plans already generate"),
     ("[[faults]]", "mean-time-to-failure mean-time-to-repair", ENDLESS),
-    ("[[traffic]]", "name active", REPORTS),
+    ("[[traffic]]", "name active deadline", REPORTS),
     (
         "[[traffic]]",
         "rate stages every day-variation batch-spacing interval sources think-time at-most redial-chance",

@@ -204,6 +204,7 @@ const OUTBOUND: Options = &[
     ("send-at", "'40 min' | '23:50'"),
     ("hours", "'Tue 23:00-23:30, Wed 00:00-12:00' | '23:20-00:40'"),
     ("expires-after", "'4 min' | '20 min'"),
+    ("deadline", "'3 min'"),
     ("channels", "2"),
 ];
 

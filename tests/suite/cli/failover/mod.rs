@@ -11,4 +11,5 @@ mod outages;
 mod peaks;
 mod proposal;
 mod single_points;
+mod worst_moment;
 mod year;

@@ -79,7 +79,7 @@ fn the_only_server_is_a_single_point_of_failure() {
     let headline = output.stdout.lines().next().unwrap();
     assert_contains_all(
         headline,
-        &["from 08:15 to 09:15", "missed", "server fax is a single point of failure"],
+        &["from 09:00 to 10:00", "missed", "server fax is a single point of failure"],
     );
     assert_contains_all(
         &output.stdout,
@@ -128,7 +128,7 @@ fn failover_is_recommended_when_callers_dial_a_dead_server() {
     assert_eq!(outage["needed"]["enough"], Value::Null);
     let remedied = &plan_situations(
         &fixture_dir("no-failover"),
-        &["server down"],
+        &["server down at 08:15"],
         &["--set", "failover=true", "--replications", runs],
     )[1];
     assert_eq!(remedied["verdict"], "met");
@@ -166,7 +166,8 @@ fn counts_come_from_the_worst_case() {
         "--choose",
         quick_or_full("sip-east.channels=6..6", "sip-east.channels=1..24"),
     ];
-    let outage = &plan_situations(&fixture_dir("two-sites"), &["provider down"], &options)[1];
+    let outage =
+        &plan_situations(&fixture_dir("two-sites"), &["provider down at 08:15"], &options)[1];
     assert_eq!(outage["failed_part"], "sip-west");
     // The worst case is the loss of the larger trunk, which leaves 6 channels for 10 erlangs. The
     // expected count is the 1,125 calls during the outage times B(6, 10), plus the calls that are
@@ -458,9 +459,10 @@ fn what_if_page_evaluates_the_selected_outage() {
     assert_contains_all(
         &html,
         &[
-            "With server fax down from 08:15",
+            "With server fax down from 09:00",
             "single point of failure",
-            "6 % of incoming calls are answered",
+            // The server is up for the first of four hours.
+            "25 % of incoming calls are answered",
         ],
     );
     assert!(!html.contains("to spare"), "{html}");

@@ -70,9 +70,9 @@ fn target_of_the_quieter_direction_is_tested_too() {
         SITE.to_owned() + &source(&inbound("first"), 8, 60) + &source("from = 'second'", 20, 90);
     let findings = findings(&scenario, "--part a");
     assert_eq!(findings["verdict"], "missed");
-    assert_eq!(findings["outage_s"][0], 20.0 * 3_600.0);
-    assert_eq!(findings["failures"][0]["outage_s"][0], 8.0 * 3_600.0);
-    assert!(findings["failures"][0]["replay"].as_str().unwrap().contains("08:00"));
+    assert_eq!(findings["outage_s"][0], 20.25 * 3_600.0);
+    assert_eq!(findings["failures"][0]["outage_s"][0], 8.25 * 3_600.0);
+    assert!(findings["failures"][0]["replay"].as_str().unwrap().contains("08:15"));
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn run_is_extended_for_an_outage_at_a_late_peak() {
 #[test]
 fn designs_may_differ_in_their_number_of_peaks() {
     let traffic = source("from = 'first'", 9, 100)
-        + "[[traffic]]\nname = 'batch'\nfrom = 'first'\nat = '09:15'\nbatch = 40\n";
+        + "[[traffic]]\nname = 'batch'\nfrom = 'second'\nat = '09:15'\nbatch = 40\n";
     let dir = TestDir::new(&format!("failover = true{SITE}{traffic}"));
     let options = ["--also", "a down for 1 h", "--target", "outgoing.within(12 min) >= 90 %"];
     let choices = ["--choose", "b.lines=2..8", "--choose", "traffic.batch.at='09:15','20:00'"];
@@ -193,5 +193,103 @@ fn plan_skips_a_peak_that_no_target_covers() {
 fn search_along_one_key_names_the_other_peaks() {
     let command = "plan office.toml --choose b.lines=11..12 --survive-server --replications 4";
     let text = mixed_site().faxsim(command).stdout;
-    assert!(text.contains("each server also fails at Mon 09:15"), "{text}");
+    assert!(text.contains("Each server also fails at Mon 09:15"), "{text}");
+}
+
+#[test]
+fn a_server_fails_just_after_it_has_accepted_a_batch() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nfailover = true\nstart = 'Mon 09:00'\nlength = '3 h'\n\
+         targets = ['outgoing.within(30 min) >= 95 %']\nservers.fax = { count = 2, lines = 10, disk = '1 GiB' }\n\
+         clients.desk = { count = 2, server = 'fax' }\ndocuments.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ rate = '20 /h' }, { from = 'desk1', at = '10:00', batch = 90 }]\n",
+    );
+    let verdict = |options: &str| {
+        dir.faxsim(&format!("failover office.toml --json --part fax1 {options}")).json()
+    };
+    assert_eq!(verdict("--at 10:00")["verdict"], "met");
+    let worst = verdict("");
+    assert_eq!(worst["verdict"], "missed");
+    assert!(
+        (3_601.0..3_900.0).contains(&worst["failures"][0]["outage_s"][0].as_f64().unwrap()),
+        "{worst}"
+    );
+    let plan = dir
+        .run([
+            "plan",
+            "office.toml",
+            "--json",
+            "--also",
+            "fax1 down for 1 h",
+            "--replications",
+            "10",
+        ])
+        .json();
+    assert!(
+        plan["situations"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .any(|situation| situation["verdict"] == "missed"),
+        "{plan}"
+    );
+}
+
+#[test]
+fn a_server_fails_when_an_overload_has_filled_it() {
+    // Six lines send 360 faxes an hour, so 240 wait at 11:00, and none at the start of the peak.
+    let site = format!("failover = true\nhealth-check = 'service'{SITE}")
+        + &source("from = 'first'", 9, 480);
+    let findings = findings(&site, "--part a.storage");
+    assert!((missed(&findings, "a.storage") - 240.0).abs() < 80.0, "{findings}");
+}
+
+#[test]
+fn a_send_window_fails_when_it_opens() {
+    let site = SITE.to_owned() + &source("from = 'first'\nhours = '22:00-06:00'", 9, 20);
+    assert_eq!(findings(&site, "--part sip")["verdict"], "missed");
+}
+
+#[test]
+fn a_night_batch_does_not_hide_the_working_day() {
+    let site = "policy = 'conventional'\nstart = 'Mon 08:00'\nlength = '24 h'\nlans = { head = {}, branch = {} }\n\
+        bridges.wan.joins = ['head', 'branch']\nservers.fax = { lan = 'head', lines = 20, disk = '1 GiB' }\n\
+        clients = { billing = { lan = 'head' }, sales = { lan = 'branch' } }\n\
+        documents.letter = { pages = ['itu1'], holding-time = '30 s' }\n\
+        traffic = [{ from = 'billing', at = '02:00', batch = 60 }, \
+        { from = 'sales', stages = [{ at = '09:00', rate = '30 /h' }, { at = '12:00', rate = '0 /h' }] }]\n";
+    assert_eq!(
+        TestDir::new(site).faxsim("failover office.toml --json --part wan").json()["verdict"],
+        "missed"
+    );
+    for time in ["", " at 10:00", " at Mon 10:00"] {
+        let also = format!("wan down{time} for 1 h");
+        let plan = TestDir::new(site)
+            .run(["plan", "office.toml", "--json", "--replications", "10", "--also", &also])
+            .json();
+        let mut situations = plan["situations"].as_array().unwrap().iter();
+        assert!(situations.any(|situation| situation["verdict"] == "missed"), "{plan}");
+    }
+}
+
+#[test]
+fn a_repair_releases_one_batch_onto_the_next() {
+    // Four lines need 20 minutes for the first batch, and 10 for the second.
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlans = { head = {}, branch = {} }\nbridges.wan.joins = ['head', 'branch']\n\
+         servers.fax = { lan = 'head', lines = 4, disk = '1 GiB' }\nclients = { office.lan = 'head', shop.lan = 'branch' }\n\
+         failure-domains.store.parts = ['branch', 'shop']\ndocuments.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'shop', at = '12:00', batch = 80, deadline = '2 h' }, \
+         { from = 'office', at = '12:40', batch = 40, deadline = '15 min' }]\n",
+    );
+    for part in ["wan", "store"] {
+        let verdict = |options: &str| {
+            dir.faxsim(&format!("failover office.toml --json --part {part} {options}")).json()["verdict"].clone()
+        };
+        assert_eq!(
+            [verdict("--at 12:00"), verdict("--at 11:35"), verdict("")],
+            ["met", "missed", "missed"],
+            "{part}"
+        );
+    }
 }

@@ -118,7 +118,7 @@ fn output_folder_contains_the_result_files() {
     let jobs = read_lines("jobs.csv");
     assert_eq!(
         jobs[0],
-        "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by"
+        "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by,source"
     );
     assert_eq!(jobs.len(), 1 + 3);
     assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);

@@ -119,7 +119,8 @@ fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
     shown
 }
 
-/// A batch of 100 one-minute faxes at 10 h needs 10 lines, and the busy hour far fewer.
+/// A batch of 100 one-minute faxes at 10 h needs 10 lines, and the busy hour far fewer. Without a second
+/// copy, no number is enough if a server fails after it has accepted its half.
 #[test]
 fn what_if_page_tries_every_peak() {
     let site = "rules = 'conventional'\nfailover = true\nlength = '16 h'\nfacsimiles.remote.lines = 100\n\
@@ -128,7 +129,15 @@ fn what_if_page_tries_every_peak() {
                 documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
                 traffic = [{ stages = [{ at = '0 h', rate = '0 /h' }, { at = '1 h', rate = '150 /h' }, \
                 { at = '2 h', rate = '0 /h' }] }, { at = '10 h', batch = 100 }]";
-    assert_eq!(assert_what_if_page_agrees(site, &["outgoing.within(10 min) >= 85 %"]), [10, 10]);
+    let target = ["outgoing.within(10 min) >= 85 %"];
+    assert!(
+        what_if_page(site, &target)["o0"].as_str().unwrap().contains("needs another change first")
+    );
+    let mirrored = "'hardened'\nsettings.hardened = { copies = 2, accept-one-copy = true }";
+    assert_eq!(
+        assert_what_if_page_agrees(&site.replace("'conventional'", mirrored), &target),
+        [10, 10]
+    );
 }
 
 #[test]

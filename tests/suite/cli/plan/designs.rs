@@ -159,7 +159,7 @@ fn impossible_situations_are_errors() {
         ("queue down", "this policy has no shared queue"),
         ("fax1 and 3 servers down", "4 servers cannot fail, because the scenario has 3"),
         ("fax1 and trunk down", "the scenario has no trunk"),
-        ("fax1 down at 02:00", "the outage starts after the run ends"),
+        ("fax1 down at 02:00", "the outage starts outside the run"),
         ("fax1 down at 00:10 and fax2 down at 00:20", "give the time once"),
         ("fax.count=40 and 20 servers down", "more than 120 combinations"),
         ("10 % more and 20 % more", "the volume changes twice"),

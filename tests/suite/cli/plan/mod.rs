@@ -7,6 +7,7 @@ mod formula;
 mod questions;
 mod redials;
 mod replays;
+mod service_levels;
 mod several_trunks;
 mod sizing;
 mod verdicts;

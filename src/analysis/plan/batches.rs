@@ -1,0 +1,66 @@
+//! Tests whether batches without a deadline decide the size, by repeating the search with deadlines.
+
+use super::{Answer, Plan, PlanRequest, PlanSearch};
+use crate::analysis::error::AnalysisError;
+use crate::experiment::cases::RelaxedBatches;
+use crate::record::batch_advice::BatchAdvice;
+use crate::report::capacity::format_capacity;
+use crate::report::format::join_with_and;
+use crate::scenario::unquote;
+
+impl PlanSearch<'_> {
+    /// Returns the advice, if following it gives a smaller design than `plan`.
+    pub(super) fn batch_advice(&self, plan: &Plan) -> Result<Option<BatchAdvice>, AnalysisError> {
+        let Some(RelaxedBatches { site, targets, advice }) =
+            RelaxedBatches::of(self.site, &self.request.targets)?
+        else {
+            return Ok(None);
+        };
+        let request =
+            &PlanRequest { targets, wants_page: false, loss_prices: None, ..self.request.clone() };
+        let requirements = &request.requirements(self.work_peaks);
+        let search = PlanSearch { site: &site, request, requirements, is_brief: true, ..*self };
+        let relaxed = Plan::new(search.search(&mut &self.analysis.store)?);
+        Ok(self
+            .smaller_design(plan, &relaxed)
+            .map(|design| BatchAdvice { design: Some(design), ..advice }))
+    }
+
+    /// Names the answer of `relaxed`, if it is smaller than that of `plan`.
+    fn smaller_design(&self, plan: &Plan, relaxed: &Plan) -> Option<String> {
+        let (old, new) = (plan.minimum(), relaxed.minimum());
+        if let (Answer::Capacity(before), Answer::Capacity(after)) = (&plan.answer, &relaxed.answer)
+            && (old.is_none() || new.is_none())
+        {
+            // An outage that no size makes up for says nothing about the size.
+            let [old, new] = [before, after].map(|plan| plan.situations[0].needed.min_sufficient);
+            let capacity = new.filter(|&new| old.is_none_or(|old| new < old))?;
+            return Some(format!("{} in the baseline", format_capacity(after, capacity)));
+        }
+        let new = new?;
+        let is_smaller = match (&plan.answer, &relaxed.answer) {
+            (Answer::Designs(before), Answer::Designs(after)) if before.prices.is_some() => {
+                before.sufficient.first().is_none_or(|design| after.assessed().cost < design.cost)
+            }
+            _ => old.is_none_or(|old| self.is_smaller(&new, &old)),
+        };
+        let settings =
+            self.axes.iter().zip(&new).map(|(axis, value)| format!("{} = {value}", axis.path));
+        is_smaller.then(|| match &relaxed.answer {
+            Answer::Capacity(after) if self.axes.is_empty() => {
+                format_capacity(after, new[0].parse().expect("a capacity is a number"))
+            }
+            _ => join_with_and(&settings.collect::<Vec<_>>()),
+        })
+    }
+
+    /// Returns whether one of the `new` values is below the `old` one, and none is above.
+    fn is_smaller(&self, new: &[String], old: &[String]) -> bool {
+        let size = |key: usize, value: &str| {
+            let position =
+                || self.axes.get(key)?.values.iter().position(|listed| unquote(listed) == value);
+            value.parse::<f64>().ok().or_else(|| position().map(|position| position as f64))
+        };
+        new != old && (0..new.len()).all(|key| size(key, &new[key]) <= size(key, &old[key]))
+    }
+}

@@ -1,0 +1,167 @@
+//! Measures the moments at which a server, or the whole site, holds most faxes while nothing fails.
+//! They can lie well after a peak of traffic, such as at the end of an overload or of a slow upload.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use super::times::outage_starts;
+use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
+use crate::ids::JobId;
+use crate::ordering::StableSort as _;
+use crate::record::window::Window;
+use crate::scenario::Scenario;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::simulation::{self, Observer, RunStopped, TraceEvent};
+use crate::units::{Span, Time};
+
+/// The interval at which the work is sampled.
+const STEP: Span = Span::from_secs(15);
+/// Two runs find a peak, and two others confirm it. No run that judges a target has these seeds.
+const SEEDS: [u64; 4] = [3_000_001, 3_000_002, 3_000_003, 3_000_004];
+/// A peak must exceed the work at the other candidates by this many standard deviations of a Poisson count.
+const MIN_DEVIATIONS: f64 = 3.0;
+
+/// The runs that find the peaks of work. Their output has the seconds of each since the start.
+pub(crate) struct WorkPeaks(Scenario);
+
+impl WorkPeaks {
+    /// Returns `None` if every moment is like any other.
+    pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
+        let mut scenario = (!scenario.has_constant_traffic()).then(|| scenario.clone())?;
+        scenario.set_faults(Vec::new());
+        scenario.drains.clear();
+        scenario.disturbances.clear();
+        Some(Self(scenario))
+    }
+
+    pub(crate) fn times(output: &[Option<f64>]) -> Vec<Time> {
+        output
+            .iter()
+            .flatten()
+            .map(|&seconds| Time::ZERO + Span::from_secs(seconds as u64))
+            .collect()
+    }
+
+    fn observe(
+        &self,
+        seed: u64,
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<Vec<WorkSeries>, RunStopped> {
+        let scenario = Scenario { seed, ..self.0.clone() };
+        let mut observer = HeldFaxes {
+            holders: BTreeMap::new(),
+            series: vec![WorkSeries::default(); scenario.sites().len() + 1],
+        };
+        simulation::measure_probes(&scenario, &[], None, &mut observer, &mut |_| {
+            should_continue()
+        })?;
+        Ok(observer.series)
+    }
+}
+
+impl KeyedRun for WorkPeaks {
+    type Output = Vec<Option<f64>>;
+
+    fn case_key(&self) -> String {
+        hash_of(&[&"work peaks", &SimulatedSite(&self.0)])
+    }
+
+    fn seed(&self) -> u64 {
+        SEEDS[0]
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
+        let first = Measured::by(|| self.observe(SEEDS[0], should_continue))?;
+        let mut observe = |seed: u64| {
+            if first.is_exact {
+                Ok(first.value.clone())
+            } else {
+                self.observe(seed, should_continue)
+            }
+        };
+        let (second, mut confirming) = (observe(SEEDS[1])?, Vec::new());
+        let mut known = outage_starts(&self.0, Some(Span::from_secs(3_600)), &[]);
+        let count = known.len();
+        for (index, pair) in first.value.iter().zip(&second).enumerate() {
+            let peak = common_peak(pair.into(), self.0.measured_window());
+            let Some(peak) = peak.filter(|&peak| is_higher(pair.into(), peak, &known)) else {
+                continue;
+            };
+            if confirming.is_empty() {
+                confirming = vec![observe(SEEDS[2])?, observe(SEEDS[3])?];
+            }
+            if is_higher([&confirming[0][index], &confirming[1][index]], peak, &known) {
+                known.push(peak);
+            }
+        }
+        known[count..].stable_sort();
+        Ok(known[count..].iter().map(|time| Some(time.as_secs_f64())).collect())
+    }
+}
+
+/// Returns the first time in `run` at which the lower of two `series` is highest.
+fn common_peak(series: [&WorkSeries; 2], run: Window) -> Option<Time> {
+    let times = series.iter().flat_map(|series| &series.0).map(|&(time, _)| time);
+    let level = |time: Time| series[0].level_at(time).min(series[1].level_at(time));
+    times.filter(|&time| run.contains(time)).max_by_key(|&time| (level(time), Reverse(time)))
+}
+
+/// Returns whether the mean of two `series` is clearly higher at `peak` than at all `known` times.
+fn is_higher(series: [&WorkSeries; 2], peak: Time, known: &[Time]) -> bool {
+    let level = |time: Time| f64::from(series[0].level_at(time) + series[1].level_at(time)) / 2.0;
+    known.iter().all(|&time| level(peak) - level(time) > MIN_DEVIATIONS * level(peak).sqrt())
+}
+
+/// A number of faxes at each multiple of [`STEP`] before which it has changed.
+#[derive(Clone, Default)]
+struct WorkSeries(Vec<(Time, u32)>);
+
+impl WorkSeries {
+    fn change(&mut self, now: Time, difference: i32) {
+        let sample = Time::ZERO + STEP * (now.as_nanos() / STEP.as_nanos() + 1);
+        let level = self.0.last().map_or(0, |&(_, level)| level).saturating_add_signed(difference);
+        self.0.pop_if(|(time, _)| *time == sample);
+        self.0.push((sample, level));
+    }
+
+    fn level_at(&self, time: Time) -> u32 {
+        self.0[..self.0.partition_point(|&(sample, _)| sample <= time)]
+            .last()
+            .map_or(0, |&(_, level)| level)
+    }
+}
+
+/// Counts the unfinished faxes that each server has accepted, and last those of the whole site.
+struct HeldFaxes {
+    /// The index of the server of each unfinished fax, once it has one.
+    holders: BTreeMap<JobId, Option<usize>>,
+    series: Vec<WorkSeries>,
+}
+
+impl Observer for HeldFaxes {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let site = self.series.len() - 1;
+        match *event {
+            TraceEvent::Offered { job, counted: true, .. } => {
+                self.holders.insert(job, None);
+                self.series[site].change(now, 1);
+            }
+            TraceEvent::Accepted { server, job } => {
+                if let Some(holder @ None) = self.holders.get_mut(&job) {
+                    self.series[*holder.insert(server.index())].change(now, 1);
+                }
+            }
+            TraceEvent::Settled(job) if job.outcome.is_some() => {
+                let Some(holder) = self.holders.remove(&job.job) else { return };
+                for index in holder.into_iter().chain([site]) {
+                    self.series[index].change(now, -1);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+}

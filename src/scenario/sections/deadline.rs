@@ -1,0 +1,99 @@
+//! The time within which the faxes of a traffic source should arrive.
+
+use super::root::Scenario;
+use super::traffic::Traffic;
+use crate::ordering::CompactMap;
+use crate::record::events::Direction;
+use crate::record::lateness::LateLimits;
+use crate::scenario::syntax::error::ScenarioError;
+use crate::scenario::syntax::kind::EntityKind;
+use crate::scenario::syntax::parsers::quantity;
+use crate::scenario::syntax::reader::ScenarioReader;
+use crate::scenario::syntax::section::{Extensible as _, section};
+use crate::scenario::syntax::tree::Table;
+use crate::units::Span;
+
+/// The default lifetime of an outgoing fax, as in HylaFAX.
+const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
+
+section! {
+    /// The service level of a traffic source.
+    pub(crate) struct DeadlineKey {
+        /// The time from when a fax is due until it should be delivered, such as "6 h" for a nightly
+        /// batch. It replaces `late-after` for this source. With any deadline in a direction, the
+        /// default target holds for each source separately. Default: none.
+        deadline: Option<Span> = quantity("1 s", "36525 d"), optional;
+    }
+}
+
+/// Returns the deadlines of the sources that have one. `tables` has the name and table of each.
+pub(super) fn read<'t>(
+    tables: impl Iterator<Item = (&'t str, &'t Table)>,
+    reader: &ScenarioReader,
+) -> Result<CompactMap<String, Span>, ScenarioError> {
+    let mut deadlines = CompactMap::new();
+    for (name, table) in tables {
+        if let Some(deadline) = DeadlineKey::read_fields(table, reader)?.deadline {
+            deadlines.insert(name.to_owned(), deadline);
+        }
+    }
+    Ok(deadlines)
+}
+
+/// Returns a warning for each source whose faxes expire before their deadline.
+pub(in crate::scenario) fn expiry_warnings(
+    scenario: &Scenario,
+    reader: &ScenarioReader,
+) -> Vec<ScenarioError> {
+    let mut warnings = Vec::new();
+    for (traffic, table) in
+        scenario.traffic.iter().zip(reader.root.tables(EntityKind::Traffic.key()))
+    {
+        let Some(deadline) = scenario.deadline(traffic).filter(|_| traffic.active) else {
+            continue;
+        };
+        let directions = traffic.directions().into_iter();
+        let lifetime = directions.filter_map(|direction| traffic.lifetime(direction)).min();
+        if let Some(lifetime) = lifetime.filter(|lifetime| *lifetime < deadline) {
+            let message = format!(
+                "the faxes of {} expire after {lifetime}, before their deadline of {deadline}; set \
+                 `expires-after = \"{deadline}\"` if the servers keep them that long",
+                traffic.name
+            );
+            warnings.push(reader.error_at_keys(table, &["deadline"], &message));
+        }
+    }
+    warnings
+}
+
+impl Traffic {
+    /// Returns how long after it is due a fax in `direction` expires, if it ever does.
+    pub(crate) fn lifetime(&self, direction: Direction) -> Option<Span> {
+        match direction {
+            Direction::Outgoing => Some(self.expires_after.unwrap_or(DEFAULT_EXPIRY)),
+            Direction::Internal => self.expires_after,
+            Direction::Incoming => None,
+        }
+    }
+}
+
+impl Scenario {
+    pub(crate) fn deadline(&self, traffic: &Traffic) -> Option<Span> {
+        self.settings.extensions.deadlines.get(&traffic.name).copied()
+    }
+
+    /// Returns the time after which a fax of the source at index `flow` is late.
+    pub(crate) fn late_limit(&self, flow: u32) -> Span {
+        self.deadline(&self.traffic[flow as usize]).unwrap_or(self.late_after)
+    }
+
+    pub(crate) fn late_limits(&self) -> LateLimits {
+        let mut limits = LateLimits { late_after: self.late_after, deadlines: Vec::new() };
+        for (flow, traffic) in (0..).zip(&self.traffic) {
+            if let Some(deadline) = self.deadline(traffic).filter(|_| traffic.active) {
+                limits.deadlines.push((flow, traffic.name.clone(), deadline));
+            }
+        }
+        limits
+    }
+}

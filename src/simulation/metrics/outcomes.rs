@@ -1,0 +1,121 @@
+//! Counts the outcomes and times of faxes, for each direction and for each traffic source.
+
+use crate::record::causes::{CauseTotals, LatencyBreakdown};
+use crate::record::events::{Direction, Outcome, Settlement};
+use crate::record::lateness::LateLimits;
+use crate::record::spans::SpanSample;
+use crate::record::{FaxStats, JobCounts, ServiceLevel};
+use crate::scenario::Scenario;
+use crate::units::{Span, Time};
+
+/// The totals of one direction or source.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FaxTotals {
+    pub(super) jobs: JobCounts,
+    pub(super) delivery_time: SpanSample,
+    /// The time until the client was notified of the result or of the received fax.
+    pub(super) result_time: SpanSample,
+    pub(super) causes: CauseTotals,
+}
+
+#[derive(Debug)]
+pub(super) struct OutcomeCounter {
+    pub(super) directions: [FaxTotals; 3],
+    /// The totals of each source, and its faxes with a late result.
+    sources: Vec<(FaxTotals, u64)>,
+    /// The faxes with a late result.
+    pub(super) late: u64,
+    pub(super) limits: LateLimits,
+    /// The source and the deferral of the fax whose duration comes next. An observer that wraps the
+    /// collector may leave them out.
+    timed_fax: Option<(u32, Span)>,
+}
+
+impl OutcomeCounter {
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        Self {
+            directions: Default::default(),
+            sources: vec![Default::default(); scenario.traffic.len()],
+            late: 0,
+            limits: scenario.late_limits(),
+            timed_fax: None,
+        }
+    }
+
+    fn update(&mut self, direction: Direction, flow: Option<u32>, change: impl Fn(&mut FaxTotals)) {
+        change(&mut self.directions[direction as usize]);
+        if let Some(flow) = flow {
+            change(&mut self.sources[flow as usize].0);
+        }
+    }
+
+    pub(super) fn add_offer(&mut self, direction: Direction, flow: u32) {
+        self.update(direction, Some(flow), |totals| totals.jobs.offered += 1);
+    }
+
+    /// Counts a fax that is settled or still in flight, and became due at `due`.
+    pub(super) fn add_settlement(
+        &mut self,
+        now: Time,
+        job: &Settlement,
+        due: impl FnOnce() -> Time,
+    ) {
+        self.update(job.direction, Some(job.flow), |FaxTotals { jobs, .. }| match job.outcome {
+            Some(Outcome::Delivered) => jobs.delivered += 1,
+            Some(Outcome::Refused) => jobs.refused += 1,
+            Some(Outcome::Abandoned) => jobs.abandoned += 1,
+            Some(Outcome::Lost) => jobs.lost += 1,
+            None => jobs.in_flight += 1,
+        });
+        if job.outcome.is_none() && !job.has_result {
+            self.announce_duration(job.flow, due().max(job.arrived).since(job.arrived));
+            self.add_wait_for_result(now.since(job.arrived));
+        }
+    }
+
+    pub(super) fn add_causes(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
+        self.update(job.direction, Some(job.flow), |totals| totals.causes.add(breakdown));
+    }
+
+    /// Says which fax the next duration belongs to.
+    pub(super) const fn announce_duration(&mut self, flow: u32, deferral: Span) {
+        self.timed_fax = Some((flow, deferral));
+    }
+
+    #[inline(never)]
+    pub(super) fn add_delivery(&mut self, direction: Direction, duration: Span) {
+        let flow = self.timed_fax.take().map(|(flow, _)| flow);
+        self.update(direction, flow, |totals| totals.delivery_time.record(duration));
+    }
+
+    #[inline(never)]
+    pub(super) fn add_result(&mut self, direction: Direction, duration: Span) {
+        let flow = self.timed_fax.map(|(flow, _)| flow);
+        self.update(direction, flow, |totals| totals.result_time.record(duration));
+        self.add_wait_for_result(duration);
+    }
+
+    pub(super) fn add_wait_for_result(&mut self, waited: Span) {
+        let Some((flow, deferral)) = self.timed_fax.take() else {
+            self.late += u64::from(waited > self.limits.late_after);
+            return;
+        };
+        if waited > self.limits.for_result(flow, deferral) {
+            self.late += 1;
+            self.sources[flow as usize].1 += 1;
+        }
+    }
+
+    /// Returns the figures of the source at index `flow`, whose service levels are `within`.
+    pub(super) fn of_source(&self, flow: usize, within: Vec<ServiceLevel>) -> FaxStats {
+        let (totals, late) = &self.sources[flow];
+        FaxStats {
+            jobs: totals.jobs,
+            late: *late,
+            delivery_time: totals.delivery_time.statistics(),
+            result_time: totals.result_time.statistics(),
+            causes: totals.causes.clone(),
+            within,
+        }
+    }
+}

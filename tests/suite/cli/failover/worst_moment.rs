@@ -1,0 +1,209 @@
+//! A failure that `faxsim failover` reports as met is met at every time of the day. The check sweeps each
+//! such failure over the day in plain runs, and counts the misses itself.
+
+use std::collections::BTreeMap;
+use std::thread;
+
+use faxsim::ids::JobId;
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation::{self, Direction, Observer, Outcome, Settlement, TraceEvent};
+use faxsim::units::Time;
+
+use crate::cli::TestDir;
+use crate::support::generated_sites::{GeneratedSite, Promise};
+use crate::support::size::quick_or_full;
+
+const HOUR: u64 = 3_600;
+/// The outage also starts this many minutes after each batch.
+const MINUTES_AFTER_BATCH: [u64; 5] = [0, 1, 2, 5, 10];
+/// Neither range has a seed of the command.
+const SWEEP_SEEDS: std::ops::Range<u64> = 5_000_001..5_000_003;
+const CONFIRMING_SEEDS: std::ops::Range<u64> = 6_000_001..6_000_013;
+/// `FAXSIM_FIRST_SITE` chooses other sites.
+const FIRST_SITE: u64 = 1_001;
+/// Leaves few remedies to simulate.
+const NO_REMEDIES: &str =
+    "--set design.keep=['servers','trunks','bridges','hunt-groups','policy','settings']";
+
+/// The faxes and incoming calls of a plain run.
+#[derive(Default)]
+struct RunLog {
+    /// Each fax, and when it ended.
+    faxes: Vec<(Settlement, Time)>,
+    /// The times at which each incoming fax was dialled.
+    calls: BTreeMap<JobId, Vec<f64>>,
+}
+
+impl Observer for RunLog {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        match event {
+            TraceEvent::Settled(fax) => self.faxes.push((*fax, now)),
+            TraceEvent::Dialled(dial) if dial.direction == Direction::Incoming => {
+                self.calls.entry(dial.job).or_default().push(now.as_secs_f64());
+            }
+            _ => {}
+        }
+    }
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+}
+
+/// Mean counts of the calls or faxes that an outage meets.
+#[derive(Clone, Copy, Debug, Default)]
+struct Tally {
+    met_by_outage: f64,
+    missed: f64,
+}
+
+impl Tally {
+    fn add(&mut self, is_missed: bool, weight: f64) {
+        self.met_by_outage += weight;
+        self.missed += if is_missed { weight } else { 0.0 };
+    }
+
+    /// Adds a fax that `ended` then, or its calls, if the hour from `start` meets them.
+    fn add_fax(
+        &mut self,
+        site: &GeneratedSite,
+        promise: Promise,
+        log: &RunLog,
+        (fax, ended): &(Settlement, Time),
+        (start, weight): (f64, f64),
+    ) {
+        let end = start + HOUR as f64;
+        let arrived = match fax.direction {
+            Direction::Outgoing => Some(*ended).filter(|_| fax.outcome == Some(Outcome::Delivered)),
+            _ => fax.stored,
+        };
+        match promise {
+            Promise::Answered => {
+                let calls = log.calls.get(&fax.job).map_or(&[][..], Vec::as_slice);
+                for (index, _) in
+                    calls.iter().enumerate().filter(|(_, dialled)| (start..end).contains(dialled))
+                {
+                    self.add(index + 1 < calls.len() || arrived.is_none(), weight);
+                }
+            }
+            Promise::OnTime { direction, source, seconds } => {
+                let batch_due = site.sources[fax.flow as usize].batch_due.unwrap_or(0);
+                let due = fax.arrived.as_secs_f64().max(batch_due as f64);
+                let is_covered = fax.direction == direction
+                    && source.is_none_or(|source| source == fax.flow as usize);
+                if is_covered && due <= end && arrived.unwrap_or(*ended).as_secs_f64() >= start {
+                    self.add(
+                        arrived.is_none_or(|time| time.as_secs_f64() > due + seconds as f64),
+                        weight,
+                    );
+                }
+            }
+        }
+    }
+}
+
+/// Returns a tally for each promise of `site`, with `part` down for an hour from `start`.
+fn measure(
+    site: &GeneratedSite,
+    part: &str,
+    start: u64,
+    seeds: std::ops::Range<u64>,
+) -> Vec<Tally> {
+    let set = vec![
+        format!("faults=[{{part='{part}',at='{start} s',repair-after='1 h'}}]"),
+        "length=29 h".to_owned(),
+    ];
+    let mut scenario =
+        scenario::parse("site.toml", &site.text, &Overrides { seed: None, set }).unwrap().scenario;
+    let (mut tallies, weight) =
+        (vec![Tally::default(); site.promises.len()], 1.0 / (seeds.end - seeds.start) as f64);
+    for seed in seeds {
+        let mut log = RunLog::default();
+        scenario.seed = seed;
+        simulation::run(&scenario, &mut log, &mut |_| true).unwrap();
+        for (tally, &promise) in tallies.iter_mut().zip(&site.promises) {
+            for fax in &log.faxes {
+                tally.add_fax(site, promise, &log, fax, (start as f64, weight));
+            }
+        }
+    }
+    tallies
+}
+
+/// Returns the index of a promise that is clearly broken in `swept`, and by three more than in `reported`.
+fn broken_promise(site: &GeneratedSite, swept: &[Tally], reported: &[Tally]) -> Option<usize> {
+    (0..swept.len()).find(|&index| {
+        let Tally { met_by_outage, missed } = swept[index];
+        missed > 2.0 * site.promises[index].permitted_share() * met_by_outage
+            && missed >= reported[index].missed + 3.0
+    })
+}
+
+/// Describes the first time at which the failure of `part`, met at the `reported` time, is not.
+fn refutation(site: &GeneratedSite, part: &str, reported: u64) -> Option<String> {
+    let mut starts: Vec<_> = (0..24).map(|hour| hour * HOUR).collect();
+    for due in site.sources.iter().filter_map(|source| source.batch_due) {
+        starts.extend(MINUTES_AFTER_BATCH.map(|minutes| due + 60 * minutes));
+    }
+    let (flawless, mut at_reported) = (vec![Tally::default(); site.promises.len()], None);
+    for start in starts {
+        if broken_promise(site, &measure(site, part, start, SWEEP_SEEDS), &flawless).is_none() {
+            continue;
+        }
+        let at_reported =
+            at_reported.get_or_insert_with(|| measure(site, part, reported, CONFIRMING_SEEDS));
+        let confirmed = measure(site, part, start, CONFIRMING_SEEDS);
+        if let Some(index) = broken_promise(site, &confirmed, at_reported) {
+            return Some(format!(
+                "{part} is met at {reported} s, but at {start} s {:?} has {:?}",
+                site.promises[index], confirmed[index]
+            ));
+        }
+    }
+    None
+}
+
+/// Returns the number of rows that are met on the site of `seed`, and the refutations of any.
+fn check_site(seed: u64) -> (usize, Vec<String>) {
+    let site = GeneratedSite::new(seed);
+    let findings = TestDir::new(&site.text)
+        .faxsim(&format!("failover office.toml --json --jobs 1 {NO_REMEDIES}"))
+        .json();
+    let (mut met, mut refutations) = (0, Vec::new());
+    for row in findings["failures"].as_array().unwrap().iter().filter(|row| row["verdict"] == "met")
+    {
+        let (part, reported) =
+            (row["part"].as_str().unwrap(), row["outage_s"][0].as_f64().unwrap() as u64);
+        refutations.extend(
+            refutation(&site, part, reported)
+                .map(|reason| format!("site {seed}: {reason}\n{}", site.text)),
+        );
+        met += 1;
+    }
+    println!("site {seed}: {met} rows met, {} of them falsely", refutations.len());
+    (met, refutations)
+}
+
+#[test]
+fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
+    let first = std::env::var("FAXSIM_FIRST_SITE").map_or(FIRST_SITE, |seed| seed.parse().unwrap());
+    let (count, mut met, mut refutations) = (quick_or_full(1, 30), 0, Vec::new());
+    thread::scope(|scope| {
+        let check_half = |half: u64| {
+            move || (first + half..first + count).step_by(2).map(check_site).collect::<Vec<_>>()
+        };
+        for worker in [0, 1].map(|half| scope.spawn(check_half(half))) {
+            for (rows, false_rows) in worker.join().unwrap() {
+                met += rows;
+                refutations.extend(false_rows);
+            }
+        }
+    });
+    assert!(
+        refutations.is_empty(),
+        "{} of {met} rows:\n{}",
+        refutations.len(),
+        refutations.join("\n")
+    );
+    assert!(met as u64 >= 2 * count, "{met}");
+}

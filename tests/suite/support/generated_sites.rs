@@ -1,0 +1,250 @@
+//! Generates sites as users have them: a whole day, one to four offices with their users inside, day and
+//! night batches, shifts, one or both directions, voice on the trunks, and unequal servers.
+
+use std::fmt::Write as _;
+
+use faxsim::simulation::Direction;
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+
+/// A run starts at this hour, and lasts a day.
+const FIRST_HOUR: u64 = 5;
+const MAX_FAXES: u64 = 1_000;
+
+pub(crate) struct GeneratedSite {
+    pub(crate) text: String,
+    /// In the order of the file.
+    pub(crate) sources: Vec<Source>,
+    /// What the site's targets ask, stated without the names of metrics.
+    pub(crate) promises: Vec<Promise>,
+}
+
+pub(crate) struct Source {
+    pub(crate) direction: Direction,
+    /// For a batch, the seconds from the start of the run at which all of it is due.
+    pub(crate) batch_due: Option<u64>,
+    deadline_minutes: Option<u64>,
+    faxes: u64,
+    keys: String,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Promise {
+    /// 99 % of incoming calls get through.
+    Answered,
+    /// 95 % of the faxes of a direction, or of one of its sources, arrive within these seconds.
+    OnTime { direction: Direction, source: Option<usize>, seconds: u64 },
+}
+
+impl Promise {
+    /// Returns the share of calls or faxes that may miss.
+    pub(crate) const fn permitted_share(self) -> f64 {
+        match self {
+            Self::Answered => 0.01,
+            Self::OnTime { .. } => 0.05,
+        }
+    }
+}
+
+fn clock(seconds: u64) -> String {
+    format!("{:02}:{:02}", (FIRST_HOUR + seconds / 3_600) % 24, seconds / 60 % 60)
+}
+
+impl GeneratedSite {
+    pub(crate) fn new(seed: u64) -> Self {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let offices = random.random_range(1..=4);
+        let mut sources = loop {
+            let sources = traffic(random, offices);
+            if sources.iter().map(|source| source.faxes).sum::<u64>() <= MAX_FAXES {
+                break sources;
+            }
+        };
+        let mut text = format!("start = 'Mon {}'\nlength = '24 h'\n", clock(0));
+        let promises = if random.random_bool(0.4) {
+            for source in &mut sources {
+                source.deadline_minutes = None;
+            }
+            own_targets(random, &sources, &mut text)
+        } else {
+            default_targets(&sources)
+        };
+        text += &equipment(random, offices, has_direction(&sources, Direction::Incoming));
+        for (index, Source { deadline_minutes, keys, .. }) in sources.iter().enumerate() {
+            let _ = write!(text, "[[traffic]]\nname = 'source{index}'\n{keys}");
+            text.extend(deadline_minutes.map(|minutes| format!("deadline = '{minutes} min'\n")));
+        }
+        Self { text, sources, promises }
+    }
+}
+
+fn has_direction(sources: &[Source], direction: Direction) -> bool {
+    sources.iter().any(|source| source.direction == direction)
+}
+
+fn own_targets(random: &mut ChaCha8Rng, sources: &[Source], text: &mut String) -> Vec<Promise> {
+    let (mut promises, mut targets) = (Vec::new(), Vec::new());
+    if has_direction(sources, Direction::Outgoing) {
+        let minutes = *[30, 45, 60].choose(random).unwrap();
+        promises.push(Promise::OnTime {
+            direction: Direction::Outgoing,
+            source: None,
+            seconds: 60 * minutes,
+        });
+        targets.push(format!("outgoing.within({minutes} min) >= 95 %"));
+    }
+    if has_direction(sources, Direction::Incoming) {
+        promises.push(Promise::Answered);
+        targets.push("calls.incoming.answered >= 99 %".to_owned());
+    }
+    let _ = writeln!(text, "targets = {targets:?}");
+    promises
+}
+
+fn default_targets(sources: &[Source]) -> Vec<Promise> {
+    let mut promises = Vec::new();
+    if has_direction(sources, Direction::Incoming) {
+        promises.push(Promise::Answered);
+        promises.push(Promise::OnTime {
+            direction: Direction::Incoming,
+            source: None,
+            seconds: 3_600,
+        });
+    }
+    let direction = Direction::Outgoing;
+    if sources.iter().any(|source| source.deadline_minutes.is_some()) {
+        for (index, source) in
+            sources.iter().enumerate().filter(|(_, source)| source.direction == direction)
+        {
+            let seconds = 60 * source.deadline_minutes.unwrap_or(10);
+            promises.push(Promise::OnTime { direction, source: Some(index), seconds });
+        }
+    } else if has_direction(sources, direction) {
+        promises.push(Promise::OnTime { direction, source: None, seconds: 600 });
+    }
+    promises
+}
+
+fn traffic(random: &mut ChaCha8Rng, offices: usize) -> Vec<Source> {
+    let [sends, receives] =
+        *[[true, true], [true, true], [true, false], [false, true]].choose(random).unwrap();
+    let mut sources = Vec::new();
+    for office in 0..offices {
+        if sends {
+            sources.push(shift(random, Direction::Outgoing, format!("from = 'users{office}'")));
+        }
+        if receives && (office == 0 || random.random_bool(0.5)) {
+            sources.push(shift(
+                random,
+                Direction::Incoming,
+                format!("from = 'remote'\nto = 'users{office}'"),
+            ));
+        }
+    }
+    for _ in 0..if sends { random.random_range(0..=2) } else { 0 } {
+        let office = random.random_range(0..offices);
+        sources.push(batch(random, office));
+    }
+    sources
+}
+
+/// Returns a source that is active for some hours, one of them with twice the rate.
+fn shift(random: &mut ChaCha8Rng, direction: Direction, route: String) -> Source {
+    let (first, hours) = (*[1, 3, 3, 4, 9, 15].choose(random).unwrap(), random.random_range(4..=8));
+    let (peak, rate) = (first + random.random_range(1..hours - 1), random.random_range(8..=45));
+    let mut stages = String::new();
+    for (hour, rate) in [(first, rate), (peak, 2 * rate), (peak + 1, rate), (first + hours, 0)] {
+        let _ = write!(stages, "{{ at = '{hour} h', rate = '{rate} /h' }}, ");
+    }
+    let keys = route + &format!("\nstages = [{stages}]\n");
+    Source { direction, batch_due: None, deadline_minutes: None, faxes: (hours + 1) * rate, keys }
+}
+
+/// Returns a batch that is submitted at once, or collected during the hours before it is due.
+fn batch(random: &mut ChaCha8Rng, office: usize) -> Source {
+    let (due, faxes) =
+        (600 * random.random_range(24..=126), *[8, 30, 60, 90, 150].choose(random).unwrap());
+    let arrivals = if random.random_bool(0.25) {
+        let [from, until] = [due - 3 * 3_600, due - 3_600];
+        format!(
+            "stages = [{{ at = '{from} s', rate = '{} /h' }}, {{ at = '{until} s', rate = '0 /h' }}]\nsend-at = '{}'",
+            faxes / 2,
+            clock(due)
+        )
+    } else {
+        format!("at = '{}'\nbatch = {faxes}", clock(due))
+    };
+    Source {
+        direction: Direction::Outgoing,
+        batch_due: Some(due),
+        deadline_minutes: [None, Some(45), Some(60), Some(150)].choose(random).copied().unwrap(),
+        faxes,
+        keys: format!("from = 'users{office}'\n{arrivals}\npriority = 200\n"),
+    }
+}
+
+fn equipment(random: &mut ChaCha8Rng, offices: usize, has_callers: bool) -> String {
+    let policies = ["'conventional'", "'conventional'", "'conventional'", "'patent'", "'hardened'"];
+    let policy = policies.choose(random).unwrap();
+    let mut text = format!(
+        "policy = {policy}\nfailover = true\nhealth-check = 'service'\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '{} s' }} }}\n",
+        random.random_range(40..=80)
+    );
+    if *policy == "'hardened'" && random.random_bool(0.6) {
+        text += "settings.hardened = { copies = 2, accept-one-copy = true }\n";
+    }
+    let (mut servers, mut homes) = (Vec::new(), Vec::new());
+    for office in 0..offices {
+        let _ = writeln!(
+            text,
+            "lans.lan{office}.rate = '{} Mbit/s'",
+            [10, 100, 1_000].choose(random).unwrap()
+        );
+        let count =
+            if office == 0 { random.random_range(2..=3) } else { random.random_range(0..=1) };
+        let mut parts = vec![format!("lan{office}"), format!("users{office}")];
+        for number in 0..count {
+            let (name, lines) = (format!("fax{office}-{number}"), random.random_range(5..=16));
+            let _ = writeln!(
+                text,
+                "servers.{name} = {{ lan = 'lan{office}', lines = {lines}, disk = '20 GiB', imaging-rate = '100 Mbit/s' }}"
+            );
+            parts.push(name.clone());
+            servers.push(name);
+        }
+        let own = &servers[servers.len() - count..];
+        homes.push(own.choose(random).unwrap_or(&servers[0]).clone());
+        if office > 0 {
+            let _ = writeln!(
+                text,
+                "bridges.wan{office} = {{ joins = ['lan0', 'lan{office}'], rate = '100 Mbit/s' }}"
+            );
+            if random.random_bool(0.5) {
+                let _ = writeln!(text, "failure-domains.office{office}.parts = {parts:?}");
+            }
+        }
+    }
+    text.extend(has_callers.then(|| format!("load-balancers.main.servers = {servers:?}\n")));
+    for (office, home) in homes.iter().enumerate() {
+        let number = if has_callers { "main" } else { home };
+        let _ = writeln!(
+            text,
+            "clients.users{office} = {{ lan = 'lan{office}', server = '{home}', number = '{number}' }}"
+        );
+    }
+    for trunk in 0..*[0, 1, 2, 2].choose(random).unwrap() {
+        let _ = writeln!(text, "trunks.sip{trunk}.channels = {}", random.random_range(14..=30));
+        if random.random_bool(0.6) {
+            let (from, erlangs) = (random.random_range(2..=12), random.random_range(4..=14));
+            let _ = writeln!(
+                text,
+                "trunks.sip{trunk}.other-traffic = [{{ at = '{}', load = '{erlangs} erlang' }}, {{ at = '{}', load = '1 erlang' }}]",
+                clock(3_600 * from),
+                clock(3_600 * (from + 3))
+            );
+        }
+    }
+    text
+}
