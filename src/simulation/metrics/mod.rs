@@ -187,6 +187,12 @@ impl MetricsCollector {
         }
     }
 
+    /// Saves the cost of the outcomes and times of each traffic source, which then have no values.
+    fn ignore_sources(&mut self) {
+        self.outcomes.ignore_sources();
+        self.on_time.ignore_sources();
+    }
+
     /// Restricts the on-time delivery metrics to jobs that become due between `from` and `until`.
     pub(super) fn set_interval(&mut self, from: Time, until: Time) {
         self.on_time.set_interval(from, until);
@@ -620,8 +626,10 @@ impl MetricsCollector {
         let (mut run_metrics, mut server_metrics, mut traffic_metrics) = self.blocking.results();
         run_metrics.causes =
             self.outcomes.directions.each_ref().map(|totals| totals.causes.clone());
-        for (flow, metrics) in traffic_metrics.iter_mut().enumerate() {
-            metrics.faxes = Some(self.outcomes.of_source(flow, self.on_time.results(Some(flow))));
+        for (metrics, faxes) in
+            traffic_metrics.iter_mut().zip(self.outcomes.by_source(&self.on_time))
+        {
+            metrics.faxes = Some(faxes);
         }
         run_metrics.stored_time = self.stored_time.statistics();
         run_metrics.service = resources.service;

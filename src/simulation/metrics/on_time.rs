@@ -5,6 +5,7 @@
 //! is estimated as the on-time fraction of the finished faxes that took longer than its current
 //! age. With this estimate, a longer limit never yields a smaller on-time fraction.
 
+use std::iter;
 use std::ops::Range;
 
 use crate::record::metrics::{DEFAULT_LIMITS, span};
@@ -31,7 +32,7 @@ pub(crate) struct OnTimeCounter {
     limits: Vec<Span>,
     /// Indexed by `Direction`: outgoing, incoming, internal.
     directions: [DirectionCounts; 3],
-    /// The same for each traffic source.
+    /// The same for each traffic source. Empty if they are ignored.
     sources: Vec<[DirectionCounts; 3]>,
     follows_jobs: bool,
 }
@@ -89,6 +90,10 @@ impl OnTimeCounter {
         (self.from, self.until) = (from, until);
     }
 
+    pub(super) fn ignore_sources(&mut self) {
+        self.sources.clear();
+    }
+
     /// Declares that the run goes on until each job has met or missed its limit. A received job then
     /// counts as delivered even if a failure destroys it, because that is reported separately.
     pub(super) const fn follow_jobs(&mut self) {
@@ -123,7 +128,9 @@ impl OnTimeCounter {
         // A job may fail before it is due.
         let duration = delivered_at.unwrap_or(now).max(due).since(due);
         let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
-        for groups in [&mut self.directions, &mut self.sources[job.flow as usize]] {
+        for groups in
+            iter::once(&mut self.directions).chain(self.sources.get_mut(job.flow as usize))
+        {
             let counts = &mut groups[job.direction as usize];
             counts.offered += 1;
             counts.max_observed = counts.max_observed.max(observed);
@@ -142,7 +149,9 @@ impl OnTimeCounter {
     /// Counts a job from outside the interval as offered and late for the limits in `missed`, and not
     /// at all for the others.
     pub(super) fn add_missed(&mut self, job: &Settlement, missed: Range<Span>) {
-        for groups in [&mut self.directions, &mut self.sources[job.flow as usize]] {
+        for groups in
+            iter::once(&mut self.directions).chain(self.sources.get_mut(job.flow as usize))
+        {
             let counts = &mut groups[job.direction as usize].also_missed;
             counts.resize(self.limits.len(), 0);
             for (count, limit) in counts.iter_mut().zip(&self.limits) {

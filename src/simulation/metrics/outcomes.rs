@@ -1,10 +1,11 @@
 //! Counts the outcomes and times of faxes, for each direction and for each traffic source.
 
+use super::on_time::OnTimeCounter;
 use crate::record::causes::{CauseTotals, LatencyBreakdown};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::lateness::LateLimits;
 use crate::record::spans::SpanSample;
-use crate::record::{FaxStats, JobCounts, ServiceLevel};
+use crate::record::{FaxStats, JobCounts};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
@@ -21,7 +22,7 @@ pub(super) struct FaxTotals {
 #[derive(Debug)]
 pub(super) struct OutcomeCounter {
     pub(super) directions: [FaxTotals; 3],
-    /// The totals of each source, and its faxes with a late result.
+    /// The totals of each source, and its faxes with a late result. Empty if they are ignored.
     sources: Vec<(FaxTotals, u64)>,
     /// The faxes with a late result.
     pub(super) late: u64,
@@ -44,9 +45,13 @@ impl OutcomeCounter {
 
     fn update(&mut self, direction: Direction, flow: Option<u32>, change: impl Fn(&mut FaxTotals)) {
         change(&mut self.directions[direction as usize]);
-        if let Some(flow) = flow {
-            change(&mut self.sources[flow as usize].0);
+        if let Some((totals, _)) = flow.and_then(|flow| self.sources.get_mut(flow as usize)) {
+            change(totals);
         }
+    }
+
+    pub(super) fn ignore_sources(&mut self) {
+        self.sources.clear();
     }
 
     pub(super) fn add_offer(&mut self, direction: Direction, flow: u32) {
@@ -102,20 +107,22 @@ impl OutcomeCounter {
         };
         if waited > self.limits.for_result(flow, deferral) {
             self.late += 1;
-            self.sources[flow as usize].1 += 1;
+            if let Some((_, late)) = self.sources.get_mut(flow as usize) {
+                *late += 1;
+            }
         }
     }
 
-    /// Returns the figures of the source at index `flow`, whose service levels are `within`.
-    pub(super) fn of_source(&self, flow: usize, within: Vec<ServiceLevel>) -> FaxStats {
-        let (totals, late) = &self.sources[flow];
-        FaxStats {
+    /// Returns the figures of each source, unless they are ignored.
+    pub(super) fn by_source(&self, on_time: &OnTimeCounter) -> Vec<FaxStats> {
+        let stats = |(flow, (totals, late)): (usize, &(FaxTotals, u64))| FaxStats {
             jobs: totals.jobs,
             late: *late,
             delivery_time: totals.delivery_time.statistics(),
             result_time: totals.result_time.statistics(),
             causes: totals.causes.clone(),
-            within,
-        }
+            within: on_time.results(Some(flow)),
+        };
+        self.sources.iter().enumerate().map(stats).collect()
     }
 }

@@ -328,6 +328,12 @@ impl ScopedCollectors {
                 }
             }
         }
+        let is_of_source = |probe: &WindowedMetric| {
+            metrics::template(metrics::without_weight(&probe.metric)).starts_with("TRAFFIC.")
+        };
+        if !probes.iter().any(is_of_source) {
+            collectors.scoped.iter_mut().for_each(|scoped| scoped.metrics.ignore_sources());
+        }
         (collectors, indices)
     }
 
