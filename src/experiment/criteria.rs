@@ -248,8 +248,11 @@ impl Criteria {
                 Some(outage),
             )
         });
+        let own_highest = if window.from >= outage.until { self.loads[target] } else { 0.0 };
+        let highest =
+            targets.highest_loads.get(target).map_or(own_highest, |&load| load.max(own_highest));
         let check = self.add_check(target, metrics::without_busy_hour(&metric), Some(window));
-        check.is_minor = is_diluted && targets.highest_loads.get(target) > Some(&(2.0 * load));
+        check.is_minor = is_diluted && highest > 2.0 * load;
         check.unfinished_probe = unfinished_probe;
     }
 

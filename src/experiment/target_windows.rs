@@ -18,6 +18,8 @@ const HOUR: Span = Span::from_secs(3_600);
 /// Unless a target has a time limit, a fax counts as unfinished for this long.
 const USUAL_FAX_TIME: Span = Span::from_secs(600);
 
+const MAX_HOURS_AFTER_REPAIR: u64 = 24;
+
 pub(crate) struct TargetWindows<'s> {
     scenario: &'s Scenario,
     peaks: OnceCell<Peaks<'s>>,
@@ -41,8 +43,8 @@ impl<'s> TargetWindows<'s> {
     /// only the whole outage.
     ///
     /// A fraction or a time also gets the first hour and the first day, so that a long outage cannot
-    /// dilute a slow takeover, and the peak hours within it. If the outage may hold up a burst, the hour
-    /// after the repair counts too. Windows without its faxes are left out.
+    /// dilute a slow takeover, and the peak hours within it. If the outage may hold up a burst, each hour
+    /// after the repair counts too, until that burst expires. Windows without its faxes are left out.
     pub(super) fn of_outage(&self, claim: &MetricClaim, outage: Window) -> Vec<Window> {
         let (scenario, metric) = (self.scenario, &claim.measure);
         if !is_diluted_by_time(metric) {
@@ -67,10 +69,12 @@ impl<'s> TargetWindows<'s> {
         }
         windows = with_unfinished_faxes(scope, claim, outage, windows);
         windows.extend(windows.clone().into_iter().map(|window| scope.covering(window)));
-        let held = Window { from: outage.from.earlier_by(USUAL_FAX_TIME), ..outage };
-        if FaxScope::of_all(scenario).last_burst(held).is_some() {
-            let after_repair = Window { from: outage.until, until: outage.until + HOUR };
-            windows.extend(after_repair.intersection(scenario.measured_window()));
+        if let Some(end) = scenario.end_of_held_bursts(outage) {
+            for from in (0..MAX_HOURS_AFTER_REPAIR).map(|hour| outage.until + HOUR * hour) {
+                let hour =
+                    Window { from, until: from + HOUR }.intersection(scenario.measured_window());
+                windows.extend(hour.filter(|_| from == outage.until || from < end));
+            }
         }
         windows.retain(|&window| scope.has_faxes(window));
         windows

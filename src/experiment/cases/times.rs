@@ -14,7 +14,6 @@ use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::{DAY, Moment};
 use crate::scenario::traffic_load::peaks::Peaks;
-use crate::scenario::traffic_load::scope::FaxScope;
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -69,9 +68,11 @@ pub(crate) fn outage_starts(
     for (later, duration) in bursts.iter().filter_map(|burst| Some((burst.window.from, duration?)))
     {
         let from = later.earlier_by(duration + ACCEPTANCE).max(run.from);
-        let holds_burst = FaxScope::of_all(scenario)
-            .last_burst(Window { from, until: later.earlier_by(ACCEPTANCE) });
-        starts.extend(holds_burst.filter(|_| from + duration < later).map(|_| from));
+        let holds_burst = scenario
+            .end_of_held_bursts(Window { from, until: later.earlier_by(ACCEPTANCE).max(from) });
+        starts.extend(
+            holds_burst.filter(|&end| from + duration < later && later < end).map(|_| from),
+        );
     }
     starts.retain(|&from| from != first && run.contains(from));
     starts.stable_sort();

@@ -171,9 +171,9 @@ pub(crate) fn outage_notes(
         ));
     }
     let repair = kind.outage().map(|outage| outage.window.until);
-    if windows.clone().any(|window| Some(window.from) == repair) {
+    if windows.clone().any(|window| repair.is_some_and(|repair| window.from >= repair)) {
         sentences.push(
-            "Targets also apply to the hour after the repair, when the batches that have waited \
+            "Targets also apply after the repair, when the batches that have waited \
              go out together."
                 .to_owned(),
         );

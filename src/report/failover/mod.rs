@@ -131,7 +131,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
         let missed = impact.targets.iter().filter(|result| result.verdict == TargetVerdict::No);
         if missed
             .filter_map(|result| result.window)
-            .any(|window| window.from == impact.outage.until)
+            .any(|window| window.from >= impact.outage.until)
         {
             return Some(format!(
                 "With {} down {}, a target is missed after the repair, when the batches that have \

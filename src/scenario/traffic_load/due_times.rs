@@ -137,3 +137,27 @@ impl Traffic {
         bursts
     }
 }
+
+impl Scenario {
+    /// If an `outage` can hold up a burst, returns the time until which its faxes may compete with
+    /// later ones.
+    pub(crate) fn end_of_held_bursts(&self, outage: Window) -> Option<Time> {
+        let mut end = None;
+        for traffic in self.active_traffic() {
+            let lifetime = traffic
+                .directions()
+                .into_iter()
+                .filter_map(|direction| traffic.lifetime(direction))
+                .max();
+            let lifetime = lifetime.unwrap_or(BURST_LENGTH);
+            let period = Window { from: outage.from.earlier_by(lifetime), ..outage };
+            if let Some(burst) = traffic.bursts(self, period).last() {
+                // The lifetime of a burst that is submitted at the repair begins then.
+                let due =
+                    if burst.window.from < outage.from { burst.window.from } else { outage.until };
+                end = end.max(Some(due + lifetime));
+            }
+        }
+        end
+    }
+}

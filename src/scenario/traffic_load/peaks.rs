@@ -230,23 +230,23 @@ impl<'s> Peaks<'s> {
         self.streams.iter().map(|(stream, from)| SteadyPeak { peaks: self, stream, from: *from })
     }
 
-    /// Returns the largest burst of each source. Of equal ones, it is the first with the most other
-    /// load in the hour after it.
+    /// Returns the largest burst of each source. Of equal ones, these are the first with the most faxes
+    /// in its hour, with the most voice calls, and with the most faxes in the hours before it.
     pub(crate) fn largest_bursts(&self) -> Vec<Burst> {
-        let load_after = |burst: &Burst| {
+        let other_load = |burst: &Burst| {
             let hour = Window { from: burst.window.from, until: burst.window.from + HOUR };
             let voice =
                 self.scenario.trunks.iter().map(|trunk| self.scenario.voice_seconds(trunk, hour));
-            [self.scenario.faxes_due_in(hour), voice.sum()]
+            let before = Window { from: hour.from.earlier_by(HOUR * 4), until: hour.from };
+            [self.scenario.faxes_due_in(hour), voice.sum(), self.scenario.faxes_due_in(before)]
         };
         let mut largest = Vec::new();
         for bursts in &self.bursts {
             let most = bursts.iter().map(|burst| burst.faxes).fold(0.0, f64::max);
             let large: Vec<_> = bursts.iter().filter(|burst| burst.faxes >= TIE * most).collect();
-            // The hour with the most voice calls may be another than that with the most faxes.
-            for kind in 0..2 {
-                let highest = large.iter().map(|burst| load_after(burst)[kind]).fold(0.0, f64::max);
-                let worst = large.iter().find(|burst| load_after(burst)[kind] >= TIE * highest);
+            for kind in 0..3 {
+                let highest = large.iter().map(|burst| other_load(burst)[kind]).fold(0.0, f64::max);
+                let worst = large.iter().find(|burst| other_load(burst)[kind] >= TIE * highest);
                 largest.extend(worst.filter(|_| highest > 0.0).copied());
             }
         }

@@ -18,10 +18,6 @@ pub(crate) struct FaxScope<'s> {
 }
 
 impl<'s> FaxScope<'s> {
-    pub(crate) const fn of_all(scenario: &'s Scenario) -> Self {
-        Self { scenario, source: None, direction: None, follows_due_time: true }
-    }
-
     pub(crate) fn of_metric(scenario: &'s Scenario, metric: &str) -> Self {
         let is_of_part = MetricSpec::find(metric).is_some_and(|spec| spec.placeholder().is_some());
         let part = metric.split('.').next().filter(|_| is_of_part);

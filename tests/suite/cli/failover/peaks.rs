@@ -293,3 +293,24 @@ fn a_repair_releases_one_batch_onto_the_next() {
         );
     }
 }
+
+#[test]
+fn a_long_batch_that_is_held_up_reaches_a_batch_hours_later() {
+    // Two lines end the first batch at 08:30, or at 09:30 after an outage.
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlans = { head = {}, branch = {} }\nbridges.wan.joins = ['head', 'branch']\n\
+         servers.fax = { lan = 'head', lines = 2, disk = '1 GiB' }\nclients = { office.lan = 'head', shop.lan = 'branch' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'shop', at = '06:00', batch = 300, deadline = '5 h', expires-after = '6 h' }, \
+         { from = 'office', at = ['09:00', '15:00'], batch = 20, deadline = '20 min' }]\n",
+    );
+    for options in ["", "--at 06:00"] {
+        let findings =
+            dir.faxsim(&format!("failover office.toml --json --part wan {options}")).json();
+        assert_eq!(
+            [&findings["baseline"]["verdict"], &findings["verdict"]],
+            ["met", "missed"],
+            "{findings}"
+        );
+    }
+}
