@@ -61,10 +61,10 @@ fn golden_record_is_readable_and_omits_the_event_count() {
     let with_new_metric = with_expectations(OFFICE, &["that = \"within(7 min) > 0\""]);
     fs::write(dir.path("office.toml"), with_new_metric).unwrap();
     dir.faxsim("test office.toml").expect_verdict(0);
-    fs::write(dir.path("office.golden"), golden.replace("late = 0\n", "")).unwrap();
+    fs::write(dir.path("office.golden"), golden.replace("\nlate = 0\n", "\n")).unwrap();
     dir.faxsim("test office.toml").expect_verdict(0);
     // A metric that is in the record is compared.
-    fs::write(dir.path("office.golden"), golden.replace("late = 0\n", "late = 1\n")).unwrap();
+    fs::write(dir.path("office.golden"), golden.replace("\nlate = 0\n", "\nlate = 1\n")).unwrap();
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     let expected_report =
         "  seen      differs in measures\n  metrics   that differ\n      late: 1, now 0\n  replay ";

@@ -213,7 +213,7 @@ fn drain_is_not_blamed_for_the_length_of_a_batch() {
     let drain = "drains = [{ server = 's1', at = '5 min', for = '1 h' }]";
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
     let summary = dir.faxsim("run office.toml --policy conventional").expect_success();
-    let late: Vec<_> = summary.lines().filter(|line| line.contains("late (over")).collect();
+    let late: Vec<_> = summary.lines().filter(|line| line.contains(" late: ")).collect();
     assert!(late.len() == 1 && late[0].ends_with("waiting for a line."), "{summary}");
 }
 
