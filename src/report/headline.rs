@@ -489,7 +489,7 @@ mod tests {
         };
         assert_eq!(
             summarise_faxes(&counts),
-            "5 faxes were undelivered (3 of them lost) and 1 fax was late. \
+            "5 faxes were undelivered (3 of them lost) and 1 fax was late (over 30 min). \
              20 of 30 faxes were delivered; 4 are stored but unread and 1 is still in progress."
         );
     }

@@ -285,8 +285,7 @@ impl MetricTables {
         rows.push(self.row("all", "", &total_columns));
         Self::table("Faxes", &total_columns, rows)
             + "refused = rejected; abandoned = failed after acceptance; doubled = duplicates;\n\
-               late result = no result within `late-after` of the offer, or a `deadline` of the due time;\n\
-               incoming faxes are in flight until read\n"
+               late result = no result within `late-after` or `deadline`; incoming faxes are in flight until read\n"
     }
 
     /// Renders the fractions of offered faxes that were delivered within each time limit.

@@ -204,7 +204,6 @@ const OUTBOUND: Options = &[
     ("send-at", "'40 min' | '23:50'"),
     ("hours", "'Tue 23:00-23:30, Wed 00:00-12:00' | '23:20-00:40'"),
     ("expires-after", "'4 min' | '20 min'"),
-    ("deadline", "'3 min'"),
     ("channels", "2"),
 ];
 
@@ -570,6 +569,9 @@ impl SiteGenerator {
         let (from, to) = match if letter == 'a' { 0 } else { self.rng.below(8) } {
             0..=2 => {
                 keys.extend(self.optional_keys(OUTBOUND));
+                if keys.contains_key("priority") {
+                    keys.insert("deadline".into(), "3 min".into());
+                }
                 (clients, remotes)
             }
             3..=5 => {
