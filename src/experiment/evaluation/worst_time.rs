@@ -6,7 +6,7 @@ use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 
-/// Three misses in a run, beyond what a target allows, show in this many runs almost surely.
+/// Enough runs to reveal a time at which three more faxes miss than a target allows.
 pub(crate) const PILOT_RUNS: u32 = 4;
 
 /// A time is worth judging for its harm alone if it has this many more faxes than the chosen ones.

@@ -16,7 +16,7 @@ pub(crate) struct GeneratedSite {
     pub(crate) text: String,
     /// In the order of the file.
     pub(crate) sources: Vec<Source>,
-    /// What the site's targets ask, stated without the names of metrics.
+    /// The site's targets, in a form that does not depend on faxsim's metrics.
     pub(crate) promises: Vec<Promise>,
 }
 
