@@ -30,6 +30,11 @@ pub(super) fn is_diluted_by_time(metric: &str) -> bool {
     !metrics::is_count(metric) && metrics::is_about_jobs(metric)
 }
 
+/// Returns the time within which `claim` expects a fax, if it has one.
+pub(super) fn time_limit(claim: &MetricClaim) -> Option<Span> {
+    metrics::span(&claim.measure).or((claim.unit == "s").then(|| Span::from_secs_f64(claim.limit)))
+}
+
 impl<'s> TargetWindows<'s> {
     pub(crate) const fn new(scenario: &'s Scenario) -> Self {
         Self { scenario, peaks: OnceCell::new() }
@@ -167,10 +172,7 @@ fn with_unfinished_faxes(
     outage: Window,
     windows: Vec<Window>,
 ) -> Vec<Window> {
-    let time_limit = (claim.unit == "s").then(|| Span::from_secs_f64(claim.limit));
-    let reach = metrics::span(&claim.measure)
-        .or(time_limit)
-        .map_or(USUAL_FAX_TIME, |limit| limit.max(USUAL_FAX_TIME));
+    let reach = time_limit(claim).map_or(USUAL_FAX_TIME, |limit| limit.max(USUAL_FAX_TIME));
     if metrics::is_about_calls(&claim.measure) {
         return windows;
     }

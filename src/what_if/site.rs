@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks, times};
+use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
 use crate::ids::parts::Part;
@@ -98,7 +98,7 @@ impl Site {
         }
         site.add_capacity_controls(&loaded)?;
         site.add_load_control(&loaded.scenario);
-        site.add_outage_control(&loaded.scenario);
+        site.add_outage_control(&loaded);
         site.add_policy_control(&loaded.scenario);
         site.add_axis_controls(&loaded.scenario)?;
         Ok(site)
@@ -223,14 +223,13 @@ impl Site {
     }
 
     /// Adds the outage of each server and trunk, at the times that `faxsim plan` tries.
-    fn add_outage_control(&mut self, scenario: &Scenario) {
-        let duration = Some(OUTAGE_DURATION);
+    fn add_outage_control(&mut self, loaded: &LoadedScenario) {
+        let (scenario, duration) = (&loaded.scenario, Some(OUTAGE_DURATION));
         let measured = WorkPeaks::of(scenario).and_then(|peaks| peaks.simulate(&mut || true).ok());
-        let starts = times::outage_starts(
-            scenario,
-            duration,
-            &WorkPeaks::times(&measured.unwrap_or_default()),
-        );
+        let work_peaks = &WorkPeaks::times(&measured.unwrap_or_default());
+        let requirements =
+            Requirements { targets: &self.input.targets, work_peaks, ..Requirements::default() };
+        let starts = requirements.outage_starts(loaded, duration);
         let servers = (0..scenario.servers.len()).map(|it| Part::Server(it.into()));
         let parts = servers.chain((0..scenario.trunks.len()).map(|it| Part::Trunk(it.into())));
         let mut choices = vec![("nothing".to_owned(), ScenarioChange::Set(Vec::new()))];

@@ -3,10 +3,11 @@
 //!
 //! - `requirements` lists the situations (operating conditions) with their targets or the
 //!   `default_targets`, and `situations` parses their descriptions.
-//! - `parts` chooses what fails, and `times` when, with the help of `work_peaks`.
+//! - `parts` chooses what fails, and `times` when, with the help of `work_peaks` and `backlogs`.
 //! - `outage` adds the result to a scenario, and `moved_numbers` finds what it asks of the carriers.
 //! - `batches` relaxes the targets of batches.
 
+mod backlogs;
 mod batches;
 mod default_targets;
 mod error;

@@ -52,18 +52,30 @@ impl Requirements<'_> {
             || self.situations.iter().any(|text| has_word(text, "down") && !has_word(text, "at"))
     }
 
+    /// Returns the times at which an outage of `duration` may be worst. Invalid targets are reported elsewhere.
+    pub(crate) fn outage_starts(
+        &self,
+        loaded: &LoadedScenario,
+        duration: Option<Span>,
+    ) -> Vec<Time> {
+        let targets = self.targets(loaded).map(|targets| targets.claims).unwrap_or_default();
+        let hints = times::TimeHints { targets: &targets, work_peaks: self.work_peaks };
+        times::outage_starts(&loaded.scenario, duration, hints)
+    }
+
     /// Returns the outage of `subject` that starts `at`, or else one for each time that may be the worst.
     pub(super) fn schedule(
         &self,
         subject: &OutageSubject,
         at: Option<Moment>,
         duration: Option<Span>,
-        scenario: &Scenario,
+        loaded: &LoadedScenario,
     ) -> Result<Vec<OutageSpec>, CaseError> {
+        let scenario = &loaded.scenario;
         let starts = match (at, self.released_starts) {
             (Some(at), _) => vec![times::given_start(scenario, at, duration)?],
             (None, Some(released_starts)) => released_starts(scenario, duration),
-            (None, None) => times::outage_starts(scenario, duration, self.work_peaks),
+            (None, None) => self.outage_starts(loaded, duration),
         };
         let mut outages = Vec::new();
         for at in starts {
@@ -130,8 +142,8 @@ impl Requirements<'_> {
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
         }
         if self.survives_server {
-            let (subject, scenario) = (OutageSubject::EachServer, &loaded.scenario);
-            let outages = self.schedule(&subject, None, self.server_downtime, scenario)?;
+            let outages =
+                self.schedule(&OutageSubject::EachServer, None, self.server_downtime, loaded)?;
             let kind = |it| SituationKind::Outage(OutageSpec { includes_whole_run: true, ..it });
             add(outages.into_iter().map(kind).collect(), &targets);
         }

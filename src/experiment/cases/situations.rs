@@ -19,6 +19,11 @@ pub(super) fn parse<'t>(
 ) -> Result<(Vec<SituationKind>, Vec<&'t str>), CaseError> {
     let (description, targets) = text.split_once(": ").unwrap_or((text, ""));
     let targets = targets.split(", ").map(str::trim).filter(|target| !target.is_empty());
+    let own: Vec<_> = targets.clone().map(str::to_owned).collect();
+    let requirements = &Requirements {
+        targets: if own.is_empty() { requirements.targets } else { &own },
+        ..*requirements
+    };
     Ok((parse_kinds(description.trim(), baseline, requirements)?, targets.collect()))
 }
 
@@ -104,7 +109,7 @@ fn parse_outage(
         return Err(CaseError::UnknownSituation);
     }
     let (at, duration) = timing.unwrap_or_default();
-    requirements.schedule(&select_parts(&subjects, loaded)?, at, duration, &loaded.scenario)
+    requirements.schedule(&select_parts(&subjects, loaded)?, at, duration, loaded)
 }
 
 /// Parses the words of "at Mon 10:00 for 4 h" into the start and the duration. Either may be absent, and

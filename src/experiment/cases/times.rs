@@ -2,18 +2,23 @@
 //!
 //! - the start of each source's largest burst, and a minute later, when the servers have accepted it;
 //! - the time from which an outage holds up another burst until just before that one;
+//! - the time from which it lasts until a burst's time limit;
 //! - the busiest hour of all faxes, and of each direction, route, source and trunk;
-//! - the [moments at which a part holds most work](super::work_peaks).
+//! - the times at which loads overlap as in none of those hours;
+//! - the [measured moments](super::work_peaks) at which a part holds most work, or a backlog goes out.
 //!
 //! Runs [choose among them](crate::experiment::evaluation::worst_time).
 
 use super::error::{CaseError, RunExtent};
 use crate::experiment::busy_hour::busy_hour;
+use crate::experiment::target_windows::time_limit;
 use crate::ordering::StableSort as _;
+use crate::record::metrics;
 use crate::record::window::Window;
-use crate::scenario::Scenario;
 use crate::scenario::calendar::{DAY, Moment};
 use crate::scenario::traffic_load::peaks::Peaks;
+use crate::scenario::traffic_load::scope::FaxScope;
+use crate::scenario::{MetricClaim, Scenario};
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -25,17 +30,25 @@ const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
 const ADDED_AFTERMATH: Span = Span::from_secs(4 * 3_600);
 
+/// The inputs of [`outage_starts`] that a scenario does not state.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct TimeHints<'h> {
+    pub(crate) targets: &'h [MetricClaim],
+    /// The output of [`super::WorkPeaks`].
+    pub(crate) work_peaks: &'h [Time],
+}
+
 /// Returns the starts at which an outage may do most harm: first the one that meets the most faxes,
 /// and then the others in order. Without a `duration`, it lasts until the end of the run.
 pub(crate) fn outage_starts(
     scenario: &Scenario,
     duration: Option<Span>,
-    work_peaks: &[Time],
+    hints: TimeHints<'_>,
 ) -> Vec<Time> {
     let (peaks, run) = (Peaks::of(scenario), scenario.measured_window());
     let outage_from =
         |from| Window { from, until: duration.map_or(run.until, |duration| from + duration) };
-    let mut bursts = peaks.largest_bursts();
+    let mut bursts: Vec<_> = peaks.largest_bursts().into_iter().map(|(_, burst)| burst).collect();
     bursts.stable_sort_by_key(|burst| burst.window.from);
     let mut outages: Vec<Window> = Vec::new();
     for burst in &bursts {
@@ -64,7 +77,14 @@ pub(crate) fn outage_starts(
         starts.iter().copied().find(|&from| faxes(from) >= 0.999 * most).unwrap_or(run.from);
     let accepted =
         bursts.iter().map(|burst| burst.window.until.earlier_by(Span::from_nanos(1)) + ACCEPTANCE);
-    starts.extend(accepted.chain(work_peaks.iter().copied()));
+    starts.extend(accepted.chain(hints.work_peaks.iter().copied()));
+    if !scenario.has_constant_traffic() {
+        peaks.add_overlaps(&mut outages, run, duration.unwrap_or(run.length()));
+        starts.extend(outages.iter().map(|outage| outage.from));
+    }
+    if let Some(duration) = duration {
+        starts.extend(starts_before_limits(scenario, &peaks, hints.targets, duration));
+    }
     for (later, duration) in bursts.iter().filter_map(|burst| Some((burst.window.from, duration?)))
     {
         let from = later.earlier_by(duration + ACCEPTANCE).max(run.from);
@@ -78,6 +98,43 @@ pub(crate) fn outage_starts(
     starts.stable_sort();
     starts.dedup();
     starts.insert(0, first);
+    starts
+}
+
+/// Returns the starts from which an outage of `duration` lasts until the faxes of a burst miss one of the
+/// `targets`, or expire. It meets every fax that a delay of this length makes late, however long the
+/// burst has waited and whatever the capacity, and leaves no time to catch up.
+fn starts_before_limits(
+    scenario: &Scenario,
+    peaks: &Peaks<'_>,
+    targets: &[MetricClaim],
+    duration: Span,
+) -> Vec<Time> {
+    let mut starts = Vec::new();
+    for (source, burst) in peaks.largest_bursts() {
+        let (traffic, due) = (&scenario.traffic[source], burst.window.from);
+        for target in targets {
+            let (metric, scope) = (&target.measure, FaxScope::of_metric(scenario, &target.measure));
+            let is_covered = metrics::is_about_jobs(metric)
+                && !metrics::is_about_calls(metric)
+                && traffic
+                    .directions()
+                    .into_iter()
+                    .any(|direction| scope.includes(source, direction));
+            let counts_late = metric.rsplit('.').next() == Some("late");
+            let own = if counts_late {
+                Some(scenario.late_limits().of(source as u32))
+            } else {
+                time_limit(target)
+            };
+            if let Some(limit) =
+                own.into_iter().chain(traffic.longest_lifetime()).min().filter(|_| is_covered)
+            {
+                let from = (due + limit).min(scenario.measured_window().until).earlier_by(duration);
+                starts.extend((from > due + ACCEPTANCE).then_some(from));
+            }
+        }
+    }
     starts
 }
 
@@ -120,14 +177,14 @@ pub(super) fn given_start(
 pub(crate) fn repaired_outages(
     scenario: &Scenario,
     (at, duration): (Option<Moment>, Option<Span>),
-    work_peaks: &[Time],
+    hints: TimeHints<'_>,
 ) -> Result<Vec<Window>, CaseError> {
     let run = scenario.measured_window();
     let (starts, earliest) = if let Some(at) = at {
         let start = occurrence(scenario, at, &|time| run.contains(time))?;
         (vec![start], start)
     } else {
-        (outage_starts(scenario, duration.or(Some(HOUR)), work_peaks), busy_hour(scenario).begin)
+        (outage_starts(scenario, duration.or(Some(HOUR)), hints), busy_hour(scenario).begin)
     };
     let is_short_run = at.is_none() && run.length() < HOUR * 2;
     let duration =

@@ -1,19 +1,26 @@
-//! Measures the moments at which a server, or the whole site, holds most faxes while nothing fails.
-//! They can lie well after a peak of traffic, such as at the end of an overload or of a slow upload.
+//! Measures the moments at which a server, or the whole site, holds most faxes while nothing fails, and
+//! those at which [backlogs](super::backlogs) go out. They can lie well after a peak of traffic, such as at
+//! the end of an overload or of a slow upload.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::times::outage_starts;
+use super::backlogs::{Backlog, Delivery};
+use super::times::{TimeHints, outage_starts};
 use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
 use crate::ids::JobId;
 use crate::ordering::StableSort as _;
+use crate::record::causes::LatencyBreakdown;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::simulation::{self, Observer, RunStopped, TraceEvent};
+use crate::scenario::traffic_load::peaks::Peaks;
+use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
+const HOUR: Span = Span::from_secs(3_600);
+/// A time of a backlog is left out if another candidate is at most this much earlier.
+const MIN_SPACING: Span = Span::from_secs(600);
 /// The interval at which the work is sampled.
 const STEP: Span = Span::from_secs(15);
 /// Two runs find a peak, and two others confirm it. No run that judges a target has these seeds.
@@ -46,16 +53,39 @@ impl WorkPeaks {
         &self,
         seed: u64,
         should_continue: ShouldContinue<'_>,
-    ) -> Result<Vec<WorkSeries>, RunStopped> {
+    ) -> Result<HeldFaxes, RunStopped> {
         let scenario = Scenario { seed, ..self.0.clone() };
         let mut observer = HeldFaxes {
             holders: BTreeMap::new(),
             series: vec![WorkSeries::default(); scenario.sites().len() + 1],
+            deliveries: vec![Vec::new(); scenario.traffic.len()],
         };
         simulation::measure_probes(&scenario, &[], None, &mut observer, &mut |_| {
             should_continue()
         })?;
-        Ok(observer.series)
+        Ok(observer)
+    }
+
+    /// Adds to the `known` times those of each source's largest backlogs that both `runs` have.
+    fn add_backlogs(&self, runs: [&HeldFaxes; 2], known: &mut Vec<Time>) {
+        let peaks = Peaks::of(&self.0);
+        for source in 0..self.0.traffic.len() {
+            let [mut backlogs, confirming] = runs.map(|run| Backlog::all(&run.deliveries[source]));
+            let confirming: Vec<_> = confirming.iter().map(Backlog::window).collect();
+            backlogs.retain(|backlog| overlaps_any(backlog.window(), &confirming));
+            for backlog in Backlog::largest(&backlogs) {
+                let mut hours: Vec<_> =
+                    known.iter().map(|&from| Window { from, until: from + HOUR }).collect();
+                peaks.overlaps().add_rises(&mut hours, backlog.window(), HOUR);
+                known.extend(hours[known.len()..].iter().map(|hour| hour.from));
+                for start in backlog.outage_starts() {
+                    let minute = Time::ZERO + Span::from_secs(start.as_secs_f64() as u64 / 60 * 60);
+                    if !known.iter().any(|&time| (time..=time + MIN_SPACING).contains(&minute)) {
+                        known.push(minute);
+                    }
+                }
+            }
+        }
     }
 }
 
@@ -80,23 +110,28 @@ impl KeyedRun for WorkPeaks {
             }
         };
         let (second, mut confirming) = (observe(SEEDS[1])?, Vec::new());
-        let mut known = outage_starts(&self.0, Some(Span::from_secs(3_600)), &[]);
+        let mut known = outage_starts(&self.0, Some(HOUR), TimeHints::default());
         let count = known.len();
-        for (index, pair) in first.value.iter().zip(&second).enumerate() {
+        for (index, pair) in first.value.series.iter().zip(&second.series).enumerate() {
             let peak = common_peak(pair.into(), self.0.measured_window());
             let Some(peak) = peak.filter(|&peak| is_higher(pair.into(), peak, &known)) else {
                 continue;
             };
             if confirming.is_empty() {
-                confirming = vec![observe(SEEDS[2])?, observe(SEEDS[3])?];
+                confirming = vec![observe(SEEDS[2])?.series, observe(SEEDS[3])?.series];
             }
             if is_higher([&confirming[0][index], &confirming[1][index]], peak, &known) {
                 known.push(peak);
             }
         }
+        self.add_backlogs([&first.value, &second], &mut known);
         known[count..].stable_sort();
         Ok(known[count..].iter().map(|time| Some(time.as_secs_f64())).collect())
     }
+}
+
+fn overlaps_any(window: Window, others: &[Window]) -> bool {
+    others.iter().any(|other| other.intersection(window).is_some())
 }
 
 /// Returns the first time in `run` at which the lower of two `series` is highest.
@@ -132,10 +167,13 @@ impl WorkSeries {
 }
 
 /// Counts the unfinished faxes that each server has accepted, and last those of the whole site.
+#[derive(Clone)]
 struct HeldFaxes {
     /// The index of the server of each unfinished fax, once it has one.
     holders: BTreeMap<JobId, Option<usize>>,
     series: Vec<WorkSeries>,
+    /// The faxes of each source that have arrived.
+    deliveries: Vec<Vec<Delivery>>,
 }
 
 impl Observer for HeldFaxes {
@@ -158,6 +196,14 @@ impl Observer for HeldFaxes {
                 }
             }
             _ => {}
+        }
+    }
+
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        if let Some(spent) = &breakdown.spent_until_destination {
+            let at = (job.arrived + spent.total()).max(breakdown.due);
+            self.deliveries[job.flow as usize]
+                .push(Delivery { at, delay: at.since(breakdown.due) });
         }
     }
 

@@ -14,7 +14,8 @@ use super::measurement::{Measurement, RunValues};
 use super::remedies::{self, Remedy};
 use super::splicing::Replication;
 use crate::engine::chance;
-use crate::experiment::cases::{CaseError, Outage, times};
+use crate::experiment::cases::times::{self, TimeHints};
+use crate::experiment::cases::{CaseError, Outage};
 use crate::experiment::criteria::{Criteria, TargetOrigin, Targets};
 use crate::experiment::evaluation::Measured;
 use crate::ordering::CompactMap;
@@ -162,13 +163,13 @@ impl CaseList<'_> {
 impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
     pub(crate) fn new(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
-        let outages =
-            times::repaired_outages(scenario, (request.at, request.duration), &request.work_peaks)?;
+        let hints = TimeHints { targets: &request.targets.claims, work_peaks: &request.work_peaks };
+        let outages = times::repaired_outages(scenario, (request.at, request.duration), hints)?;
         Self::at_times(
             request,
             scenario,
             outages,
-            &times::repaired_outages(scenario, (None, None), &[])?,
+            &times::repaired_outages(scenario, (None, None), TimeHints::default())?,
         )
     }
 

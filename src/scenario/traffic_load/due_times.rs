@@ -43,6 +43,11 @@ impl Traffic {
         self.send_at.is_some() || self.hours.is_some()
     }
 
+    /// Returns the time after which its faxes expire, if any do.
+    pub(crate) fn longest_lifetime(&self) -> Option<Span> {
+        self.directions().into_iter().filter_map(|direction| self.lifetime(direction)).max()
+    }
+
     /// Returns the earliest time at which an outgoing fax can be offered without being due before `time`.
     pub(super) fn first_offer_due_from(&self, start: Clock, mut time: Time) -> Time {
         if let Some(hours) = &self.hours {
@@ -144,12 +149,7 @@ impl Scenario {
     pub(crate) fn end_of_held_bursts(&self, outage: Window) -> Option<Time> {
         let mut end = None;
         for traffic in self.active_traffic() {
-            let lifetime = traffic
-                .directions()
-                .into_iter()
-                .filter_map(|direction| traffic.lifetime(direction))
-                .max();
-            let lifetime = lifetime.unwrap_or(BURST_LENGTH);
+            let lifetime = traffic.longest_lifetime().unwrap_or(BURST_LENGTH);
             let period = Window { from: outage.from.earlier_by(lifetime), ..outage };
             if let Some(burst) = traffic.bursts(self, period).last() {
                 // The lifetime of a burst that is submitted at the repair begins then.

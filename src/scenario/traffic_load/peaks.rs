@@ -4,10 +4,13 @@
 //! different times and depend on different parts. So each has its own peak. Bursts are peaks of their
 //! own and are left out of the others, which they would hide.
 
+use std::cell::OnceCell;
+
 use super::busy_hour::step_times;
 use super::call_times::CallSource;
 use super::due_times::Burst;
 use super::offered_load::direction_of;
+use super::overlaps::{Overlaps, Quarter};
 use super::profile::{Load, LoadProfile};
 use crate::ids::TerminalId;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -26,6 +29,8 @@ const MIN_PEAK: f64 = 3.0;
 const MIN_GAIN: f64 = 1.05;
 /// Volumes within this factor of each other are equal, apart from rounding.
 const TIE: f64 = 1.0 - 1e-9;
+/// Converts between calls and the time of one line, where only the order of magnitude matters.
+const ROUGH_CALL_SECONDS: f64 = 180.0;
 
 /// Some of the load of a site.
 #[derive(Clone, Default, PartialEq)]
@@ -49,6 +54,7 @@ pub(crate) struct Peaks<'s> {
     bursts: Vec<Vec<Burst>>,
     /// Each stream with the start of its busiest hour, the most general first.
     streams: Vec<(Stream, Time)>,
+    overlaps: OnceCell<Overlaps>,
 }
 
 /// The busiest hour of some traffic, without its bursts.
@@ -69,7 +75,13 @@ impl<'s> Peaks<'s> {
             }
         };
         let bursts = scenario.traffic.iter().map(bursts_of).collect();
-        let mut peaks = Self { scenario, steps: step_times(scenario), bursts, streams: Vec::new() };
+        let mut peaks = Self {
+            scenario,
+            steps: step_times(scenario),
+            bursts,
+            streams: Vec::new(),
+            overlaps: OnceCell::new(),
+        };
         for (stream, least) in peaks.list_streams() {
             let load_in = |window| Load { faxes: peaks.volume(&stream, window), seconds: 0.0 };
             let (hour, volume) =
@@ -230,9 +242,9 @@ impl<'s> Peaks<'s> {
         self.streams.iter().map(|(stream, from)| SteadyPeak { peaks: self, stream, from: *from })
     }
 
-    /// Returns the largest burst of each source. Of equal ones, these are the first with the most faxes
-    /// in its hour, with the most voice calls, and with the most faxes in the hours before it.
-    pub(crate) fn largest_bursts(&self) -> Vec<Burst> {
+    /// Returns each source's index with its largest burst. Of equal ones, these are the first with the most
+    /// faxes in its hour, with the most voice calls, and with the most faxes in the hours before it.
+    pub(crate) fn largest_bursts(&self) -> Vec<(usize, Burst)> {
         let other_load = |burst: &Burst| {
             let hour = Window { from: burst.window.from, until: burst.window.from + HOUR };
             let voice =
@@ -241,13 +253,13 @@ impl<'s> Peaks<'s> {
             [self.scenario.faxes_due_in(hour), voice.sum(), self.scenario.faxes_due_in(before)]
         };
         let mut largest = Vec::new();
-        for bursts in &self.bursts {
+        for (source, bursts) in self.bursts.iter().enumerate() {
             let most = bursts.iter().map(|burst| burst.faxes).fold(0.0, f64::max);
             let large: Vec<_> = bursts.iter().filter(|burst| burst.faxes >= TIE * most).collect();
             for kind in 0..3 {
                 let highest = large.iter().map(|burst| other_load(burst)[kind]).fold(0.0, f64::max);
                 let worst = large.iter().find(|burst| other_load(burst)[kind] >= TIE * highest);
-                largest.extend(worst.filter(|_| highest > 0.0).copied());
+                largest.extend(worst.filter(|_| highest > 0.0).map(|&&burst| (source, burst)));
             }
         }
         largest
@@ -261,7 +273,7 @@ impl<'s> Peaks<'s> {
                 .intersection(period)
                 .filter(|_| period.contains(from))
         };
-        for burst in self.largest_bursts() {
+        for (_, burst) in self.largest_bursts() {
             if !hours.iter().any(|&hour| burst.is_covered_by(hour, HOUR)) {
                 hours.extend(hour_from(burst.window.from));
             }
@@ -276,6 +288,44 @@ impl<'s> Peaks<'s> {
                 hours.extend((!hours.contains(&own)).then_some(own));
             }
         }
+        let known = hours.len();
+        self.add_overlaps(hours, period, HOUR);
+        for hour in &mut hours[known..] {
+            hour.until = hour.until.min(period.until);
+        }
+    }
+
+    /// Adds to `windows` one of `length` for each [overlap](super::overlaps) in `period` that they lack. A
+    /// burst is taken to last as long as on a single line, so that the result holds for any capacity.
+    pub(crate) fn add_overlaps(&self, windows: &mut Vec<Window>, period: Window, length: Span) {
+        self.overlaps().add_combinations(windows, period, length);
+        for (source, Burst { window, faxes }) in self.largest_bursts() {
+            let lifetime = self.scenario.traffic[source].longest_lifetime().unwrap_or(Span::ZERO);
+            let until = window.from + lifetime.min(Span::from_secs_f64(faxes * ROUGH_CALL_SECONDS));
+            if let Some(backlog) = period.intersection(Window { until, ..window }) {
+                self.overlaps().add_rises(windows, backlog, length);
+            }
+        }
+    }
+
+    pub(crate) fn overlaps(&self) -> &Overlaps {
+        let quarter = |step: &[Time]| self.quarter(Window { from: step[0], until: step[1] });
+        self.overlaps.get_or_init(|| Overlaps(self.steps.windows(2).map(quarter).collect()))
+    }
+
+    /// Leaves out faxes at fixed times, of which every quarter has another chance combination.
+    fn quarter(&self, window: Window) -> Quarter {
+        let (scenario, mut faxes) = (self.scenario, Vec::new());
+        for (source, traffic) in scenario.traffic.iter().enumerate() {
+            if traffic.active && !matches!(traffic.arrivals, Arrivals::Log(_) | Arrivals::At { .. })
+            {
+                let stream = Stream { sources: vec![(source, 4.0)], ..Stream::default() };
+                faxes.push(self.volume(&stream, window));
+            }
+        }
+        let seconds = scenario.trunks.iter().map(|trunk| scenario.voice_seconds(trunk, window));
+        let voice = seconds.map(|seconds| 4.0 * seconds / ROUGH_CALL_SECONDS).collect();
+        Quarter { from: window.from, faxes, voice }
     }
 
     fn has_burst(&self, window: Window) -> bool {

@@ -71,6 +71,53 @@ impl GeneratedSite {
             default_targets(&sources)
         };
         text += &equipment(random, offices, has_direction(&sources, Direction::Incoming));
+        Self::assemble(text, sources, promises)
+    }
+
+    /// Returns a site whose batches take hours, and wait for each other on a narrow trunk or for the hours of
+    /// their recipients. Their deadline leaves between a quarter of an hour and two hours to spare.
+    pub(crate) fn with_backlogs(seed: u64) -> Self {
+        const CALL_MINUTES: u64 = 4;
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let (servers, channels) = (random.random_range(2..=3), random.random_range(2..=4));
+        let (due, closed) =
+            (600 * random.random_range(12..=60), *[0, 0, 120, 200].choose(random).unwrap());
+        let mut text = format!(
+            "start = 'Mon {}'\nlength = '24 h'\npolicy = '{}'\nfailover = true\nhealth-check = 'service'\n\
+             documents.letter = {{ pages = ['itu1'], holding-time = '{CALL_MINUTES} min' }}\n\
+             servers.fax = {{ count = {servers}, lines = 4, disk = '20 GiB', dials = 100, redial-after-no-answer = '10 min' }}\n\
+             clients.users = {{ count = {servers}, server = 'fax' }}\ntrunks.sip.channels = {channels}\n\
+             facsimiles.remote = {{ lines = 1000, hours = '{}-04:00' }}\n",
+            clock(0),
+            ["conventional", "conventional", "patent"].choose(random).unwrap(),
+            clock(due + 60 * closed),
+        );
+        text.extend(random.random_bool(0.5).then_some("lans.lan.rate = '100 Mbit/s'\n"));
+        let sizes: Vec<u64> =
+            (0..random.random_range(1..=servers)).map(|_| random.random_range(30..=80)).collect();
+        let minutes = closed
+            + sizes.iter().sum::<u64>() * CALL_MINUTES / channels
+            + random.random_range(15..=120);
+        let mut sources = Vec::new();
+        for (number, faxes) in (1..).zip(sizes) {
+            let keys = format!(
+                "from = 'users{number}'\nat = '{}'\nbatch = {faxes}\npriority = {}\nexpires-after = '14 h'\n",
+                clock(due),
+                random.random_range(200..=202)
+            );
+            sources.push(Source {
+                direction: Direction::Outgoing,
+                batch_due: Some(due),
+                deadline_minutes: Some(minutes),
+                faxes,
+                keys,
+            });
+        }
+        let promises = default_targets(&sources);
+        Self::assemble(text, sources, promises)
+    }
+
+    fn assemble(mut text: String, sources: Vec<Source>, promises: Vec<Promise>) -> Self {
         for (index, Source { deadline_minutes, keys, .. }) in sources.iter().enumerate() {
             let _ = write!(text, "[[traffic]]\nname = 'source{index}'\n{keys}");
             text.extend(deadline_minutes.map(|minutes| format!("deadline = '{minutes} min'\n")));

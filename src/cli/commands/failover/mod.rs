@@ -86,8 +86,7 @@ pub(in crate::cli) struct Failover {
 /// The options that determine the results of single runs. A study's folder stores them.
 #[derive(Clone, Debug, Args, Deserialize)]
 struct AnalysisOptions {
-    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for its duration, and
-    /// any other peak of traffic
+    /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for each part
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
     /// How long the outage lasts, such as "4 h". Default: 1 h

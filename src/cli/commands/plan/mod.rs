@@ -60,13 +60,13 @@ pub(in crate::cli) struct Plan {
     /// outage), "2 servers down", named parts as in "fax1 and sip down", or changed scenario values such as
     /// remote.busy=0.2. Join several with "and". Its own targets can follow a colon: "server down:
     /// outgoing.within(1 h) >= 95 %". An outage is evaluated over its duration, and in its first and its busy hour.
-    /// Without a time, it is tried at each peak of traffic. Can be repeated
+    /// Without a time, it is tried at its worst time. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
-    /// Meet the targets even if one server fails in the busy hour (N+1 redundancy)
+    /// Meet the targets even if one server fails at its worst time (N+1 redundancy)
     ///
     /// Each server fails in separate runs, and the worst case counts. The targets must also hold over the outage alone,
-    /// and in its first and its busy hour. The server fails 15 minutes into each peak, when it has work in progress. By default it
+    /// and in its first and its busy hour. By default the server
     /// stays down until the end of the run, so that the result does not depend on the repair time. With a duration,
     /// such as --survive-server="4 h", it restarts after that time.
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = parse_span)]

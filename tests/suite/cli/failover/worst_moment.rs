@@ -164,8 +164,8 @@ fn refutation(site: &GeneratedSite, part: &str, reported: u64) -> Option<String>
 }
 
 /// Returns the number of rows that are met on the site of `seed`, and the refutations of any.
-fn check_site(seed: u64) -> (usize, Vec<String>) {
-    let site = GeneratedSite::new(seed);
+fn check_site(generate: fn(u64) -> GeneratedSite, seed: u64) -> (usize, Vec<String>) {
+    let site = generate(seed);
     let findings = TestDir::new(&site.text)
         .faxsim(&format!("failover office.toml --json --jobs 1 {NO_REMEDIES}"))
         .json();
@@ -186,11 +186,38 @@ fn check_site(seed: u64) -> (usize, Vec<String>) {
 
 #[test]
 fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
+    check_sites(GeneratedSite::new, quick_or_full(1, 30));
+}
+
+#[test]
+fn batches_that_go_out_late_are_failed_then() {
+    check_sites(GeneratedSite::with_backlogs, quick_or_full(4, 30));
+}
+
+/// The shifts of two offices overlap at noon, which is the peak of neither, nor of the site.
+#[test]
+fn loads_that_overlap_outside_their_peaks_are_tried_together() {
+    let site = "policy = 'conventional'\nfailover = true\nstart = 'Mon 08:00'\nlength = '12 h'\n\
+        servers = { a = { lines = 2, peers = ['b'] }, b = { lines = 2, peers = ['a'] }, c = { lines = 9, peers = [] } }\n\
+        clients = { early.server = 'a', late.server = 'b', evening.server = 'c' }\n\
+        documents.letter = { pages = ['itu1'], holding-time = '1 min' }\ntraffic = [\n\
+        { from = 'early', stages = [{ at = '08:00', rate = '95 /h' }, { at = '10:00', rate = '80 /h' }, { at = '13:00', rate = '0 /h' }] },\n\
+        { from = 'late', stages = [{ at = '12:00', rate = '80 /h' }, { at = '15:00', rate = '95 /h' }, { at = '17:00', rate = '0 /h' }] },\n\
+        { from = 'evening', stages = [{ at = '17:00', rate = '250 /h' }, { at = '19:00', rate = '0 /h' }] }]\n";
+    let command = format!("failover office.toml --json --part a --replications 20 {NO_REMEDIES}");
+    let failure = &TestDir::new(site).faxsim(&command).json()["failures"][0];
+    // Two lines send 120 of the 160 faxes of that hour.
+    assert_eq!(failure["verdict"], "missed");
+    assert_eq!(failure["targets"][0]["window_s"][0].as_f64(), Some(4.0 * HOUR as f64), "{failure}");
+}
+
+fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
     let first = std::env::var("FAXSIM_FIRST_SITE").map_or(FIRST_SITE, |seed| seed.parse().unwrap());
-    let (count, mut met, mut refutations) = (quick_or_full(1, 30), 0, Vec::new());
+    let (mut met, mut refutations) = (0, Vec::new());
+    let check = |seed| check_site(generate, seed);
     thread::scope(|scope| {
         let check_half = |half: u64| {
-            move || (first + half..first + count).step_by(2).map(check_site).collect::<Vec<_>>()
+            move || (first + half..first + count).step_by(2).map(check).collect::<Vec<_>>()
         };
         for worker in [0, 1].map(|half| scope.spawn(check_half(half))) {
             for (rows, false_rows) in worker.join().unwrap() {

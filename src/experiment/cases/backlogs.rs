@@ -1,0 +1,83 @@
+//! Finds the periods of a run in which the delayed faxes of a source go out. They may have waited behind
+//! other faxes, for their recipients' hours or for anything else, so only a run can tell when that is.
+
+use crate::ordering::StableSort as _;
+use crate::record::window::Window;
+use crate::units::{Span, Time};
+
+/// A fax that arrives this long after it is due has been delayed.
+const MIN_DELAY: Span = Span::from_secs(600);
+/// A longer time without a delayed fax ends a backlog.
+const MAX_GAP: Span = Span::from_secs(1_800);
+const MIN_FAXES: usize = 5;
+/// The first calls of a backlog begin about this long before its first fax arrives.
+const CALL_TIME: Span = Span::from_secs(120);
+/// Outages also begin when this fraction of a backlog is left, which an earlier one lets catch up.
+const REMAINDERS: [f64; 2] = [0.3, 0.1];
+/// Backlogs within this factor of each other are equally large.
+const TIE: f64 = 0.9;
+
+/// A fax that has reached its destination.
+#[derive(Clone, Copy)]
+pub(super) struct Delivery {
+    pub(super) at: Time,
+    /// The time since it was due.
+    pub(super) delay: Span,
+}
+
+/// Delayed faxes of one source that arrive one after another.
+pub(super) struct Backlog(Vec<Delivery>);
+
+impl Backlog {
+    /// Returns the backlogs among the `deliveries` of one source. A minority of slow faxes is none.
+    pub(super) fn all(deliveries: &[Delivery]) -> Vec<Self> {
+        let mut sorted = deliveries.to_vec();
+        sorted.stable_sort_by_key(|fax| fax.at);
+        let (delayed, prompt): (Vec<_>, Vec<_>) =
+            sorted.into_iter().partition(|fax| fax.delay > MIN_DELAY);
+        let mut backlogs = Vec::new();
+        for faxes in delayed.chunk_by(|fax, next| next.at.since(fax.at) <= MAX_GAP) {
+            let first = prompt.partition_point(|fax| fax.at < faxes[0].at);
+            let others = prompt[first..].partition_point(|fax| fax.at < faxes[faxes.len() - 1].at);
+            if faxes.len() >= MIN_FAXES.max(others) {
+                backlogs.push(Self(faxes.to_vec()));
+            }
+        }
+        backlogs
+    }
+
+    /// Returns the first of `backlogs` with the most faxes, and the first with the most delay.
+    pub(super) fn largest(backlogs: &[Self]) -> Vec<&Self> {
+        let mut largest = Vec::new();
+        for size in [Self::fax_count, Self::total_delay] {
+            let most = backlogs.iter().map(size).fold(0.0, f64::max);
+            largest.extend(backlogs.iter().find(|backlog| size(backlog) >= TIE * most));
+        }
+        largest
+    }
+
+    fn fax_count(&self) -> f64 {
+        self.0.len() as f64
+    }
+
+    fn total_delay(&self) -> f64 {
+        self.0.iter().map(|fax| fax.delay.as_secs_f64()).sum()
+    }
+
+    pub(super) fn window(&self) -> Window {
+        Window { from: self.0[0].at.earlier_by(CALL_TIME), until: self.0[self.0.len() - 1].at }
+    }
+
+    /// Returns its start, unless that follows soon after its faxes are due, and some times near its end.
+    pub(super) fn outage_starts(&self) -> Vec<Time> {
+        let starts_late = self.0[0].delay > MIN_DELAY + CALL_TIME;
+        let mut starts = Vec::from_iter(starts_late.then(|| self.window().from));
+        for remainder in REMAINDERS {
+            let left = (remainder * self.fax_count()) as usize;
+            if left >= MIN_FAXES {
+                starts.push(self.0[self.0.len() - left].at);
+            }
+        }
+        starts
+    }
+}
