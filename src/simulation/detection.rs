@@ -89,8 +89,9 @@ impl<'s> Detection<'s> {
         self.now = now;
         let hops: Vec<_> = down.iter().copied().filter(|part| part.is_network()).collect();
         let had_failed_hop = std::mem::replace(&mut self.has_failed_hop, !hops.is_empty());
-        self.needs_client_review |= (had_failed_hop || self.has_failed_hop)
-            && self.scenario.lans.len() > 1
+        // While the only LAN is down, no server is better than another. After its repair, one may be.
+        self.needs_client_review |= had_failed_hop && !self.has_failed_hop
+            || self.has_failed_hop && self.scenario.lans.len() > 1
             || self.failover_time > Span::ZERO
             || self.scenario.has_service_check();
         if self.reroute_time.is_some() {

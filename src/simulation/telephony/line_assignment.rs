@@ -141,10 +141,11 @@ impl Core<'_, '_> {
     #[cold]
     pub(crate) fn review_lines_for_next_fax(&mut self, server: ServerId) {
         let node = self.servers.node(server);
-        let next = node.next_for_line().filter(|&(_, job)| self.faxes.is_alive(job));
-        let Some((_, job)) = next else { return };
-        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
         let has_own_queue = node.waiting_for_line().is_some();
+        let next =
+            if has_own_queue { self.next_job_for_line(server) } else { node.next_for_line() };
+        let Some((_, job)) = next.filter(|&(_, job)| self.faxes.is_alive(job)) else { return };
+        let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
         let servers = if has_own_queue {
             server.index()..server.index() + 1
         } else {
@@ -256,7 +257,8 @@ impl Core<'_, '_> {
             let mut copy = self.context.assumptions.dials_by_priority.then(|| node.clone())?;
             let mut outputs = Vec::new();
             copy.step(Input::Usable(Part::Line), &mut outputs);
-            let job = outputs.iter().find_map(Output::job)?;
+            let job =
+                outputs.iter().find_map(Output::job).filter(|&job| self.faxes.is_alive(job))?;
             Some((self.faxes.get(job).options.priority, job))
         })
     }

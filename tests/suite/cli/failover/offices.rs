@@ -141,3 +141,13 @@ fn a_trunk_with_a_health_check_fails_silently() {
     assert_ne!(silent["verdict"], analyse("--part sip")["verdict"]);
     assert!(silent["failures"][0]["replay"].to_string().contains("hangs=true"));
 }
+
+#[test]
+fn client_chooses_again_when_the_only_lan_returns() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nfailover = true\nlength = '1 h'\nlans.lan = {}\nservers.fax.count = 2\n\
+         clients.pc.server = 'fax1'\ntraffic = [{ at = '3 min' }]\n\
+         faults = [{ part = 'lan', at = '1 min', repair-after = '5 min' }, { part = 'fax1', at = '2 min' }]\n",
+    );
+    assert_eq!(dir.faxsim("run office.toml --json").json()["faxes"]["delivered"], 1);
+}
