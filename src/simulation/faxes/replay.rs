@@ -118,8 +118,12 @@ impl Faxes {
     #[inline]
     pub(crate) fn logged_calls(&self, job: JobId) -> Option<&LoggedCalls> {
         let job = self.get(job);
-        let row = job.log_row? as usize;
-        self.flows[job.flow as usize].replay.calls.get(&row)
+        self.calls_of_row(job.flow, job.log_row? as usize)
+    }
+
+    #[inline(never)]
+    fn calls_of_row(&self, flow: u32, row: usize) -> Option<&LoggedCalls> {
+        self.flows[flow as usize].replay.calls.get(&row)
     }
 
     /// Returns the job of `row`, if it has been offered and is still in memory.

@@ -8,6 +8,7 @@
 use std::iter;
 use std::ops::Range;
 
+use super::outcomes::sole_directions;
 use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
@@ -32,8 +33,10 @@ pub(crate) struct OnTimeCounter {
     limits: Vec<Span>,
     /// Indexed by `Direction`: outgoing, incoming, internal.
     directions: [DirectionCounts; 3],
-    /// The same for each traffic source. Empty if they are ignored.
-    sources: Vec<[DirectionCounts; 3]>,
+    /// The same for each traffic source that shares a direction with another.
+    sources: Vec<Option<[DirectionCounts; 3]>>,
+    /// See [`sole_directions`].
+    sole_directions: Vec<Option<Direction>>,
     follows_jobs: bool,
 }
 
@@ -72,13 +75,18 @@ impl OnTimeCounter {
         limits.sort_unstable();
         limits.dedup();
         let deferral = |traffic: &Traffic| (traffic.send_at, traffic.hours.clone());
+        let sole_directions = sole_directions(scenario);
         Self {
             start: scenario.start,
             deferrals: scenario.traffic.iter().map(deferral).collect(),
             from: Time::ZERO,
             until: Time::ZERO + scenario.length,
             directions: Default::default(),
-            sources: vec![Default::default(); scenario.traffic.len()],
+            sources: sole_directions
+                .iter()
+                .map(|sole| sole.is_none().then(Default::default))
+                .collect(),
+            sole_directions,
             follows_jobs: false,
             limits,
         }
@@ -91,7 +99,7 @@ impl OnTimeCounter {
     }
 
     pub(super) fn ignore_sources(&mut self) {
-        self.sources.clear();
+        self.sources.fill(None);
     }
 
     /// Declares that the run goes on until each job has met or missed its limit. A received job then
@@ -128,9 +136,7 @@ impl OnTimeCounter {
         // A job may fail before it is due.
         let duration = delivered_at.unwrap_or(now).max(due).since(due);
         let first_limit_met = self.limits.partition_point(|&limit| limit < duration);
-        for groups in
-            iter::once(&mut self.directions).chain(self.sources.get_mut(job.flow as usize))
-        {
+        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.flow as usize]) {
             let counts = &mut groups[job.direction as usize];
             counts.offered += 1;
             counts.max_observed = counts.max_observed.max(observed);
@@ -149,9 +155,7 @@ impl OnTimeCounter {
     /// Counts a job from outside the interval as offered and late for the limits in `missed`, and not
     /// at all for the others.
     pub(super) fn add_missed(&mut self, job: &Settlement, missed: Range<Span>) {
-        for groups in
-            iter::once(&mut self.directions).chain(self.sources.get_mut(job.flow as usize))
-        {
+        for groups in iter::once(&mut self.directions).chain(&mut self.sources[job.flow as usize]) {
             let counts = &mut groups[job.direction as usize].also_missed;
             counts.resize(self.limits.len(), 0);
             for (count, limit) in counts.iter_mut().zip(&self.limits) {
@@ -162,9 +166,17 @@ impl OnTimeCounter {
 
     /// Returns the service levels of the source at index `flow`, or of all.
     pub(crate) fn results(&self, flow: Option<usize>) -> Vec<ServiceLevel> {
-        let groups = flow.map_or(&self.directions, |flow| &self.sources[flow]);
-        let [outgoing, incoming, internal] =
-            groups.each_ref().map(|counts| counts.estimate_on_time(&self.limits));
+        let groups = flow.and_then(|flow| self.sources[flow].as_ref()).unwrap_or(&self.directions);
+        let (sole, empty) =
+            (flow.and_then(|flow| self.sole_directions[flow]), DirectionCounts::default());
+        let [outgoing, incoming, internal] = Direction::ALL.map(|direction| {
+            let counts = if sole.unwrap_or(direction) == direction {
+                &groups[direction as usize]
+            } else {
+                &empty
+            };
+            counts.estimate_on_time(&self.limits)
+        });
         let limits = self.limits.iter().enumerate();
         limits
             .map(|(index, &limit)| ServiceLevel {
@@ -205,8 +217,17 @@ impl DirectionCounts {
                 let bucket = ages.partition_point(|&age| age < duration);
                 totals[bucket] += 1;
                 let first_limit_met = limits.partition_point(|&limit| limit < duration);
-                let first_limit_met = if is_delivered { first_limit_met } else { limits.len() };
-                on_time[first_limit_met..].iter_mut().for_each(|buckets| buckets[bucket] += 1);
+                if let Some(buckets) = on_time.get_mut(first_limit_met) {
+                    buckets[bucket] += u64::from(is_delivered);
+                }
+            }
+            // A sample that meets one limit also meets the later ones.
+            for limit in 1..limits.len() {
+                let (earlier, later) = on_time.split_at_mut(limit);
+                later[0]
+                    .iter_mut()
+                    .zip(&earlier[limit - 1])
+                    .for_each(|(count, sooner)| *count += sooner);
             }
         }
         let per_limit = limits.iter().zip(&on_time).enumerate();

@@ -6,8 +6,23 @@ use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::lateness::LateLimits;
 use crate::record::spans::SpanSample;
 use crate::record::{FaxStats, JobCounts};
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, Traffic};
 use crate::units::{Span, Time};
+
+/// Returns for each source the direction that has all its faxes and no others, if there is one. Such a
+/// source needs no totals of its own.
+pub(super) fn sole_directions(scenario: &Scenario) -> Vec<Option<Direction>> {
+    let (directions, mut sources): (Vec<_>, _) =
+        (scenario.traffic.iter().map(Traffic::directions).collect(), [0; 3]);
+    for &direction in directions.iter().flatten() {
+        sources[direction as usize] += 1;
+    }
+    let sole = |own: &Vec<Direction>| match own[..] {
+        [direction] if sources[direction as usize] == 1 => Some(direction),
+        _ => None,
+    };
+    directions.iter().map(sole).collect()
+}
 
 /// The totals of one direction or source.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +39,7 @@ pub(super) struct OutcomeCounter {
     pub(super) directions: [FaxTotals; 3],
     /// The totals of each source, and its faxes with a late result. Empty if they are ignored.
     sources: Vec<(FaxTotals, u64)>,
+    sole_directions: Vec<Option<Direction>>,
     /// The faxes with a late result.
     pub(super) late: u64,
     pub(super) limits: LateLimits,
@@ -37,6 +53,7 @@ impl OutcomeCounter {
         Self {
             directions: Default::default(),
             sources: vec![Default::default(); scenario.traffic.len()],
+            sole_directions: sole_directions(scenario),
             late: 0,
             limits: scenario.late_limits(),
             timed_fax: None,
@@ -45,6 +62,7 @@ impl OutcomeCounter {
 
     fn update(&mut self, direction: Direction, flow: Option<u32>, change: impl Fn(&mut FaxTotals)) {
         change(&mut self.directions[direction as usize]);
+        let flow = flow.filter(|&flow| self.sole_directions[flow as usize] != Some(direction));
         if let Some((totals, _)) = flow.and_then(|flow| self.sources.get_mut(flow as usize)) {
             change(totals);
         }
@@ -115,13 +133,19 @@ impl OutcomeCounter {
 
     /// Returns the figures of each source, unless they are ignored.
     pub(super) fn by_source(&self, on_time: &OnTimeCounter) -> Vec<FaxStats> {
-        let stats = |(flow, (totals, late)): (usize, &(FaxTotals, u64))| FaxStats {
-            jobs: totals.jobs,
-            late: *late,
-            delivery_time: totals.delivery_time.statistics(),
-            result_time: totals.result_time.statistics(),
-            causes: totals.causes.clone(),
-            within: on_time.results(Some(flow)),
+        let stats = |(flow, (totals, late)): (usize, &(FaxTotals, u64))| {
+            let totals = match self.sole_directions[flow] {
+                Some(direction) => &self.directions[direction as usize],
+                None => totals,
+            };
+            FaxStats {
+                jobs: totals.jobs,
+                late: *late,
+                delivery_time: totals.delivery_time.statistics(),
+                result_time: totals.result_time.statistics(),
+                causes: totals.causes.clone(),
+                within: on_time.results(Some(flow)),
+            }
         };
         self.sources.iter().enumerate().map(stats).collect()
     }
