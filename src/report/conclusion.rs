@@ -231,7 +231,10 @@ impl RankedStudy<'_> {
     fn describe_difference(&self, gap: &Gap) -> String {
         let [fewer, more] = self.run_counts(gap);
         let scope = if fewer < more { " in the runs that both have" } else { "" };
-        format!("The difference is {}{scope}, with 95 % confidence.", self.amount(gap))
+        let has_margin =
+            gap.difference.interval.is_none_or(|interval| interval.low < interval.high);
+        let confidence = if has_margin { ", with 95 % confidence" } else { "" };
+        format!("The difference is {}{scope}{confidence}.", self.amount(gap))
     }
 
     fn describe_winner(&self, ranking: &Ranking, gap: &Gap) -> Vec<String> {

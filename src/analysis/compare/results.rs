@@ -50,24 +50,24 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
+        let (note, runs) = if self.stored.findings.exact_variations.contains(&false) {
+            ("", manifest::format_replications(ranked.table.plan, &self.replications))
+        } else {
+            (EXACT_RESULTS, "1 run".to_owned())
+        };
         comparison::headline(ranked, &self.manifest.file_changes)
-            + if self.stored.findings.exact_variations.contains(&false) {
-                ""
-            } else {
-                EXACT_RESULTS
-            }
-            + &describe_study(&self.manifest.title, ranked.table.plan, &self.replications)
+            + note
+            + &describe_study(&self.manifest.title, ranked.table.plan, &runs)
             + &comparison::render_tables(ranked, true)
     }
 }
 
 /// Describes the study in one line: title, variations, policies and replications.
-fn describe_study(title: &str, plan: &StudyPlan, replications: &[u32]) -> String {
+fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
     let title = match title {
         "" => String::new(),
         title => format!("{title}: "),
     };
-    let replications_text = manifest::format_replications(plan, replications);
     let pluralize = |count: usize, noun: &str| match count {
         1 => format!("1 {noun}"),
         _ => format!("{count} {noun}s"),
@@ -78,5 +78,5 @@ fn describe_study(title: &str, plan: &StudyPlan, replications: &[u32]) -> String
         several => format!("{} policies", several.len()),
     };
     let variations = pluralize(plan.variations.len(), "variation");
-    format!("{title}{variations}, {policies}, {replications_text} each\n\n")
+    format!("{title}{variations}, {policies}, {runs} each\n\n")
 }
