@@ -12,6 +12,8 @@ const MAX_GAP: Span = Span::from_secs(1_800);
 const MIN_FAXES: usize = 5;
 /// The first calls of a backlog begin about this long before its first fax arrives.
 const CALL_TIME: Span = Span::from_secs(120);
+const MIN_STEP: Span = Span::from_secs(3_600);
+const MAX_STEPS: u64 = 6;
 /// Outages also begin when this fraction of a backlog is left, which an earlier one lets catch up.
 const REMAINDERS: [f64; 2] = [0.3, 0.1];
 /// Backlogs within this factor of each other are equally large.
@@ -68,10 +70,16 @@ impl Backlog {
         Window { from: self.0[0].at.earlier_by(CALL_TIME), until: self.0[self.0.len() - 1].at }
     }
 
-    /// Returns its start, unless that follows soon after its faxes are due, and some times near its end.
+    /// Returns its start, unless that follows soon after its faxes are due, times in even steps, and some near
+    /// its end.
     pub(super) fn outage_starts(&self) -> Vec<Time> {
         let starts_late = self.0[0].delay > MIN_DELAY + CALL_TIME;
         let mut starts = Vec::from_iter(starts_late.then(|| self.window().from));
+        let Window { from, until } = self.window();
+        let step = MIN_STEP.max(Span::from_nanos(until.since(from).as_nanos() / MAX_STEPS));
+        starts.extend(
+            (1..MAX_STEPS).map(|index| from + step * index).filter(|&time| time + step < until),
+        );
         for remainder in REMAINDERS {
             let left = (remainder * self.fax_count()) as usize;
             if left >= MIN_FAXES {

@@ -1,10 +1,10 @@
 //! Chooses the times at which parts fail, for every analysis. The candidates for the worst moment are:
 //!
 //! - the start of each source's largest burst, and a minute later, when the servers have accepted it;
-//! - the time from which an outage holds up another burst until just before that one;
+//! - the time from which an outage holds up a burst until just before another;
 //! - the time from which it lasts until a burst's time limit;
 //! - the busiest hour of all faxes, and of each direction, route, source and trunk;
-//! - the times at which loads overlap as in none of those hours;
+//! - every other half hour, unless one of the candidates is as bad in every respect;
 //! - the [measured moments](super::work_peaks) at which a part holds most work, or a backlog goes out.
 //!
 //! Runs [choose among them](crate::experiment::evaluation::worst_time).
@@ -25,6 +25,8 @@ const HOUR: Span = Span::from_secs(3_600);
 
 /// The time after a burst in which the servers usually accept it.
 const ACCEPTANCE: Span = Span::from_secs(60);
+/// A burst this near to a candidate is tried like the largest.
+const NEARBY: Span = Span::from_secs(1_800);
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
@@ -45,6 +47,7 @@ pub(crate) fn outage_starts(
     duration: Option<Span>,
     hints: TimeHints<'_>,
 ) -> Vec<Time> {
+    let scenario = &*scenario.with_timed_batches();
     let (peaks, run) = (Peaks::of(scenario), scenario.measured_window());
     let outage_from =
         |from| Window { from, until: duration.map_or(run.until, |duration| from + duration) };
@@ -75,25 +78,37 @@ pub(crate) fn outage_starts(
     let most = starts.iter().map(|&from| faxes(from)).fold(0.0, f64::max);
     let first =
         starts.iter().copied().find(|&from| faxes(from) >= 0.999 * most).unwrap_or(run.from);
-    let accepted =
-        bursts.iter().map(|burst| burst.window.until.earlier_by(Span::from_nanos(1)) + ACCEPTANCE);
-    starts.extend(accepted.chain(hints.work_peaks.iter().copied()));
-    if !scenario.has_constant_traffic() {
-        peaks.add_overlaps(&mut outages, run, duration.unwrap_or(run.length()));
-        starts.extend(outages.iter().map(|outage| outage.from));
-    }
-    if let Some(duration) = duration {
-        starts.extend(starts_before_limits(scenario, &peaks, hints.targets, duration));
-    }
-    for (later, duration) in bursts.iter().filter_map(|burst| Some((burst.window.from, duration?)))
-    {
-        let from = later.earlier_by(duration + ACCEPTANCE).max(run.from);
-        let holds_burst = scenario
-            .end_of_held_bursts(Window { from, until: later.earlier_by(ACCEPTANCE).max(from) });
-        starts.extend(
-            holds_burst.filter(|&end| from + duration < later && later < end).map(|_| from),
+    let mut tried_bursts = peaks.largest_bursts();
+    for from in peaks.further_outages(&outages, duration.unwrap_or(run.length())) {
+        starts.push(from);
+        tried_bursts.extend(
+            peaks.first_bursts_in(Window { from: from.earlier_by(NEARBY), until: from + NEARBY }),
         );
     }
+    if let Some(duration) = duration {
+        let mut later_bursts: Vec<_> = bursts.iter().map(|burst| burst.window.from).collect();
+        for &from in &starts {
+            let window = Window { from: from + ACCEPTANCE, until: from + duration + NEARBY };
+            later_bursts
+                .extend(peaks.first_bursts_in(window).iter().map(|(_, burst)| burst.window.from));
+        }
+        starts.extend(
+            later_bursts.into_iter().filter_map(|due| start_before_burst(scenario, due, duration)),
+        );
+    }
+    for &(source, burst) in &tried_bursts {
+        starts.push(burst.window.until.earlier_by(Span::from_nanos(1)) + ACCEPTANCE);
+        if let Some(duration) = duration {
+            starts.extend(starts_before_limits(
+                scenario,
+                source,
+                burst.window.from,
+                hints.targets,
+                duration,
+            ));
+        }
+    }
+    starts.extend(hints.work_peaks);
     starts.retain(|&from| from != first && run.contains(from));
     starts.stable_sort();
     starts.dedup();
@@ -101,38 +116,41 @@ pub(crate) fn outage_starts(
     starts
 }
 
+/// Returns the start of an outage that ends just before a burst is `due`, if it holds up an earlier burst.
+fn start_before_burst(scenario: &Scenario, due: Time, duration: Span) -> Option<Time> {
+    let from = due.earlier_by(duration + ACCEPTANCE).max(scenario.measured_window().from);
+    let end = scenario
+        .end_of_held_bursts(Window { from, until: due.earlier_by(ACCEPTANCE).max(from) })?;
+    (from + duration < due && due < end).then_some(from)
+}
+
 /// Returns the starts from which an outage of `duration` lasts until the faxes of a burst miss one of the
 /// `targets`, or expire. It meets every fax that a delay of this length makes late, however long the
 /// burst has waited and whatever the capacity, and leaves no time to catch up.
 fn starts_before_limits(
     scenario: &Scenario,
-    peaks: &Peaks<'_>,
+    source: usize,
+    due: Time,
     targets: &[MetricClaim],
     duration: Span,
 ) -> Vec<Time> {
-    let mut starts = Vec::new();
-    for (source, burst) in peaks.largest_bursts() {
-        let (traffic, due) = (&scenario.traffic[source], burst.window.from);
-        for target in targets {
-            let (metric, scope) = (&target.measure, FaxScope::of_metric(scenario, &target.measure));
-            let is_covered = metrics::is_about_jobs(metric)
-                && !metrics::is_about_calls(metric)
-                && traffic
-                    .directions()
-                    .into_iter()
-                    .any(|direction| scope.includes(source, direction));
-            let counts_late = metric.rsplit('.').next() == Some("late");
-            let own = if counts_late {
-                Some(scenario.late_limits().of(source as u32))
-            } else {
-                time_limit(target)
-            };
-            if let Some(limit) =
-                own.into_iter().chain(traffic.longest_lifetime()).min().filter(|_| is_covered)
-            {
-                let from = (due + limit).min(scenario.measured_window().until).earlier_by(duration);
-                starts.extend((from > due + ACCEPTANCE).then_some(from));
-            }
+    let (traffic, mut starts) = (&scenario.traffic[source], Vec::new());
+    for target in targets {
+        let (metric, scope) = (&target.measure, FaxScope::of_metric(scenario, &target.measure));
+        let is_covered = metrics::is_about_jobs(metric)
+            && !metrics::is_about_calls(metric)
+            && traffic.directions().into_iter().any(|direction| scope.includes(source, direction));
+        let counts_late = metric.rsplit('.').next() == Some("late");
+        let own = if counts_late {
+            Some(scenario.late_limits().of(source as u32))
+        } else {
+            time_limit(target)
+        };
+        if let Some(limit) =
+            own.into_iter().chain(traffic.longest_lifetime()).min().filter(|_| is_covered)
+        {
+            let from = (due + limit).min(scenario.measured_window().until).earlier_by(duration);
+            starts.extend((from > due + ACCEPTANCE).then_some(from));
         }
     }
     starts

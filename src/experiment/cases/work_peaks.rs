@@ -14,7 +14,6 @@ use crate::record::causes::LatencyBreakdown;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::traffic_load::peaks::Peaks;
 use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
@@ -34,7 +33,8 @@ pub(crate) struct WorkPeaks(Scenario);
 impl WorkPeaks {
     /// Returns `None` if every moment is like any other.
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
-        let mut scenario = (!scenario.has_constant_traffic()).then(|| scenario.clone())?;
+        let mut scenario =
+            (!scenario.with_timed_batches().has_constant_traffic()).then(|| scenario.clone())?;
         scenario.set_faults(Vec::new());
         scenario.drains.clear();
         scenario.disturbances.clear();
@@ -68,16 +68,11 @@ impl WorkPeaks {
 
     /// Adds to the `known` times those of each source's largest backlogs that both `runs` have.
     fn add_backlogs(&self, runs: [&HeldFaxes; 2], known: &mut Vec<Time>) {
-        let peaks = Peaks::of(&self.0);
         for source in 0..self.0.traffic.len() {
             let [mut backlogs, confirming] = runs.map(|run| Backlog::all(&run.deliveries[source]));
             let confirming: Vec<_> = confirming.iter().map(Backlog::window).collect();
             backlogs.retain(|backlog| overlaps_any(backlog.window(), &confirming));
             for backlog in Backlog::largest(&backlogs) {
-                let mut hours: Vec<_> =
-                    known.iter().map(|&from| Window { from, until: from + HOUR }).collect();
-                peaks.overlaps().add_rises(&mut hours, backlog.window(), HOUR);
-                known.extend(hours[known.len()..].iter().map(|hour| hour.from));
                 for start in backlog.outage_starts() {
                     let minute = Time::ZERO + Span::from_secs(start.as_secs_f64() as u64 / 60 * 60);
                     if !known.iter().any(|&time| (time..=time + MIN_SPACING).contains(&minute)) {

@@ -1,6 +1,9 @@
 //! The times at which the faxes of a source become due, and the bursts in which many do at once.
 
+use std::borrow::Cow;
+
 use super::busy_hour::step_times;
+use crate::engine::Distribution;
 use crate::ordering::StableSort as _;
 use crate::record::events::Direction;
 use crate::record::window::Window;
@@ -144,6 +147,26 @@ impl Traffic {
 }
 
 impl Scenario {
+    /// Returns the scenario with a list of times for the batches that come at a fixed `interval`. Their mean
+    /// rate says nothing about the moments at which they are due.
+    pub(crate) fn with_timed_batches(&self) -> Cow<'_, Self> {
+        let mut timed = Cow::Borrowed(self);
+        for (source, traffic) in self.traffic.iter().enumerate() {
+            if let Arrivals::Renewal { interval: Distribution::Constant(seconds), mix } =
+                &traffic.arrivals
+                && *seconds > BURST_LENGTH.as_secs_f64()
+                && traffic.batch.mean() >= MIN_BURST
+            {
+                let interval = Span::from_secs_f64(*seconds);
+                let count = self.length.as_nanos() / interval.as_nanos();
+                let instants = (1..=count).map(|number| Time::ZERO + interval * number).collect();
+                timed.to_mut().traffic[source].arrivals =
+                    Arrivals::At { instants, mix: mix.clone() };
+            }
+        }
+        timed
+    }
+
     /// If an `outage` can hold up a burst, returns the time until which its faxes may compete with
     /// later ones.
     pub(crate) fn end_of_held_bursts(&self, outage: Window) -> Option<Time> {

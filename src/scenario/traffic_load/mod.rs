@@ -7,7 +7,7 @@ pub(crate) mod call_times;
 pub(crate) mod due_times;
 mod excerpt;
 mod offered_load;
-mod overlaps;
 pub(crate) mod peaks;
 pub(crate) mod profile;
 pub(crate) mod scope;
+mod timeline;

@@ -10,8 +10,8 @@ use super::busy_hour::step_times;
 use super::call_times::CallSource;
 use super::due_times::Burst;
 use super::offered_load::direction_of;
-use super::overlaps::{Overlaps, Quarter};
 use super::profile::{Load, LoadProfile};
+use super::timeline::Timeline;
 use crate::ids::TerminalId;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::events::Direction;
@@ -29,8 +29,6 @@ const MIN_PEAK: f64 = 3.0;
 const MIN_GAIN: f64 = 1.05;
 /// Volumes within this factor of each other are equal, apart from rounding.
 const TIE: f64 = 1.0 - 1e-9;
-/// Converts between calls and the time of one line, where only the order of magnitude matters.
-const ROUGH_CALL_SECONDS: f64 = 180.0;
 
 /// Some of the load of a site.
 #[derive(Clone, Default, PartialEq)]
@@ -54,7 +52,7 @@ pub(crate) struct Peaks<'s> {
     bursts: Vec<Vec<Burst>>,
     /// Each stream with the start of its busiest hour, the most general first.
     streams: Vec<(Stream, Time)>,
-    overlaps: OnceCell<Overlaps>,
+    timeline: OnceCell<Timeline>,
 }
 
 /// The busiest hour of some traffic, without its bursts.
@@ -80,7 +78,7 @@ impl<'s> Peaks<'s> {
             steps: step_times(scenario),
             bursts,
             streams: Vec::new(),
-            overlaps: OnceCell::new(),
+            timeline: OnceCell::new(),
         };
         for (stream, least) in peaks.list_streams() {
             let load_in = |window| Load { faxes: peaks.volume(&stream, window), seconds: 0.0 };
@@ -288,44 +286,34 @@ impl<'s> Peaks<'s> {
                 hours.extend((!hours.contains(&own)).then_some(own));
             }
         }
-        let known = hours.len();
-        self.add_overlaps(hours, period, HOUR);
-        for hour in &mut hours[known..] {
-            hour.until = hour.until.min(period.until);
-        }
+        hours
+            .extend(self.timeline().further_hours(hours, period).into_iter().filter_map(hour_from));
     }
 
-    /// Adds to `windows` one of `length` for each [overlap](super::overlaps) in `period` that they lack. A
-    /// burst is taken to last as long as on a single line, so that the result holds for any capacity.
-    pub(crate) fn add_overlaps(&self, windows: &mut Vec<Window>, period: Window, length: Span) {
-        self.overlaps().add_combinations(windows, period, length);
-        for (source, Burst { window, faxes }) in self.largest_bursts() {
-            let lifetime = self.scenario.traffic[source].longest_lifetime().unwrap_or(Span::ZERO);
-            let until = window.from + lifetime.min(Span::from_secs_f64(faxes * ROUGH_CALL_SECONDS));
-            if let Some(backlog) = period.intersection(Window { until, ..window }) {
-                self.overlaps().add_rises(windows, backlog, length);
-            }
-        }
+    /// Returns the starts of the outages of `length` for which [none of the `known` ones stands](super::timeline).
+    pub(crate) fn further_outages(&self, known: &[Window], length: Span) -> Vec<Time> {
+        self.timeline().further_outages(known, self.scenario.measured_window(), length)
     }
 
-    pub(crate) fn overlaps(&self) -> &Overlaps {
-        let quarter = |step: &[Time]| self.quarter(Window { from: step[0], until: step[1] });
-        self.overlaps.get_or_init(|| Overlaps(self.steps.windows(2).map(quarter).collect()))
+    fn timeline(&self) -> &Timeline {
+        let steady = |source, window| {
+            self.volume(&Stream { sources: vec![(source, 1.0)], ..Stream::default() }, window)
+        };
+        self.timeline.get_or_init(|| Timeline::new(self.scenario, &self.bursts, &steady))
     }
 
-    /// Leaves out faxes at fixed times, of which every quarter has another chance combination.
-    fn quarter(&self, window: Window) -> Quarter {
-        let (scenario, mut faxes) = (self.scenario, Vec::new());
-        for (source, traffic) in scenario.traffic.iter().enumerate() {
-            if traffic.active && !matches!(traffic.arrivals, Arrivals::Log(_) | Arrivals::At { .. })
-            {
-                let stream = Stream { sources: vec![(source, 4.0)], ..Stream::default() };
-                faxes.push(self.volume(&stream, window));
-            }
+    /// Returns the first burst of each source in `window`, with the index of the source.
+    pub(crate) fn first_bursts_in(&self, window: Window) -> Vec<(usize, Burst)> {
+        let mut found = Vec::new();
+        for (source, bursts) in self.bursts.iter().enumerate() {
+            found.extend(
+                bursts
+                    .iter()
+                    .find(|burst| window.contains(burst.window.from))
+                    .map(|&burst| (source, burst)),
+            );
         }
-        let seconds = scenario.trunks.iter().map(|trunk| scenario.voice_seconds(trunk, window));
-        let voice = seconds.map(|seconds| 4.0 * seconds / ROUGH_CALL_SECONDS).collect();
-        Quarter { from: window.from, faxes, voice }
+        found
     }
 
     fn has_burst(&self, window: Window) -> bool {

@@ -11,6 +11,7 @@ use faxsim::units::Time;
 
 use crate::cli::TestDir;
 use crate::support::generated_sites::{GeneratedSite, Promise};
+use crate::support::repository;
 use crate::support::size::quick_or_full;
 
 const HOUR: u64 = 3_600;
@@ -209,6 +210,33 @@ fn loads_that_overlap_outside_their_peaks_are_tried_together() {
     // Two lines send 120 of the 160 faxes of that hour.
     assert_eq!(failure["verdict"], "missed");
     assert_eq!(failure["targets"][0]["window_s"][0].as_f64(), Some(4.0 * HOUR as f64), "{failure}");
+}
+
+/// In each site, the failure does harm only at a time that is no peak of anything.
+#[test]
+fn closing_times_and_the_traffic_around_an_outage_count() {
+    for (name, part) in [
+        ("closing", "a"),
+        ("second-batch", "t1"),
+        ("released-batch", "annex"),
+        ("shift-change", "t2"),
+        ("short-peak", "branch"),
+        ("lunch-break", "branch"),
+        ("hourly-batch", "h"),
+        ("repeating-batches", "wan"),
+    ] {
+        let path = repository().join(format!("tests/fixtures/verdicts/{name}.toml"));
+        let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+        let findings =
+            dir.faxsim(&format!("failover office.toml --json --part {part} {NO_REMEDIES}")).json();
+        assert_eq!(findings["failures"][0]["verdict"], "missed", "{name}");
+        let outage = format!("{part} down for 1 h");
+        let plan = dir
+            .run(["plan", "office.toml", "--json", "--replications", "20", "--also", &outage])
+            .json();
+        let outages = &plan["situations"].as_array().unwrap()[1..];
+        assert!(outages.iter().any(|situation| situation["verdict"] == "missed"), "{name}");
+    }
 }
 
 fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {

@@ -103,6 +103,9 @@ fn what_if_page(site: &str, targets: &[&str]) -> Value {
 fn needed_on_what_if_page(site: &str, targets: &[&str]) -> [u64; 2] {
     let page = what_if_page(site, targets);
     let label = page["o0"].as_str().unwrap().split_once("<small>").unwrap().1;
+    if label.starts_with("needs another change first") {
+        return [31, u64::MAX];
+    }
     let range = label.split_once(" needed").unwrap_or_else(|| panic!("{label}\n{site}")).0;
     let numbers: Vec<u64> = range.split(' ').filter_map(|word| word.parse().ok()).collect();
     [numbers[0], numbers[numbers.len() - 1]]
