@@ -295,15 +295,6 @@ impl<E: Copy> EventQueue<E> {
             .map(Time::from_nanos)
     }
 
-    /// Returns all pending events with their times, in no particular order.
-    pub(crate) fn pending(&self) -> impl Iterator<Item = (Time, &E)> {
-        let entries =
-            self.sorted.iter().chain(self.due.iter().flatten()).chain(self.later.iter().flatten());
-        entries
-            .filter(|it| is_live(&self.generations, it))
-            .map(|it| (Time::from_nanos(it.at), &it.event))
-    }
-
     /// Drops the cancelled entries of `bucket`, and marks it as unoccupied if no others remain.
     fn prune(&mut self, bucket: usize) {
         let entries = &mut self.later[bucket];

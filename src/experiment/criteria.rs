@@ -10,7 +10,7 @@ use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::statistics::estimate::{Estimate, Observation, PooledSample};
-use crate::units::{Span, Time};
+use crate::units::Span;
 
 const HOUR: Span = Span::from_secs(3_600);
 
@@ -202,6 +202,7 @@ impl Criteria {
         if let Some(add_released_checks) = targets.released_checks {
             return add_released_checks(self, scenario, targets, period);
         }
+        let scenario = &*scenario.with_timed_batches();
         let has_whole_run = !matches!(period, Period::Outage(_));
         let mut outages = Vec::from_iter(period.outage());
         if has_whole_run && targets.are_default() {
@@ -399,13 +400,6 @@ impl Criteria {
         let counts_trials = !self.may_repeat || pairs.any(|(a, b)| a.weight != b.weight);
         let is_fraction = metrics::is_fraction(&self.probes[check.value_probe].metric);
         observations.collect::<PooledSample>().estimate(is_fraction && counts_trials)
-    }
-
-    /// Returns whether a check covers faxes that are offered from `time` on.
-    pub(super) fn extends_beyond(&self, time: Time) -> bool {
-        (0..self.checks.len())
-            .filter_map(|check| self.probe_of(check).window)
-            .any(|window| window.until > time)
     }
 
     /// Returns whether every check covers the whole run.

@@ -120,6 +120,19 @@ impl PolicyFindings {
         self.failures.iter().map(|it| 1 + it.identical.len()).sum()
     }
 
+    /// Lets each simulated failure stand for those that have a copy of its results.
+    pub(crate) fn merge_copies(&mut self) {
+        let copies: Vec<_> =
+            self.failures.extract_if(.., |failure| failure.copied_from.is_some()).collect();
+        for copy in copies {
+            let source =
+                self.failures.iter_mut().find(|failure| Some(failure.name()) == copy.copied_from);
+            let source = source.expect("the source of a copy is simulated");
+            source.identical.extend([copy.parts].into_iter().chain(copy.identical));
+            source.impact.moved_numbers.extend(copy.impact.moved_numbers);
+        }
+    }
+
     /// Returns the failures of single parts that stop service.
     pub(crate) fn single_points(&self) -> impl Iterator<Item = &FailureFinding> {
         self.failures.iter().filter(|it| !it.is_pair() && it.impact.stops_service())
@@ -139,6 +152,8 @@ pub(crate) struct FailureFinding {
     pub(crate) lacks_second_copy: bool,
     /// The `parts` of the identical failures that this one stands for.
     pub(crate) identical: Vec<Vec<String>>,
+    /// The lookalike whose results these are, if this failure was not simulated.
+    pub(crate) copied_from: Option<String>,
     /// Counts are in addition to those without the failure.
     pub(crate) impact: Impact,
     /// The `--set` options that give the scenario with this failure.

@@ -15,6 +15,8 @@ pub(crate) struct Proposal {
     pub(crate) outcome: Option<PolicyFindings>,
     /// The parts and keys that the user has excluded.
     pub(crate) kept: Vec<String>,
+    /// Whether the user has listed the sizes that can be bought.
+    pub(crate) has_listed_sizes: bool,
     /// The gain from `hardened`, if it is large and the site may not use that policy.
     pub(crate) hardened_gain: Option<PolicyGain>,
 }
@@ -22,6 +24,25 @@ pub(crate) struct Proposal {
 impl Proposal {
     pub(crate) fn cost(&self) -> f64 {
         self.changes.iter().fold(0.0, |sum, change| sum + change.cost)
+    }
+
+    /// Returns whether anything is bought for which the user has given no price.
+    pub(crate) fn has_assumed_prices(&self) -> bool {
+        let mut items = self.changes.iter().flat_map(|change| match &change.kind {
+            ChangeKind::NewPart(NewPart { item: Item::Server, .. }) => {
+                vec![Item::Server, Item::Line]
+            }
+            ChangeKind::NewPart(NewPart { item: Item::Trunk, .. }) => {
+                vec![Item::Trunk, Item::Channel]
+            }
+            ChangeKind::NewPart(NewPart { item, .. }) | ChangeKind::Capacity { item, .. } => {
+                vec![*item]
+            }
+            ChangeKind::LargerDisks { .. } => vec![Item::Disk],
+            ChangeKind::PairedBalancer { .. } => vec![Item::Balancer],
+            _ => Vec::new(),
+        });
+        items.any(|item| !self.prices.given.contains(&item))
     }
 
     /// Returns the outcome if anything has changed.
@@ -93,6 +114,21 @@ pub(crate) enum ChangeKind {
     T38Redundancy {
         trunk: String,
     },
+    RetryOnNextTrunk {
+        servers: Vec<String>,
+    },
+    /// Keeps `count` lines or channels of each of `parts` for callers.
+    Reserved {
+        item: Item,
+        parts: Vec<String>,
+        count: u32,
+    },
+    /// Makes a load balancer a redundant pair, with a second `lan` if it has a first, outside its `domains`.
+    PairedBalancer {
+        name: String,
+        lan: Option<String>,
+        domains: Vec<String>,
+    },
     SecondCopy,
     AcceptOneCopy,
     ActiveStandby {
@@ -146,6 +182,8 @@ impl ChangeKind {
             | Self::Delay { .. }
             | Self::Overflow { .. }
             | Self::T38Redundancy { .. }
+            | Self::RetryOnNextTrunk { .. }
+            | Self::Reserved { .. }
             | Self::SecondCopy
             | Self::AcceptOneCopy => (1, "setting"),
             Self::ActiveStandby { .. }
@@ -154,7 +192,7 @@ impl ChangeKind {
             | Self::SharedTrunk { .. }
             | Self::MovedClients(_) => (2, "wiring"),
             Self::Capacity { .. } | Self::LargerDisks { .. } => (3, "capacity"),
-            Self::NewPart(_) => (4, "new_part"),
+            Self::NewPart(_) | Self::PairedBalancer { .. } => (4, "new_part"),
             Self::Redundant { .. } => (5, "assumption"),
         }
     }
@@ -166,6 +204,7 @@ pub(crate) enum Delay {
     Switchover { standby: String },
     Rerouting,
     HealthCheck { hunt_group: String },
+    TrunkCheck { trunk: String },
     ClientFailover,
 }
 
@@ -184,6 +223,8 @@ pub(crate) struct NewPart {
     /// The trunks of a server, or the servers of a trunk.
     pub(crate) connections: Vec<String>,
     pub(crate) hunt_groups: Vec<String>,
+    /// The numbers that must move to a trunk in some failure.
+    pub(crate) numbers: Vec<String>,
     /// For a standby: its primaries, and its switchover time.
     pub(crate) standby_for: Option<(Vec<String>, Span)>,
     /// Whether a server gets a share of the users in a replayed log.
@@ -198,6 +239,7 @@ pub(crate) enum Item {
     Bridge,
     Server,
     Trunk,
+    Balancer,
     Disk,
     Line,
     Channel,
@@ -206,13 +248,14 @@ pub(crate) enum Item {
 impl Item {
     /// Each item with its relative weight. The weights are no market prices: they put all the lines
     /// and channels of a small site before any new part.
-    pub(crate) const WEIGHTS: [(Self, f64); 6] = [
+    pub(crate) const WEIGHTS: [(Self, f64); 7] = [
         (Self::Line, 1.0),
         (Self::Channel, 1.0),
         (Self::Disk, 10.0),
         (Self::Bridge, 50.0),
         (Self::Trunk, 50.0),
         (Self::Server, 100.0),
+        (Self::Balancer, 50.0),
     ];
 
     pub(crate) const fn noun(self) -> &'static str {
@@ -220,6 +263,7 @@ impl Item {
             Self::Server => "server",
             Self::Trunk => "trunk",
             Self::Bridge => "bridge",
+            Self::Balancer => "load balancer",
             Self::Disk => "disk",
             Self::Line => "line",
             Self::Channel => "channel",
@@ -231,7 +275,7 @@ impl Item {
 #[derive(Clone, Debug)]
 pub(crate) struct PriceList {
     /// Indexed by item.
-    prices: [f64; 6],
+    prices: [f64; 7],
     /// The items for which the user has given a price.
     pub(crate) given: Vec<Item>,
 }
@@ -242,7 +286,7 @@ impl PriceList {
         let mut scales =
             Item::WEIGHTS.iter().filter_map(|&(item, weight)| Some(given_price(item)? / weight));
         let scale = scales.find(|scale| *scale > 0.0).unwrap_or(1.0);
-        let mut list = Self { prices: [0.0; 6], given: Vec::new() };
+        let mut list = Self { prices: [0.0; 7], given: Vec::new() };
         for (item, weight) in Item::WEIGHTS {
             list.prices[item as usize] = given_price(item).unwrap_or(weight * scale);
             list.given.extend(given_price(item).and(Some(item)));

@@ -5,7 +5,9 @@ use super::peaks::ReleasedLoad;
 use super::{CaseRules, remedies, times};
 use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Period;
-use crate::experiment::failover::{CaseChoice, FailoverDesign, FailureQuery, Measurement};
+use crate::experiment::failover::{
+    CaseChoice, FailoverDesign, FailureQuery, Measurement, RemedyChoice,
+};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 
@@ -21,8 +23,20 @@ pub(crate) fn failover_design<'a>(
     let (query, scenario) = (&query, &query.source.load(query.set.clone())?.scenario);
     if rules == CaseRules::Revision6 {
         let peaks = times::for_ranking(scenario, None, None)?;
-        let mut design =
-            FailoverDesign::at_times(query, scenario, outages(query, scenario, rules)?, &peaks)?;
+        let remedies = RemedyChoice {
+            list: &remedies::propose,
+            complete: &|remedy, loaded, failure| {
+                let remedy = remedy.in_domains_of_its_lan(&loaded.scenario);
+                if failure.names.len() == 1 { remedy.in_a_domain(loaded, failure) } else { remedy }
+            },
+        };
+        let mut design = FailoverDesign::at_times(
+            query,
+            scenario,
+            outages(query, scenario, rules)?,
+            &peaks,
+            remedies,
+        )?;
         for measurement in &mut design.measurements {
             measurement.further_counts =
                 &["unreadable", "outgoing-through", "incoming-through", "internal-through"];
@@ -43,8 +57,10 @@ pub(crate) fn failover_design<'a>(
         outages: outages(query, scenario, rules)?,
         peaks: Vec::new(),
         is_tried: &|_, _| true,
-        remedies: &|loaded, failure| remedies::propose(loaded, failure, rules),
-        place_new_parts: &|remedy, _, _| remedy,
+        remedies: RemedyChoice {
+            list: &|loaded, failure| remedies::revision5::propose(loaded, failure, rules),
+            complete: &|remedy, loaded, _| remedy.in_domains_of_its_lan(&loaded.scenario),
+        },
         measurements: &|scenario, outages, _| measurements(scenario, outages),
     };
     let mut design = FailoverDesign::of_choice(query, scenario, &choice)?;

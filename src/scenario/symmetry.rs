@@ -39,23 +39,38 @@ pub(crate) struct NetworkGraph {
     edges: Vec<(usize, u64, usize)>,
     /// The number that stands for each label's text.
     label_numbers: CompactMap<String, u64>,
-    /// Whether the order of the servers counts only in hunt groups that prefer the first.
-    is_approximate: bool,
+    likeness: Likeness,
+}
+
+/// The differences that a graph ignores.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Likeness {
+    /// Only names.
+    #[default]
+    Identical,
+    /// Also the order of the servers in hunt groups that spread calls evenly.
+    Lookalike,
+    /// Also their order in the policy.
+    Approximate,
 }
 
 impl NetworkGraph {
     pub(crate) fn new(loaded: &LoadedScenario) -> Self {
-        Self::build(loaded, false)
+        Self::build(loaded, Likeness::Identical)
+    }
+
+    pub(crate) fn of_lookalikes(loaded: &LoadedScenario) -> Self {
+        Self::build(loaded, Likeness::Lookalike)
     }
 
     /// Creates a graph in which failures are equal if they are much alike.
     pub(crate) fn approximate(loaded: &LoadedScenario) -> Self {
-        Self::build(loaded, true)
+        Self::build(loaded, Likeness::Approximate)
     }
 
-    fn build(loaded: &LoadedScenario, is_approximate: bool) -> Self {
+    fn build(loaded: &LoadedScenario, likeness: Likeness) -> Self {
         let (scenario, (root, _)) = (&loaded.scenario, groups::expand(loaded.root()));
-        let mut graph = Self { is_approximate, ..Self::default() };
+        let mut graph = Self { likeness, ..Self::default() };
         let mut entities = Vec::new();
         for kind in KINDS {
             for (name, table) in named_tables(&root, kind) {
@@ -67,7 +82,7 @@ impl NetworkGraph {
         let traffic = traffic.filter(|(_, source)| source.active);
         entities.extend(traffic.map(|(table, _)| (EntityKind::Traffic, "", table)));
         for (node, (kind, name, table)) in entities.into_iter().enumerate() {
-            let is_alike = is_approximate && kind == EntityKind::Server;
+            let is_alike = likeness == Likeness::Approximate && kind == EntityKind::Server;
             let name = if !is_alike && is_distinct(kind, scenario) { name } else { "" };
             let mut label = format!("{} {name} ", kind.key());
             graph.read_table(node, kind, table, &mut label);
@@ -112,7 +127,7 @@ impl NetworkGraph {
                 | (_, "lan" | "numbers") => false,
                 (EntityKind::Traffic, "to") => is_circulation,
                 (EntityKind::HuntGroup, "servers") => {
-                    !(self.is_approximate && spreads_calls_evenly(table))
+                    self.likeness == Likeness::Identical || !spreads_calls_evenly(table)
                 }
                 _ => true,
             };

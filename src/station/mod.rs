@@ -225,11 +225,6 @@ impl<K, H> Station<K, H> {
         &self.state
     }
 
-    /// Returns `None` for a server of an ideal pool that does not hold the dispatcher.
-    pub(crate) const fn held_node(&self) -> Option<&DynNode> {
-        self.node.as_ref()
-    }
-
     pub(crate) const fn node(&self) -> &DynNode {
         self.node.as_ref().expect("the station holds a node")
     }

@@ -15,8 +15,9 @@ use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
 use crate::record::decision::{CapacityCheck, Decision};
 use crate::record::failover::FailoverFindings;
-use crate::record::proposal::Proposal;
+use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
+use crate::report::failover::describe_unreachable;
 use crate::scenario::{LoadedScenario, display_policy_name};
 
 impl FailoverRequest {
@@ -36,8 +37,10 @@ impl FailoverRequest {
                 SearchError::Stopped
             })
         };
-        let proposal = propose((query, design), self.replications, findings.main(), &mut source)
-            .map_err(invalid)?;
+        let report = |misses: &[Miss]| store.monitor.note(&describe_unreachable(misses));
+        let proposal =
+            propose((query, design), self.replications, findings.main(), &mut source, &report)
+                .map_err(invalid)?;
         // The page gives one number of lines for each set of targets.
         let is_sized = proposal.has_sizes()
             && missing_targets(&site.scenario, &query.targets.claims).is_empty();

@@ -26,6 +26,8 @@ pub struct FailoverRequest {
     pub(crate) wants_page: bool,
     /// Whether shards must have made the first runs.
     pub(crate) is_merge: bool,
+    /// Whether no output has the remedies.
+    pub(crate) skips_remedies: bool,
 }
 
 /// The options that determine the results of single runs. A study's folder stores them.
@@ -158,6 +160,7 @@ impl CaseOptions {
             policies,
             parts: self.parts.clone(),
             tries_pairs: self.pairs,
+            tries_remedies: true,
             at: self.at.as_ref().map(parse_start).transpose()?,
             duration: self.duration.as_ref().map(parse_duration).transpose()?,
             targets: Requirements { targets: &self.targets, ..Requirements::default() }

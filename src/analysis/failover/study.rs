@@ -56,7 +56,7 @@ impl Analysis {
         // The output folder comes first, while it is still empty.
         for (file, (query, design), storage) in planned.into_iter().rev() {
             let plan = design.study_plan();
-            check_replications(u64::from(count) * plan.variations.len() as u64)?;
+            check_replications(u64::from(count) * design.case_count() as u64)?;
             let mut manifest =
                 StudyManifest::new(file.name.as_ref(), &file.loaded, &plan, count, None, &command);
             manifest.request = Some(self.request_key(&command));
@@ -87,6 +87,7 @@ impl Analysis {
         let loaded = file.loaded.file().load(options.set.clone())?;
         let mut query = options.query(file.loaded.file(), &loaded)?;
         query.compares_times |= self.files.len() > 1;
+        query.tries_remedies = !request.skips_remedies && self.files.len() == 1;
         let pairs = query.max_pairs(&loaded.scenario);
         let most_runs = pairs * u64::from(count) * query.policies.len().max(1) as u64;
         if most_runs > MANY_RUNS {

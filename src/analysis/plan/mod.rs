@@ -6,6 +6,7 @@ mod answer_tests;
 mod batches;
 mod capacity;
 mod designs;
+mod purchases;
 mod search;
 mod study;
 
@@ -159,6 +160,8 @@ impl Analysis {
         let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
         if plan.revision == REVISION {
             plan.answer.set_batch_advice(search.batch_advice(&plan)?);
+            let warnings = search.purchase_warnings(&plan)?;
+            plan.answer.warnings_mut().extend(warnings);
         }
         Ok(plan)
     }
@@ -291,8 +294,8 @@ impl<'a> PlanSearch<'a> {
     }
 }
 
-pub(crate) fn parse_span(text: &str) -> Result<Span, String> {
-    text.parse().map_err(|error: crate::units::text::QuantityError| error.explain::<Span>())
+pub(crate) fn parse_span(text: &str) -> Result<Span, AnalysisError> {
+    text.parse::<Span>().map_err(|error| invalid(error.explain::<Span>()))
 }
 
 /// Returns the overrides that choose the first value of every range, and those for the last.

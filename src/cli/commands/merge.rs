@@ -1,6 +1,7 @@
 //! `faxsim merge`: combines the shards of a study into the same output that a single machine would
 //! produce.
 
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -56,6 +57,9 @@ pub(in crate::cli) struct Merge {
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: OutputFormat,
+    /// Number of parallel runs; results do not depend on it
+    #[arg(long, value_name = "J")]
+    jobs: Option<NonZeroUsize>,
 }
 
 impl Merge {
@@ -86,7 +90,14 @@ impl Merge {
             }
             spelling::adopt_from_study(&manifest, folder);
             let files = (&**folder, manifest.scenario_path(folder));
-            return Failover::merge(files, entry, self.report, &self.figures, self.format);
+            return Failover::merge(
+                files,
+                entry,
+                self.report,
+                &self.figures,
+                self.format,
+                self.jobs,
+            );
         }
         if manifest.precision.is_some() {
             return Err(refuse(
@@ -107,7 +118,7 @@ impl Merge {
             .any(|pair| pair[0].revision != pair[1].revision);
         let design = if is_mixed || self.report { manifest.design(folder, &plan) } else { None };
         let (repeat, store) =
-            (design.as_ref().map(simulator), RunStore::new(None, Box::<Console>::default()));
+            (design.as_ref().map(simulator), RunStore::new(self.jobs, Box::<Console>::default()));
         let dir = StudyDir::Persistent(folder.clone(), metrics, None);
         let mut runs = StudyRuns::open(
             &store,

@@ -161,7 +161,7 @@ pub(crate) fn outage_notes(situations: &[Situation]) -> Vec<String> {
     let mut notes = Vec::from_iter(MovedNumber::describe(&mut moved.iter()));
     if !clients.is_empty() {
         notes.push(format!(
-            "Clients that are down ({}) submit no faxes, and the targets do not count those.",
+            "Clients that are down ({}) submit no faxes, and the targets count only the batches that they submit after the repair.",
             short_list(clients.into_iter().map(str::to_owned).collect())
         ));
     }

@@ -1,29 +1,33 @@
 //! Turns the user's request into a numbered list of cases. A case is the scenario with some `--set`
 //! options, measured for one outage time, so the options that reports print are the ones that were
 //! simulated. The numbering does not depend on any result, which lets shards and resumed studies
-//! share their runs. If runs choose among the outage times, the cases are followed by their pilots,
-//! which differ only in their seeds.
+//! share their runs. Each case has a second number for its auxiliary runs: first the pilots that choose among
+//! the outage times, and then the short runs that only settle its targets.
 
 use std::borrow::Cow;
 use std::ops::Range;
-use std::sync::OnceLock;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use super::baselines::BaselineCache;
 use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
-use super::remedies::{self, Remedy};
-use super::splicing::Replication;
+use super::proposal::{Remedy, RemedyList};
+use super::splicing::{Baseline, Replication};
 use crate::engine::chance;
 use crate::experiment::cases::times::{self, TimeHints};
 use crate::experiment::cases::{CaseError, Outage};
 use crate::experiment::criteria::{Criteria, TargetOrigin, Targets};
-use crate::experiment::evaluation::Measured;
+use crate::experiment::evaluation::worst_time::PILOT_RUNS;
+use crate::experiment::evaluation::{Measured, has_uneven_runs};
 use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
+use crate::record::metrics::MetricSpec;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
-use crate::scenario::{LoadedScenario, Scenario, ScenarioError, ScenarioFile, display_policy_name};
+use crate::scenario::{
+    LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile, display_policy_name,
+};
 use crate::simulation::RunStopped;
 use crate::units::{Span, Time};
 
@@ -32,6 +36,9 @@ const MIN_SPLICED_FAXES: f64 = 200.0;
 
 /// No run that judges a target gets as far as these seeds.
 const FIRST_PILOT_SEED: u32 = 2_000_000;
+
+/// The number of baselines that decide the lead-in of short runs.
+const LEAD_IN_SEEDS: u32 = 10;
 
 /// The options of an analysis.
 #[derive(Clone, Debug)]
@@ -44,6 +51,7 @@ pub(crate) struct FailureQuery<'a> {
     /// The parts to fail. If empty, all are tried.
     pub(crate) parts: Vec<String>,
     pub(crate) tries_pairs: bool,
+    pub(crate) tries_remedies: bool,
     pub(crate) at: Option<Moment>,
     pub(crate) duration: Option<Span>,
     pub(crate) targets: Targets,
@@ -60,10 +68,15 @@ pub(crate) struct CaseChoice<'c> {
     pub(crate) peaks: Vec<Window>,
     /// Whether a failure is tried if the user names none.
     pub(crate) is_tried: &'c dyn Fn(&Failure, &Scenario) -> bool,
-    pub(crate) remedies: &'c dyn Fn(&LoadedScenario, &Failure) -> Vec<Remedy>,
-    /// Completes the printed options of a remedy.
-    pub(crate) place_new_parts: &'c dyn Fn(Remedy, &LoadedScenario, &Failure) -> Remedy,
+    pub(crate) remedies: RemedyChoice<'c>,
     pub(crate) measurements: &'c MeasurementChoice<'c>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct RemedyChoice<'c> {
+    pub(crate) list: &'c dyn Fn(&LoadedScenario, &Failure) -> Vec<Remedy>,
+    /// Adds the options that an earlier release printed, but did not store with its cases.
+    pub(crate) complete: &'c dyn Fn(Remedy, &LoadedScenario, &Failure) -> Remedy,
 }
 
 /// Returns the measurement for each outage time.
@@ -71,6 +84,7 @@ type MeasurementChoice<'c> = dyn Fn(&Scenario, &[Window], &[Failure]) -> Vec<Mea
 
 /// The cases of an analysis.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct FailoverDesign<'a> {
     source: ScenarioFile<'a>,
     /// One for each outage time, starting with the busy hour.
@@ -90,6 +104,8 @@ pub(crate) struct FailoverDesign<'a> {
     pub(super) failure_case_count: usize,
     /// Whether pilots choose the times at which each failure is judged.
     pub(super) has_pilots: bool,
+    /// The folders of earlier releases have none.
+    pub(super) has_auxiliary_runs: bool,
     baselines: BaselineCache,
 }
 
@@ -103,6 +119,15 @@ pub(super) struct PolicyCases {
     pub(super) baseline: Cases,
     /// Pairs of the index of a failure and its cases.
     pub(super) failures: Vec<(usize, Cases)>,
+    /// Empty if every failure is simulated.
+    lookalikes: Vec<Option<usize>>,
+}
+
+impl PolicyCases {
+    /// Returns the position of an earlier failure whose results may stand for those at `position`.
+    pub(super) fn lookalike_of(&self, position: usize) -> Option<usize> {
+        *self.lookalikes.get(position)?
+    }
 }
 
 /// A remedy and its cases, without and with the failure.
@@ -129,6 +154,8 @@ struct Case {
     /// Parsed when first needed, and `None` inside if the options give no valid scenario. Pairs are
     /// too many to keep, so theirs is parsed for each run.
     scenario: Option<Box<OnceLock<Option<Scenario>>>>,
+    /// For a case without a failure: the start of the short runs of its failures, once it is known.
+    lead_in: Mutex<Option<Time>>,
 }
 
 /// Numbers distinct cases.
@@ -152,6 +179,7 @@ impl CaseList<'_> {
                     time,
                     baseline,
                     scenario: (parts.len() < 2).then(Box::default),
+                    lead_in: Mutex::default(),
                 });
                 self.cases.len() - 1
             })
@@ -165,12 +193,29 @@ impl<'a> FailoverDesign<'a> {
     pub(crate) fn new(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
         let hints = TimeHints { targets: &request.targets.claims, work_peaks: &request.work_peaks };
         let outages = times::repaired_outages(scenario, (request.at, request.duration), hints)?;
-        Self::at_times(
-            request,
-            scenario,
-            outages,
-            &times::repaired_outages(scenario, (None, None), TimeHints::default())?,
-        )
+        let peaks = times::repaired_outages(scenario, (None, None), TimeHints::default())?;
+        let list = RemedyList::default();
+        let remedies = RemedyChoice {
+            list: &|site, failure| {
+                if request.tries_remedies { list.of(site, failure) } else { Vec::new() }
+            },
+            complete: &|remedy, _, _| remedy,
+        };
+        let mut design = Self::at_times(request, scenario, outages, &peaks, remedies)?;
+        design.has_auxiliary_runs = true;
+        // A target on one part or source tells lookalikes apart.
+        let names_part = |target: &MetricClaim| {
+            MetricSpec::find(&target.measure).and_then(MetricSpec::placeholder).is_some()
+        };
+        if request.parts.is_empty() && !request.targets.claims.iter().any(names_part) {
+            for policy in &mut design.policies {
+                let site = request.source.load(design.cases[policy.baseline[0]].set.clone())?;
+                let tried: Vec<_> =
+                    policy.failures.iter().map(|(index, _)| &design.failures[*index]).collect();
+                policy.lookalikes = failures::first_lookalikes(&tried, &site);
+            }
+        }
+        Ok(design)
     }
 
     /// Plans an analysis of these `outages`. The site without a failure is judged at its `peaks`.
@@ -179,6 +224,7 @@ impl<'a> FailoverDesign<'a> {
         scenario: &Scenario,
         outages: Vec<Window>,
         peaks: &[Window],
+        remedies: RemedyChoice<'_>,
     ) -> Result<Self, CaseError> {
         let choice = CaseChoice {
             outages,
@@ -187,10 +233,7 @@ impl<'a> FailoverDesign<'a> {
                 .filter_map(|peak| peak.intersection(scenario.measured_window()))
                 .collect(),
             is_tried: &|failure, scenario| !failure.is_of_redundant_part(scenario),
-            remedies: &remedies::propose,
-            place_new_parts: &|remedy, loaded, failure| {
-                if failure.names.len() == 1 { remedy.in_a_domain(loaded, failure) } else { remedy }
-            },
+            remedies,
             measurements: &|scenario, outages, failures| {
                 request.measurements(scenario, outages, failures)
             },
@@ -239,7 +282,12 @@ impl<'a> FailoverDesign<'a> {
             let baseline = case(&[]);
             let applicable = failures.iter().enumerate().filter(|(_, it)| it.applies_to(scenario));
             let failures = applicable.map(|(index, it)| (index, case(&it.names))).collect();
-            policies.push(PolicyCases { policy: scenario.rules, baseline, failures });
+            policies.push(PolicyCases {
+                policy: scenario.rules,
+                baseline,
+                failures,
+                lookalikes: Vec::new(),
+            });
         }
         let failure_case_count = list.cases.len();
         let mut remedy_cases = |failure: &Failure, mut remedy: Remedy| {
@@ -248,13 +296,11 @@ impl<'a> FailoverDesign<'a> {
             }
             let [baseline, failed] =
                 [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
-            // Stored studies list the options of each case, so only the printed ones get the domains.
-            let remedy = remedy.in_domains_of_its_lan(&baselines[0].scenario);
-            let remedy = (choice.place_new_parts)(remedy, &baselines[0], failure);
+            let remedy = (choice.remedies.complete)(remedy, &baselines[0], failure);
             RemedyCases { remedy, baseline, failed }
         };
         let remedies = failures.iter().map(|failure| {
-            let proposed = (choice.remedies)(&baselines[0], failure).into_iter();
+            let proposed = (choice.remedies.list)(&baselines[0], failure).into_iter();
             proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
         });
         let remedies = remedies.collect();
@@ -271,6 +317,7 @@ impl<'a> FailoverDesign<'a> {
             cases: list.cases,
             failure_case_count,
             has_pilots: outages.len() > 1 && !request.compares_times,
+            has_auxiliary_runs: false,
             baselines: BaselineCache::default(),
         })
     }
@@ -280,12 +327,12 @@ impl<'a> FailoverDesign<'a> {
         self.remedies.fill_with(Vec::new);
     }
 
-    /// Returns the number under which the pilot runs of `case` are kept.
-    pub(super) const fn pilot_of(&self, case: usize) -> usize {
+    /// Returns the number under which the auxiliary runs of `case` are kept.
+    pub(super) const fn auxiliary_of(&self, case: usize) -> usize {
         case + self.cases.len()
     }
 
-    /// Returns the case that has the `number`, or whose pilot does, and which of the two it is.
+    /// Returns the case that has the `number`, or whose auxiliary runs do, and which of the two it is.
     pub(super) const fn case_of(&self, number: usize) -> (usize, bool) {
         (number % self.cases.len(), number >= self.cases.len())
     }
@@ -347,12 +394,13 @@ impl<'a> FailoverDesign<'a> {
         &self.remedies[self.policies[0].failures[index].0]
     }
 
-    /// Returns the failure of the part `name`, or the identical one that stands for it, with its
-    /// cases under the first policy.
-    pub(super) fn find_failure(&self, name: &str) -> Option<(&Failure, &Cases)> {
+    /// Returns the position under the first policy of the failure of the part `name`, or of the identical
+    /// one that stands for it.
+    pub(super) fn find_failure(&self, name: &str) -> Option<usize> {
+        let names = vec![name.to_owned()];
         let mut failures =
-            self.policies[0].failures.iter().map(|(it, cases)| (&self.failures[*it], cases));
-        failures.find(|(it, _)| it.names == [name] || it.identical.iter().any(|it| *it == [name]))
+            self.policies[0].failures.iter().map(|(index, _)| &self.failures[*index]);
+        failures.position(|failure| failure.names == names || failure.identical.contains(&names))
     }
 
     pub(super) fn measurement(&self, case: usize) -> &Measurement {
@@ -390,9 +438,9 @@ impl<'a> FailoverDesign<'a> {
         (number, replication): (usize, u32),
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Result<RunValues, RunStopped> {
-        let (case, is_pilot) = self.case_of(number);
+        let (case, is_auxiliary) = self.case_of(number);
+        let is_pilot = is_auxiliary && replication <= PILOT_RUNS;
         let seed = replication + if is_pilot { FIRST_PILOT_SEED } else { 0 };
-        let scenario_of = |case| self.scenario(case).expect("only valid cases are run");
         let (measurement, unfailed) = (self.measurement(case), self.cases[case].baseline);
         let mut runs = Replication {
             measurement,
@@ -400,28 +448,69 @@ impl<'a> FailoverDesign<'a> {
             seed,
             should_continue,
         };
-        let scenario = scenario_of(case);
-        let values = if scenario.simulated_faxes() < MIN_SPLICED_FAXES
-            || !scenario.allows_excerpts()
-            || measurement.criteria.extends_beyond(measurement.outage.until)
-        {
-            runs.run_alone(&scenario, &self.criteria(case).probes)?
-        } else {
-            let baseline = self.baselines.get((unfailed, seed), || {
-                Measured::by(|| runs.run_baseline(&scenario_of(unfailed)))
-            })?;
-            if !baseline.is_exact {
-                chance::note_draw();
-            }
-            if case == unfailed {
-                baseline.value.values.clone()
+        let scenario = self.scenario(case).expect("only valid cases are run");
+        let values =
+            if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.allows_excerpts() {
+                runs.run_alone(&scenario, &self.criteria(case).probes)?
+            } else if is_auxiliary && !is_pilot {
+                let from = self.lead_in(unfailed, &mut runs)?;
+                runs.run_for_targets(&scenario, from)?
             } else {
-                runs.run_failure(&scenario, &baseline.value)?
-            }
-        };
+                let baseline = self.baseline_run(unfailed, seed, &mut runs)?;
+                if case == unfailed {
+                    baseline.value.values.clone()
+                } else {
+                    runs.run_failure(&scenario, &baseline.value)?
+                }
+            };
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
-        row[self.columns(case)].copy_from_slice(&values);
+        row[self.columns(case)][..values.len()].copy_from_slice(&values);
         Ok(row)
+    }
+
+    fn baseline_run(
+        &self,
+        case: usize,
+        seed: u32,
+        runs: &mut Replication<'_>,
+    ) -> Result<Arc<Measured<Baseline>>, RunStopped> {
+        let scenario = self.scenario(case).expect("only valid cases are run");
+        let mut runs = Replication { seed, should_continue: &mut *runs.should_continue, ..*runs };
+        let simulate = || runs.run_baseline(&scenario);
+        let baseline = self.baselines.get((case, seed), || Measured::by(simulate))?;
+        if !baseline.is_exact {
+            chance::note_draw();
+        }
+        Ok(baseline)
+    }
+
+    /// Returns the start of the short runs whose baseline is `case`. A few seeds do not show a rare backlog.
+    fn lead_in(&self, case: usize, runs: &mut Replication<'_>) -> Result<Time, RunStopped> {
+        // Only a case that chance can change gets short runs.
+        chance::note_draw();
+        let scenario = self.scenario(case).expect("only valid cases are run");
+        let mut known = self.cases[case].lead_in.lock().unwrap_or_else(PoisonError::into_inner);
+        if known.is_none() && !has_uneven_runs(&scenario) {
+            let baselines = (1..=LEAD_IN_SEEDS)
+                .map(|seed| self.baseline_run(case, seed, runs))
+                .collect::<Result<Vec<_>, _>>()?;
+            let baselines: Vec<_> = baselines.iter().map(|baseline| &baseline.value).collect();
+            *known = Some(runs.common_lead_in(&scenario, &baselines)?);
+        }
+        Ok(known.unwrap_or(Time::ZERO))
+    }
+
+    /// Returns the number of the runs that settle the targets of `case`, after its first ones.
+    pub(super) fn further_runs_of(&self, case: usize) -> usize {
+        if self.has_auxiliary_runs && self.cases[case].baseline != case {
+            self.auxiliary_of(case)
+        } else {
+            case
+        }
+    }
+
+    pub(crate) const fn case_count(&self) -> usize {
+        self.cases.len()
     }
 
     /// Describes the cases as the variations of a study, so that a journal can store their runs.
@@ -436,9 +525,9 @@ impl<'a> FailoverDesign<'a> {
             measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
         });
         let mut variations: Vec<_> = (1..).zip(&self.cases).map(variation).collect();
-        for index in (0..self.cases.len()).filter(|_| self.has_pilots) {
+        for index in (0..self.cases.len()).filter(|_| self.has_auxiliary_runs) {
             let Variation { name, set } = variations[index].clone();
-            variations.push(Variation { name: format!("pilot of {name}"), set });
+            variations.push(Variation { name: format!("auxiliary runs of {name}"), set });
         }
         StudyPlan {
             variations,

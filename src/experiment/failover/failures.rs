@@ -1,9 +1,11 @@
 //! Lists the failures to try, with one representative for each set of identical ones.
 
+use crate::ids::ServerId;
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::failover::DOMAIN_KIND;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
+use crate::simulation::Access;
 
 const PAIR: &str = "pair";
 
@@ -11,11 +13,11 @@ const PAIR: &str = "pair";
 #[derive(Clone, Debug)]
 pub(crate) struct Failure {
     /// One name as in `[[faults]]`, or two for a pair.
-    pub(super) names: Vec<String>,
+    pub(crate) names: Vec<String>,
     pub(super) kind: &'static str,
     pub(crate) parts: Vec<Part>,
     /// The `names` of the identical failures that this one stands for.
-    pub(super) identical: Vec<Vec<String>>,
+    pub(crate) identical: Vec<Vec<String>>,
 }
 
 impl Failure {
@@ -44,6 +46,26 @@ impl Failure {
     pub(super) fn is_of_redundant_part(&self, scenario: &Scenario) -> bool {
         self.kind != DOMAIN_KIND
             && matches!(self.parts[..], [part] if scenario.assumed_redundant().contains(&part))
+    }
+
+    /// Returns whether some of the running servers lose their modem, disk or trunks, and others do not.
+    pub(crate) fn impairs_some_servers(&self, scenario: &Scenario) -> bool {
+        let access = Access::settled(scenario, &self.parts);
+        let (working, impaired): (Vec<_>, Vec<_>) = (0..scenario.servers.len())
+            .map(ServerId::from)
+            .filter(|&server| !self.parts.contains(&Part::Server(server)))
+            .partition(|&server| access.failed_service_part(server).is_none());
+        !working.is_empty() && !impaired.is_empty()
+    }
+
+    /// Returns whether one server with a disk is left, which accepts no fax without a second copy.
+    pub(super) fn lacks_second_copy(&self, scenario: &Scenario) -> bool {
+        let has_disk = |&server: &ServerId| {
+            !self.parts.contains(&Part::Server(server))
+                && !self.parts.contains(&Part::Storage(server))
+        };
+        let servers = (0..scenario.servers.len()).map(ServerId::from);
+        scenario.requires_second_copy() && servers.filter(has_disk).count() == 1
     }
 
     /// Returns whether `other` takes nothing out of service that this failure leaves working.
@@ -113,4 +135,17 @@ pub(super) fn merge_identical(
         }
     }
     distinct
+}
+
+/// Returns the position of the first of `failures` that looks like each, if that is an earlier one.
+/// Lookalikes differ only in their turns at a load balancer that spreads calls evenly.
+pub(super) fn first_lookalikes(failures: &[&Failure], site: &LoadedScenario) -> Vec<Option<usize>> {
+    let (graph, mut positions, mut firsts) =
+        (NetworkGraph::of_lookalikes(site), CompactMap::new(), Vec::new());
+    for (position, failure) in failures.iter().enumerate() {
+        let description = graph.describe_failure(&failure.parts, &site.scenario);
+        let first = *positions.entry((failure.kind, description)).or_insert(position);
+        firsts.push((first < position).then_some(first));
+    }
+    firsts
 }

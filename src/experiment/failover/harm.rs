@@ -36,6 +36,12 @@ impl HarmTally {
         let backlog = BacklogSeries::new(scenario.measured_window());
         Self { late_limits: scenario.late_limits(), outage, counts: HarmCounts::default(), backlog }
     }
+
+    /// Adds the lost faxes that only the `end` of the run has settled, since their clients keep asking.
+    pub(super) const fn include_losses(&mut self, end: &Self) {
+        let ([missed, _, lost, ..], [all_missed, _, all_lost, ..]) = (&mut self.counts, end.counts);
+        (*missed, *lost) = (all_missed, all_lost);
+    }
 }
 
 /// The tally is shared, because the checkpoints of a run read it too.

@@ -92,6 +92,15 @@ impl Measurement {
         }
     }
 
+    /// Returns the outage together with all windows in which its targets are judged.
+    pub(super) fn judged_period(&self) -> Window {
+        let windows = self.criteria.checked_probes().iter().filter_map(|probe| probe.window);
+        windows.fold(self.outage, |period, window| Window {
+            from: period.from.min(window.from),
+            until: period.until.max(window.until),
+        })
+    }
+
     pub(super) fn normal_criteria(&self) -> &Criteria {
         self.normal.as_ref().unwrap_or(&self.criteria)
     }

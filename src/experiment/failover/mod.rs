@@ -2,11 +2,11 @@
 //! traffic without the failure, and simulates remedies for the worst failures. The caller supplies
 //! the runs.
 //!
-//! - `failures` chooses which parts fail, and `remedies` what to change.
+//! - `failures` chooses which parts fail.
 //! - `design` numbers the resulting scenarios, called cases.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
-//! - `proposal` searches for the cheapest changes with which the targets hold in every failure.
+//! - `proposal` lists the remedies, and searches for the cheapest changes with which the targets hold in every failure.
 
 mod baselines;
 mod design;
@@ -14,12 +14,11 @@ pub(crate) mod failures;
 mod harm;
 mod measurement;
 pub(crate) mod proposal;
-pub(crate) mod remedies;
 mod splicing;
 
 use std::ops::Range;
 
-pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery};
+pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery, RemedyChoice};
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::measurement::{Measurement, RunValues};
 use super::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
@@ -49,13 +48,24 @@ const UNSAVED_REMEDIES: &str = "Remedies without saved runs are left out.";
 type FailoverRuns<'r, E> = &'r mut dyn RunSource<(usize, u32), RunValues, E>;
 
 /// Returns the cases of each failure under each policy, each with those of the site without it.
+/// Lookalikes are left out.
 fn failure_cases<'d>(design: &'d FailoverDesign<'_>) -> Vec<[&'d Cases; 2]> {
     let mut all = Vec::new();
-    for PolicyCases { baseline, failures, .. } in &design.policies {
+    for policy @ PolicyCases { baseline, failures, .. } in &design.policies {
         all.push([baseline, baseline]);
-        all.extend(failures.iter().map(|(_, failed)| [failed, baseline]));
+        for (position, (_, failed)) in failures.iter().enumerate() {
+            all.extend(policy.lookalike_of(position).is_none().then_some([failed, baseline]));
+        }
     }
     all
+}
+
+/// Returns whether a small difference between parts cannot change the verdict of `impact`: a target has
+/// twice the misses that it allows, or none has more than half.
+fn is_far_from_limits(impact: &Impact) -> bool {
+    let mut results = impact.targets.iter().filter(|result| result.applies);
+    results.clone().any(|result| result.verdict == TargetVerdict::No && result.slack <= -1.0)
+        || results.all(|result| result.verdict == TargetVerdict::Yes && result.slack >= 0.5)
 }
 
 /// Returns whether pilots choose among the `cases`, which differ in their times.
@@ -75,7 +85,7 @@ fn runs_of_cases(mut cases: Vec<usize>, replications: u32) -> Vec<(usize, u32)> 
 fn pilot_runs_of(design: &FailoverDesign<'_>, failures: &[[&Cases; 2]]) -> Vec<(usize, u32)> {
     let piloted = failures.iter().filter(|&&cases| needs_pilots(design, cases));
     runs_of_cases(
-        piloted.flat_map(|[cases, _]| *cases).map(|&case| design.pilot_of(case)).collect(),
+        piloted.flat_map(|[cases, _]| *cases).map(|&case| design.auxiliary_of(case)).collect(),
         PILOT_RUNS,
     )
 }
@@ -198,7 +208,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         }
         let mut pilots = Vec::new();
         for &case in cases {
-            let runs = self.fetch(design.pilot_of(case), 1..=PILOT_RUNS, design.columns(case))?;
+            let runs =
+                self.fetch(design.auxiliary_of(case), 1..=PILOT_RUNS, design.columns(case))?;
             let runs: Vec<_> = runs.into_iter().map(|run| run.value).collect();
             let (criteria, harm) =
                 (design.criteria(case), design.measurement(case).mean_harm(&runs));
@@ -216,6 +227,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
 
     fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
         for &(case, number) in runs {
+            // Short runs continue the numbers of their case.
+            let case = if number > PILOT_RUNS { self.design.case_of(case).0 } else { case };
             let count = self.run_counts.entry(case).or_default();
             *count = number.max(*count);
         }
@@ -298,25 +311,56 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         self.design.policies.iter().map(|cases| self.policy_findings(cases)).collect()
     }
 
+    /// Returns the finding of the failure at `position`. It has the results of its lookalike, unless
+    /// those are near a limit. `earlier` has any findings of the first failures.
+    fn finding(
+        &mut self,
+        cases: &PolicyCases,
+        position: usize,
+        earlier: &[FailureFinding],
+    ) -> Result<FailureFinding, E> {
+        let (design, (index, failed)) = (self.design, &cases.failures[position]);
+        let (failure, scenario) = (
+            &design.failures[*index],
+            design.scenario(cases.baseline[0]).expect("it was validated"),
+        );
+        let mut lookalike = match cases.lookalike_of(position) {
+            Some(first) if first < earlier.len() => Some(earlier[first].clone()),
+            Some(first) => Some(self.finding(cases, first, &[])?),
+            None => None,
+        };
+        lookalike.take_if(|source| !is_far_from_limits(&source.impact));
+        let copied_from = lookalike.as_ref().map(FailureFinding::name);
+        let (case, impact) = match lookalike {
+            Some(FailureFinding { impact, .. }) => {
+                let time = design
+                    .measurements
+                    .iter()
+                    .position(|measurement| measurement.outage == impact.outage);
+                (
+                    failed[time.unwrap_or(0)],
+                    Impact { moved_numbers: moved_numbers(&scenario, &failure.parts), ..impact },
+                )
+            }
+            None => self.worst_impact(failed, Some(&cases.baseline))?,
+        };
+        Ok(FailureFinding {
+            parts: failure.names.clone(),
+            kind: failure.kind,
+            loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
+            lacks_second_copy: impact.stops_service() && failure.lacks_second_copy(&scenario),
+            identical: failure.identical.clone(),
+            copied_from,
+            impact,
+            replay: design.options(case).to_vec(),
+            remedies: None,
+        })
+    }
+
     fn policy_findings(&mut self, cases: &PolicyCases) -> Result<PolicyFindings, E> {
         let (design, mut failures) = (self.design, Vec::new());
-        for (index, failed) in &cases.failures {
-            let failure = &design.failures[*index];
-            let (case, impact) = self.worst_impact(failed, Some(&cases.baseline))?;
-            let lacks_second_copy = impact.stops_service()
-                && design
-                    .scenario(case)
-                    .is_some_and(|it| remedies::lacks_second_copy(&it, failure));
-            failures.push(FailureFinding {
-                parts: failure.names.clone(),
-                kind: failure.kind,
-                loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
-                lacks_second_copy,
-                identical: failure.identical.clone(),
-                impact,
-                replay: design.options(case).to_vec(),
-                remedies: None,
-            });
+        for position in 0..cases.failures.len() {
+            failures.push(self.finding(cases, position, &failures)?);
         }
         let (_, mut baseline) = self.worst_impact(&cases.baseline, None)?;
         if design.measurements[0].normal.is_some() {
@@ -341,7 +385,12 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         }
         let mut source = |_: &str, runs: &[CaseRun]| {
             let probes = first_column..first_column + criteria.probes.len();
-            self.fetch(case, runs.iter().map(|run| run.replication), probes)
+            let is_further = runs[0].replication > count;
+            self.fetch(
+                if is_further { self.design.further_runs_of(case) } else { case },
+                runs.iter().map(|run| run.replication),
+                probes,
+            )
         };
         let mut evaluator = Evaluator::new(criteria, 1, Judge::new(limit, criteria.checks.len()));
         evaluator.skip_inapplicable_checks(0, scenario);
@@ -362,6 +411,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
                 || impact.verdict() == Some(TargetVerdict::No)
         };
         let mut worst: Vec<_> = (0..failures.len()).filter(needs_remedy).collect();
+        worst.retain(|&index| failures[index].copied_from.is_none());
         worst.stable_sort_by(|&a, &b| failures[b].impact.compare(&failures[a].impact));
         if design.has_chosen_parts {
             return worst;

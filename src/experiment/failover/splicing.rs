@@ -1,10 +1,12 @@
-//! Simulates only the part of a run that a failure changes, and takes the rest from its baseline,
+//! Simulates only the lead-in, the outage and the recovery, and takes the rest of a run from its baseline,
 //! the run with the same seed and no failure.
 //!
-//! The run starts empty, shortly before the outage. It must have reached the baseline's state when
-//! the outage begins, or else it is repeated from the start. It ends once it has the baseline's
-//! state again. So its values are those of a full run, except that the calls and transfers which
-//! a failure ends in the same instant may end in another order. That order is arbitrary in any run.
+//! The run starts empty, shortly before the first window of its targets. It must have as much work as the
+//! baseline by then, or else it is repeated from the start. It ends once the backlog has cleared and it has
+//! the baseline's faxes again. Its values differ from those of a full run only by chance, where turns or
+//! random choices give a fax another server.
+//!
+//! A run that only serves the targets needs no baseline. It has the lead-in that is enough for other seeds.
 
 use std::cell::RefCell;
 use std::ops::ControlFlow;
@@ -18,17 +20,16 @@ use crate::units::{Span, Time};
 
 /// Traffic starts this long before the oldest fax that the outage meets.
 const LEAD_IN: Span = Span::from_secs(1_200);
-/// A run goes on for this long after the repair, and then until heartbeats have been exchanged.
+/// A run goes on for this long after the repair, and then until peers and load balancers have noticed it.
 const MIN_AFTERMATH: Span = Span::from_secs(600);
-
-/// Most runs have the baseline's state again within this time after the repair.
-const USUAL_AFTERMATH: Span = Span::from_secs(3_600);
+/// A lead-in is enough for all seeds if it builds up this share of the work of some baselines.
+const MIN_WORK: f64 = 0.98;
 
 /// The run without a failure.
 #[derive(Debug)]
 pub(super) struct Baseline {
     pub(super) values: RunValues,
-    /// The state and the harm just before the outage.
+    /// The state and the harm just before the first window.
     before: Option<(StateSummary, HarmTally)>,
     /// The checkpoints after the outage. They are the starts of the last intervals of the backlog.
     after: Vec<Checkpoint>,
@@ -73,18 +74,27 @@ impl Replication<'_> {
         simulation::measure_with_checkpoints(scenario, probes, &mut tally, checkpoints, progress)
     }
 
-    /// Returns the last instant before the outage, if there is one, and the checkpoints after it.
+    /// Returns the last instant before the first window, if there is one, and the checkpoints after the last.
     fn checkpoint_times(&self, scenario: &Scenario) -> Vec<Time> {
-        let Measurement { criteria, outage, .. } = self.measurement;
+        let (Measurement { criteria, outage, .. }, judged) =
+            (self.measurement, self.measurement.judged_period());
         // The number of events is the only metric that covers the whole run, whatever its window.
-        if !scenario.allows_excerpts() || criteria.probes.iter().any(|it| it.metric == "events") {
+        if !scenario.allows_excerpts()
+            || criteria.probes.iter().any(|probe| probe.metric == "events")
+        {
             return Vec::new();
         }
-        let heartbeat = scenario.rules_of(scenario.rules).and_then(|it| it.assumptions().heartbeat);
+        let heartbeat =
+            scenario.rules_of(scenario.rules).and_then(|policy| policy.assumptions().heartbeat);
         let detection =
             heartbeat.map_or(Span::ZERO, |(interval, misses)| interval * u64::from(misses + 1));
-        let earliest_end = outage.until + MIN_AFTERMATH + detection;
-        let before = outage.from.as_nanos().checked_sub(1).map(Time::from_nanos);
+        let returns = scenario.load_balancers().iter().map(|(_, balancer)| balancer.return_delay);
+        let earliest_end =
+            judged.until.max(outage.until + MIN_AFTERMATH + returns.fold(detection, Span::max));
+        // Servers remember the machines that they have called, which a lead-in cannot make up for.
+        let can_start_late = scenario.facsimiles.iter().all(|remote| remote.in_directory);
+        let before =
+            judged.from.as_nanos().checked_sub(1).map(Time::from_nanos).filter(|_| can_start_late);
         let starts = BacklogSeries::interval_starts(scenario.measured_window());
         before.into_iter().chain(starts.filter(|time| *time >= earliest_end)).collect()
     }
@@ -96,11 +106,7 @@ impl Replication<'_> {
         probes: &[WindowedMetric],
     ) -> Result<RunValues, RunStopped> {
         let tally = RefCell::new(HarmTally::new(scenario, self.measurement.outage));
-        let checkpoints = Checkpoints {
-            times: &[],
-            dense_until: Time::MAX,
-            visit: &mut |_, _| ControlFlow::Continue(()),
-        };
+        let checkpoints = Checkpoints { times: &[], visit: &mut |_, _| ControlFlow::Continue(()) };
         let values = self.simulate((&self.prepare(scenario), probes), &tally, checkpoints)?;
         Ok(self.measurement.row(values, tally.into_inner()))
     }
@@ -124,11 +130,7 @@ impl Replication<'_> {
         let probes = self.simulate(
             (&scenario, self.normal_probes),
             &tally,
-            Checkpoints {
-                times: &times,
-                dense_until: outage.until + USUAL_AFTERMATH,
-                visit: &mut visit,
-            },
+            Checkpoints { times: &times, visit: &mut visit },
         )?;
         let mut tally = tally.into_inner();
         end_interval(&mut after, tally.backlog.take_peak(Time::MAX));
@@ -147,18 +149,12 @@ impl Replication<'_> {
         baseline: &Baseline,
     ) -> Result<RunValues, RunStopped> {
         let scenario = self.prepare(scenario);
-        // The state at the outage says nothing about the faxes that have ended by then.
-        let mut windows = self.measurement.criteria.probes.iter().filter_map(|probe| probe.window);
-        let covers_earlier_faxes = windows.any(|window| window.from < self.measurement.outage.from);
-        if let Some((state, _)) = baseline.before.as_ref().filter(|_| !covers_earlier_faxes) {
-            let from = Time::from_nanos(
-                state.oldest_arrival.as_nanos().saturating_sub(LEAD_IN.as_nanos()),
-            );
+        if let Some((state, _)) = &baseline.before {
+            let from = state.oldest_arrival.earlier_by(LEAD_IN);
             let faxes = |from, until| scenario.expected_faxes_in(Window { from, until });
             // The attempt must not cost more than it can save.
-            if faxes(Time::ZERO, from) > faxes(from, self.measurement.outage.from) {
-                let mut excerpt = scenario.clone();
-                excerpt.restrict_traffic_to(&[Window { from, until: Time::MAX }]);
+            if faxes(Time::ZERO, from) > faxes(from, self.measurement.judged_period().from) {
+                let excerpt = starting_at(scenario.clone(), from);
                 if let Some(values) = self.run_until_rejoined(&excerpt, baseline)? {
                     return Ok(values);
                 }
@@ -169,13 +165,64 @@ impl Replication<'_> {
             .expect("only an excerpt can start wrongly"))
     }
 
-    /// Returns `None` if `scenario` is an excerpt that lacks the baseline's state at the outage.
+    /// Returns the start of a lead-in that builds up the work of the `baselines` of `scenario`, whose seeds
+    /// count from 1.
+    pub(super) fn common_lead_in(
+        &mut self,
+        scenario: &Scenario,
+        baselines: &[&Baseline],
+    ) -> Result<Time, RunStopped> {
+        let states: Option<Vec<_>> =
+            baselines.iter().map(|baseline| Some(baseline.before.as_ref()?.0)).collect();
+        let states = states.unwrap_or_default();
+        let from = states.iter().map(|state| state.oldest_arrival.earlier_by(LEAD_IN)).min();
+        let Some(from) = from.filter(|&from| from > Time::ZERO) else { return Ok(Time::ZERO) };
+        let (mut excerpt, times, mut work) =
+            (starting_at(self.prepare(scenario), from), self.checkpoint_times(scenario), 0);
+        let tally = RefCell::new(HarmTally::new(scenario, self.measurement.outage));
+        let mut visit = |_, state: Option<StateSummary>| {
+            work += state.map_or(0, |state| state.faxes);
+            ControlFlow::Break(())
+        };
+        for seed in 1..=states.len() as u64 {
+            excerpt.seed = seed;
+            self.simulate(
+                (&excerpt, &[]),
+                &tally,
+                Checkpoints { times: &times, visit: &mut visit },
+            )?;
+        }
+        let expected: usize = states.iter().map(|state| state.faxes).sum();
+        Ok(if work as f64 >= MIN_WORK * expected as f64 { from } else { Time::ZERO })
+    }
+
+    /// Returns only the values that the targets need, from a run whose traffic starts at `from`.
+    pub(super) fn run_for_targets(
+        &mut self,
+        scenario: &Scenario,
+        from: Time,
+    ) -> Result<RunValues, RunStopped> {
+        let (scenario, until) =
+            (starting_at(self.prepare(scenario), from), self.measurement.judged_period().until);
+        let (times, tally) = (
+            self.checkpoint_times(&scenario),
+            RefCell::new(HarmTally::new(&scenario, self.measurement.outage)),
+        );
+        let mut visit = |_, state: Option<StateSummary>| match state {
+            Some(state) if state.oldest_arrival > until => ControlFlow::Break(()),
+            _ => ControlFlow::Continue(()),
+        };
+        let probes = self.measurement.criteria.checked_probes();
+        self.simulate((&scenario, probes), &tally, Checkpoints { times: &times, visit: &mut visit })
+    }
+
+    /// Returns `None` if `scenario` is an excerpt that lacks the baseline's work at the first window.
     fn run_until_rejoined(
         &mut self,
         scenario: &Scenario,
         baseline: &Baseline,
     ) -> Result<Option<RunValues>, RunStopped> {
-        let outage = self.measurement.outage;
+        let (outage, judged) = (self.measurement.outage, self.measurement.judged_period());
         let (times, tally) =
             (self.checkpoint_times(scenario), RefCell::new(HarmTally::new(scenario, outage)));
         let mut rejoined = None;
@@ -183,7 +230,7 @@ impl Replication<'_> {
             if time < outage.from {
                 match &baseline.before {
                     _ if scenario.excerpt().is_empty() => {}
-                    Some((expected, harm)) if state == Some(*expected) => {
+                    Some((expected, harm)) if has_work_of(state, expected) => {
                         tally.borrow_mut().clone_from(harm);
                     }
                     _ => return ControlFlow::Break(()),
@@ -192,7 +239,7 @@ impl Replication<'_> {
             }
             let rest = &baseline.after[baseline.after.partition_point(|it| it.time < time)..];
             // Targets follow the faxes of the outage to their end.
-            let state = state.filter(|it| it.oldest_arrival > outage.until);
+            let state = state.filter(|state| state.oldest_arrival > judged.until);
             if state
                 .zip(rest[0].state)
                 .is_none_or(|(own, other)| own.fingerprint != other.fingerprint)
@@ -205,17 +252,13 @@ impl Replication<'_> {
         let mut probes = self.simulate(
             (scenario, &self.measurement.criteria.probes),
             &tally,
-            Checkpoints {
-                times: &times,
-                dense_until: outage.until + USUAL_AFTERMATH,
-                visit: &mut visit,
-            },
+            Checkpoints { times: &times, visit: &mut visit },
         )?;
+        let at_end = tally.into_inner();
         let Some((mut tally, rest)) = rejoined else {
-            return Ok(
-                (!probes.is_empty()).then(|| self.measurement.row(probes, tally.into_inner()))
-            );
+            return Ok((!probes.is_empty()).then(|| self.measurement.row(probes, at_end)));
         };
+        tally.include_losses(&at_end);
         for (index, count) in tally.counts.iter_mut().enumerate() {
             *count += baseline.final_counts[index] - rest[0].counts[index];
         }
@@ -227,6 +270,17 @@ impl Replication<'_> {
         values[first_copied..].copy_from_slice(&baseline.values[first_copied..]);
         Ok(Some(values))
     }
+}
+
+fn starting_at(mut scenario: Scenario, from: Time) -> Scenario {
+    scenario.restrict_traffic_to(&[Window { from, until: Time::MAX }]);
+    scenario
+}
+
+fn has_work_of(state: Option<StateSummary>, expected: &StateSummary) -> bool {
+    state.is_some_and(|state| {
+        state.faxes >= expected.faxes && state.normal_backlog == expected.normal_backlog
+    })
 }
 
 const fn end_interval(checkpoints: &mut [Checkpoint], peak_backlog: u64) {
@@ -243,8 +297,8 @@ mod tests {
 
     use super::*;
     use crate::experiment::cases::{Outage, Requirements};
-    use crate::record::metrics::{self, MetricSpec};
     use crate::scenario::{Overrides, parse};
+    use crate::statistics::moments::Moments;
     use crate::tests::size::quick_or_full;
 
     const POLICIES: [&str; 7] = [
@@ -286,8 +340,27 @@ mod tests {
         )
     }
 
-    /// Compares every metric of the outage, the harm and the backlog with those of a full run. Returns
-    /// the number of runs that left out their beginning, and of those that rejoined their baseline.
+    /// Asserts that the mean of each value in the `short` runs is within 2 % and four standard errors of that
+    /// in the `full` ones. Single intervals of the backlog are too many for such a test.
+    fn assert_same_means(names: &[String], short: &[RunValues], full: &[RunValues], site: &str) {
+        for (index, name) in names.iter().enumerate().take(short[0].len()) {
+            let pairs = short
+                .iter()
+                .zip(full)
+                .map(|(own, other)| (own[index].unwrap_or(0.0), other[index].unwrap_or(0.0)));
+            let differences: Moments = pairs.clone().map(|(own, other)| own - other).collect();
+            let mean = pairs.map(|(_, other)| other).sum::<f64>() / full.len() as f64;
+            let scale = if mean <= 1.0 { mean.min(1.0 - mean) } else { mean };
+            let tolerance = 0.02 * scale + 4.0 * differences.standard_error().unwrap() + 1e-6;
+            assert!(
+                name.starts_with("backlog:") || differences.mean().unwrap().abs() <= tolerance,
+                "{name}: {differences:?}\n{site}"
+            );
+        }
+    }
+
+    /// Compares the targets and the harm with those of full runs. Returns the number of sites whose runs
+    /// leave out their beginning, and of those whose first run rejoins its baseline.
     fn compare_with_full_runs(seeds: std::ops::Range<u32>) -> [usize; 2] {
         let mut savings = [0; 2];
         for seed in seeds {
@@ -306,57 +379,54 @@ mod tests {
                 failed.outage_window(at, duration),
                 Requirements::default().targets(&loaded).unwrap(),
             );
-            let mut measurement =
-                Measurement::new(&loaded.scenario, &targets, window.unwrap(), &[]);
-            let all = simulation::run(&loaded.scenario, &mut (), &mut |_| true).unwrap();
-            for value in all.results(&loaded.scenario).values() {
-                if value.name != "events" && metrics::without_busy_hour(&value.name) == value.name {
-                    measurement.criteria.ensure_probe(&value.name, window);
-                }
-            }
+            let measurement = Measurement::new(&loaded.scenario, &targets, window.unwrap(), &[]);
             let mut runs = Replication {
                 measurement: &measurement,
                 normal_probes: measurement.probes(),
                 seed,
                 should_continue: &mut || true,
             };
-            let (baseline, full) =
-                (runs.run_baseline(&loaded.scenario).unwrap(), runs.run_baseline(&failed).unwrap());
-            let spliced = runs.run_failure(&failed, &baseline).unwrap();
-            for (name, pair) in measurement.names().iter().zip(spliced.iter().zip(&full.values)) {
-                // The backlog is rounded, and another order of broken calls shifts times by milliseconds.
-                let metric = name.split('@').next().unwrap();
-                let is_time = MetricSpec::find(metric).is_some_and(|it| it.metric.unit == "s");
-                let tolerance = if is_time || name.starts_with("backlog:") { 0.011 } else { 1e-5 };
-                let is_close = |(a, b): (f64, f64)| (a - b).abs() <= tolerance + 1e-4 * b.abs();
-                let is_equal = pair.0 == pair.1 || pair.0.zip(*pair.1).is_some_and(is_close);
-                assert!(is_equal, "seed {seed}, {name}: {pair:?}\n{outage:?}\n{text}");
+            let (mut baselines, mut full, mut spliced, mut short) =
+                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+            let count = quick_or_full(4, 20);
+            for seed in 1..=count {
+                runs.seed = seed;
+                baselines.push(runs.run_baseline(&loaded.scenario).unwrap());
+                full.push(runs.run_baseline(&failed).unwrap());
+                spliced.push(runs.run_failure(&failed, &baselines[baselines.len() - 1]).unwrap());
             }
-            let mut excerpt = runs.prepare(&failed);
-            excerpt.restrict_traffic_to(&[Window { from: Time::ZERO + LEAD_IN, until: Time::MAX }]);
-            savings[0] +=
-                usize::from(runs.run_until_rejoined(&excerpt, &baseline).unwrap().is_some());
-            let fingerprint = |it: &Checkpoint| it.state.map(|state| state.fingerprint);
-            let mut pairs =
-                full.after.iter().map(fingerprint).zip(baseline.after.iter().map(fingerprint));
+            // The other half of the seeds is new to the lead-in.
+            let first_half: Vec<_> = baselines.iter().take(count as usize / 2).collect();
+            let from = runs.common_lead_in(&loaded.scenario, &first_half).unwrap();
+            for seed in 1..=count {
+                runs.seed = seed;
+                short.push(runs.run_for_targets(&failed, from).unwrap());
+            }
+            let values: Vec<_> = full.iter().map(|run| run.values.clone()).collect();
+            for shortened in [spliced, short] {
+                assert_same_means(
+                    &measurement.names(),
+                    &shortened,
+                    &values,
+                    &format!("seed {seed}, {outage:?}\n{text}"),
+                );
+            }
+            savings[0] += usize::from(from > Time::ZERO);
+            let fingerprint = |checkpoint: &Checkpoint| Some(checkpoint.state?.fingerprint);
+            let mut pairs = full[0]
+                .after
+                .iter()
+                .map(fingerprint)
+                .zip(baselines[0].after.iter().map(fingerprint));
             savings[1] += usize::from(pairs.any(|(own, other)| own.is_some() && own == other));
         }
         savings
     }
 
     #[test]
-    fn spliced_runs_have_the_values_of_full_runs() {
-        let sites = quick_or_full(6_usize, 80);
+    fn short_runs_have_the_means_of_full_runs() {
+        let sites = quick_or_full(3_usize, 80);
         let savings = compare_with_full_runs(0..sites as u32);
-        assert!(
-            savings.iter().all(|count| (sites.div_ceil(20)..sites).contains(count)),
-            "{savings:?}"
-        );
-    }
-
-    #[test]
-    #[ignore = "takes minutes"]
-    fn spliced_runs_have_the_values_of_full_runs_on_many_sites() {
-        println!("{:?}", compare_with_full_runs(80..1_000));
+        assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
     }
 }

@@ -21,6 +21,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
                 Delay::Switchover { standby } => format!("{standby} takes over"),
                 Delay::Rerouting => "the network takes another path".to_owned(),
                 Delay::HealthCheck { hunt_group } => format!("the load balancer {hunt_group} notices a failed server"),
+                Delay::TrunkCheck { trunk } => format!("a silent failure of the trunk {trunk} is noticed"),
                 Delay::ClientFailover => "clients leave a failed server".to_owned(),
             };
             format!("Cut the time until {event} from {from} to {to}.")
@@ -31,6 +32,15 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
             format!("Run {trunk} with T.38 and a redundancy{count}, against its packet loss.")
         }
+        ChangeKind::RetryOnNextTrunk { servers } => format!("Let {} retry a failed call over the next trunk.", names(servers)),
+        ChangeKind::Reserved { item, parts, count } => {
+            let each = if parts.len() > 1 { " each" } else { "" };
+            format!("Keep {count} of the {}s of {}{each} for incoming calls.", item.noun(), names(parts))
+        }
+        ChangeKind::PairedBalancer { name, lan, domains } => format!(
+            "Give the load balancer {name} a redundant partner{}{}.",
+            clause(" on", lan.as_slice()), clause(", which does not fail with", domains)
+        ),
         ChangeKind::SecondCopy => "Keep two copies of each fax instead of one, whenever a peer can store the second.".to_owned(),
         ChangeKind::AcceptOneCopy => "Accept faxes with one copy while no peer can store a second, instead of turning them away.".to_owned(),
         ChangeKind::ActiveStandby { server, hunt_groups } => {
@@ -103,9 +113,11 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
         }
         _ => format!("between {}", names(lans)),
     };
+    let numbers = clause(". Its carrier must deliver the calls for", &part.numbers);
     format!(
-        "Add a {} ({name}){} {details}, and otherwise like {model}{}.",
+        "Add a {} ({name}){}{} {details}, and otherwise like {model}{}{numbers}.",
         item.noun(),
+        if *item == Item::Trunk { " from another carrier" } else { "" },
         clause(" in", &part.domains),
         clause(". It must not share a failure of", &part.independent_of)
     )

@@ -29,6 +29,12 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
     }
     headings.extend(["downtime_s", "peak_backlog", "recovery_s", "verdict"].map(str::to_owned));
     headings.push("outage_from_s".to_owned());
+    let has_copies = findings
+        .policies
+        .iter()
+        .flat_map(|policy| &policy.failures)
+        .any(|failure| failure.copied_from.is_some());
+    headings.extend(has_copies.then(|| "copied_from".to_owned()));
     writer.write_record(&headings)?;
     for policy in &findings.policies {
         for failure in &policy.failures {
@@ -45,6 +51,7 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
             row.push(impact.recovery.map(|it| number(it.value)).unwrap_or_default());
             row.push(impact.verdict().map(verdict_name).unwrap_or_default().to_owned());
             row.push(number(impact.outage.from.as_secs_f64()));
+            row.extend(has_copies.then(|| failure.copied_from.clone().unwrap_or_default()));
             writer.write_record(&row)?;
         }
     }

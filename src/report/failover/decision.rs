@@ -1,14 +1,27 @@
-//! Phrases the capacity of the site, and the assumptions behind the findings.
+//! Phrases the opening of the page, the capacity of the site, and the assumptions behind the findings.
 
 use super::{MAX_LISTED, clock, list};
+use crate::ordering::CompactSet;
 use crate::record::capacity::{CapacityPlan, TargetResult};
 use crate::record::decision::Decision;
-use crate::record::failover::{FailoverFindings, FailureFinding};
+use crate::record::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::{TargetLabels, format_approx, verdict};
 use crate::report::format::{self, join_with_and};
+use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
 use crate::units::Span;
+
+/// Returns the verdict under the first policy, and the sentences below it.
+pub(in crate::report) fn opening(findings: &FailoverFindings) -> [String; 2] {
+    let verdict =
+        super::target_sentence(findings.main(), &super::policy_clause(findings, findings.main()));
+    let batch = findings
+        .batch_advice
+        .as_ref()
+        .map(|_| "A batch decides the size, because it counts as urgent; see the findings. ");
+    [verdict, batch.unwrap_or_default().to_owned() + &super::single_point_sentence(findings)]
+}
 
 /// Says whether the site has enough lines or channels while nothing fails.
 pub(in crate::report) fn describe_capacity(
@@ -45,7 +58,7 @@ pub(in crate::report) fn describe_capacity(
     }
     let noun = if added.len() == 1 { "target" } else { "targets" };
     let is_missed = added.iter().any(|it| it.verdict == TargetVerdict::No);
-    let caveat = if is_missed { " The changes below aim only at your own targets." } else { "" };
+    let caveat = if is_missed { " The changes aim only at your own targets." } else { "" };
     format!(
         "To size the lines, faxsim adds its default {noun}: {}. {sentence}{caveat}",
         join_with_and(&described)
@@ -69,54 +82,78 @@ fn describe_plan(plan: &CapacityPlan) -> String {
     format!("Without a failure, {}{rest}{need}.", first.to_lowercase())
 }
 
-/// Returns the assumptions, each as a subject and its sentences. `scenario` is the site without a
-/// failure.
+/// Returns the assumptions of the site and of any `changed` one, each as a subject and its sentences.
+/// `scenario` is the site without a failure.
 pub(in crate::report) fn assumptions(
     findings: &FailoverFindings,
+    changed: Option<&PolicyFindings>,
     scenario: &Scenario,
 ) -> Vec<(&'static str, String)> {
-    let targets = findings.main().baseline.targets.iter();
-    let targets: Vec<_> = targets.map(|it| TargetLabels::new(&it.target).requirement()).collect();
-    let (outage, clock) = (findings.outages[0], clock(findings));
-    let windows = super::outage_times(findings);
-    let worst_counts = if windows.len() > 1 { " The worst of these times counts." } else { "" };
-    let has_pairs = findings.main().failures.iter().any(FailureFinding::is_pair);
-    let subject = if has_pairs { "One or two parts are" } else { "One part at a time is" };
-    let volume = format_approx(scenario.expected_faxes_in(outage));
-    vec![
-        ("Targets", format!("During the outage, {}.", join_with_and(&targets))),
-        (
-            "Failures",
-            format!(
-                "{subject} down {}.{worst_counts} Nothing else fails, and a failed disk loses its data.",
-                join_with_and(&windows)
-            ),
-        ),
-        ("Traffic", format!("About {volume} faxes are offered {}.", clock.format_window(outage))),
+    let (outage, failures) = (findings.outages[0], &findings.main().failures);
+    let window = clock(findings).format_window(outage);
+    let time = match findings.outages.len() {
+        1 => window.clone(),
+        count => format!("for {}, at the worst of {count} times", outage.length()),
+    };
+    let subject = if failures.iter().any(FailureFinding::is_pair) {
+        "One or two parts are"
+    } else {
+        "One part at a time is"
+    };
+    let mut sentences = vec![format!("{subject} down {time}. A failed disk loses its data.")];
+    if findings.has_chosen_parts {
+        sentences.push(format!(
+            "Tried only: {}.",
+            list(failures.iter().map(FailureFinding::name).collect(), MAX_LISTED)
+        ));
+    }
+    sentences.extend(super::describe_redundant(findings));
+    let mut traffic = format!(
+        "About {} faxes are offered {window}.",
+        format_approx(scenario.expected_faxes_in(outage))
+    );
+    if failures.iter().any(|failure| failure.impact.not_submitted > 0.0) {
+        traffic += " Clients that are down submit none.";
+    }
+    let mut rows = vec![("Failures", sentences.join(" ")), ("Traffic", traffic)];
+    let moved = changed
+        .unwrap_or(findings.main())
+        .failures
+        .iter()
+        .flat_map(|failure| &failure.impact.moved_numbers);
+    let numbers: CompactSet<_> = moved.map(|moved| moved.number.clone()).collect();
+    if !numbers.is_empty() {
+        let numbers = list(numbers.into_iter().collect(), MAX_LISTED);
+        rows.push(("Carriers", format!("They move the calls for {numbers} to a working trunk.")));
+    }
+    rows.extend([
         ("Failover now", describe_failover(scenario)),
         ("Servers", describe_turnaround(scenario)),
-        (
-            "Evidence",
-            format!(
-                "The tables have {}. Load sharing \
-                 between fax servers has not been compared with a real system.",
-                if findings.is_exact {
-                    super::EXACT_VALUES.to_owned()
-                } else {
-                    format!(
-                        "means of at least {} simulated runs, with 95 % confidence",
-                        findings.replications
-                    )
-                }
-            ),
-        ),
-    ]
+        ("Evidence", describe_evidence(findings)),
+    ]);
+    rows
+}
+
+fn describe_evidence(findings: &FailoverFindings) -> String {
+    let values = if findings.is_exact {
+        super::EXACT_VALUES.to_owned()
+    } else {
+        format!("means of at least {} simulated runs, with 95 % confidence", findings.replications)
+    };
+    let warnings = match findings.caveats.len() {
+        0 => String::new(),
+        count => format!(" The details have {}.", pluralise(count as u64, "warning", "warnings")),
+    };
+    format!(
+        "{}. Load sharing between fax servers has not been compared with a real system.{warnings}",
+        format::capitalise(&values)
+    )
 }
 
 fn describe_failover(scenario: &Scenario) -> String {
     let policy = format::policy_name(scenario.rules);
     let is_set = if scenario.failover { "on" } else { "off" };
-    let mut sentences = vec![format!("The policy is {policy}, and `failover` is {is_set}.")];
+    let mut sentences = vec![format!("The policy is {policy}, and failover is {is_set}.")];
     sentences.extend(scenario.queue_lan().filter(|_| scenario.lans.len() > 1).map(|lan| {
         format!(
             "The shared queue is on {}, and is cut off with it.",

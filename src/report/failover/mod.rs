@@ -15,6 +15,7 @@ pub(super) mod proposal;
 pub(super) mod tables;
 mod terminal;
 
+pub(crate) use self::proposal::describe_unreachable;
 pub(crate) use self::terminal::{render_brief, render_text, render_warnings};
 use super::batch_advice;
 use super::capacity::{RunClock, TargetLabels};
@@ -25,7 +26,7 @@ use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
     ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings,
-    TWO_COPIES, failure_name, is_above_zero,
+    failure_name, is_above_zero,
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -157,6 +158,10 @@ fn baseline_window(findings: &FailoverFindings) -> Option<String> {
 
 /// Names every part on whose own redundancy the verdict rests, and the numbers that must move.
 fn describe_assumptions(findings: &FailoverFindings) -> impl Iterator<Item = String> {
+    describe_redundant(findings).into_iter().chain(describe_moved_numbers(&findings.policies))
+}
+
+fn describe_redundant(findings: &FailoverFindings) -> Option<String> {
     let mut names = findings.assumed_redundant.clone();
     match &findings.load_balancers[..] {
         [] => {}
@@ -165,8 +170,6 @@ fn describe_assumptions(findings: &FailoverFindings) -> impl Iterator<Item = Str
     }
     (!names.is_empty())
         .then(|| format!("Assumed to be redundant, and not tested: {}.", join_with_and(&names)))
-        .into_iter()
-        .chain(describe_moved_numbers(&findings.policies))
 }
 
 fn describe_moved_numbers(policies: &[PolicyFindings]) -> Option<String> {
@@ -314,6 +317,9 @@ pub(super) fn label(failure: &FailureFinding) -> String {
         _ => failure_name(parts),
     };
     let others: Vec<_> = failure.identical.iter().map(owner).collect();
+    if let Some(source) = &failure.copied_from {
+        return format!("{} (like {source})", list(failure.all_names().collect(), MAX_IN_ROW));
+    }
     match others.len() {
         0 => failure.name(),
         count if failure.is_pair() => format!("{} (and {count} like it)", failure.name()),
@@ -402,12 +408,12 @@ fn baseline_note(findings: &FailoverFindings) -> Option<String> {
 }
 
 /// Formats `set` as options for a shell.
-pub(super) fn set_options(set: &[String]) -> String {
+pub(crate) fn set_options(set: &[String]) -> String {
     let options: Vec<_> = set.iter().map(|it| format!("--set {}", shell_quote(it))).collect();
     options.join(" ")
 }
 
-/// Returns the conditions and drawbacks of the remedies for `failure`.
+/// Returns the conditions of the remedies for `failure`.
 pub(super) fn remedy_notes(failure: &FailureFinding) -> impl Iterator<Item = String> {
     let mut moved = failure
         .remedies
@@ -415,18 +421,7 @@ pub(super) fn remedy_notes(failure: &FailureFinding) -> impl Iterator<Item = Str
         .flatten()
         .flat_map(|remedy| &remedy.impact.moved_numbers)
         .filter(|moved| !failure.impact.moved_numbers.contains(moved));
-    second_copy_note(failure).into_iter().chain(MovedNumber::describe(&mut moved))
-}
-
-/// Returns the explanation, if a second copy is among the remedies of `failure` and stops the service
-/// for longer than the failure does without it.
-fn second_copy_note(failure: &FailureFinding) -> Option<String> {
-    // Any protocol stops for a moment, until it has noticed the failure.
-    const NOTABLE_STOP_SECONDS: f64 = 120.0;
-    let mut remedies = failure.remedies.iter().flatten();
-    let second_copy = remedies.find(|it| it.set.iter().any(|option| option == TWO_COPIES))?;
-    (second_copy.impact.service_stop > failure.impact.service_stop + NOTABLE_STOP_SECONDS)
-        .then(explain_second_copy)
+    MovedNumber::describe(&mut moved).into_iter()
 }
 
 fn explain_second_copy() -> String {

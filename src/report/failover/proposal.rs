@@ -6,7 +6,7 @@ use super::{describe_count, policy_clause};
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
 use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings};
-use crate::record::proposal::{ChangeKind, Item, PolicyGain, Proposal};
+use crate::record::proposal::{ChangeKind, Item, Miss, PolicyGain, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format::{self, join_with_and, shell_quote};
@@ -19,7 +19,11 @@ const ABOUT_HARDENED: &str =
 pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
     let changes = pluralise(proposal.changes.len() as u64, "change", "changes");
     let Some(outcome) = &proposal.outcome else {
-        return format!("Unconfirmed: the best design so far has {changes}");
+        return if proposal.changes.is_empty() {
+            "Unconfirmed: the search has no design yet".to_owned()
+        } else {
+            format!("Unconfirmed: the best design so far has {changes}")
+        };
     };
     let [missed, undecided] =
         [TargetVerdict::No, TargetVerdict::Undecided].map(|verdict| outcome.count(verdict));
@@ -61,6 +65,18 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
     format!("With {changes}{under}, {result}{harm}")
 }
 
+/// Says early in a search that its design will still have these `misses`.
+pub(crate) fn describe_unreachable(misses: &[Miss]) -> String {
+    let failures: Option<Vec<_>> = misses.iter().map(|miss| miss.failure.clone()).collect();
+    let case = failures.map_or_else(
+        || "while nothing fails".to_owned(),
+        |failures| format!("in the failure of {}", names(&failures)),
+    );
+    format!(
+        "none of the permitted structures that were tried meets the targets {case}, even at its largest size; sizing the one that comes closest"
+    )
+}
+
 fn has_pairs(findings: &FailoverFindings) -> bool {
     findings.main().failures.iter().any(FailureFinding::is_pair)
 }
@@ -68,7 +84,7 @@ fn has_pairs(findings: &FailoverFindings) -> bool {
 /// Returns sentences on what the changes leave open.
 pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
     let Some(outcome) = &proposal.outcome else {
-        return vec!["The search was interrupted. These changes may be too few, or more than the site needs.".to_owned()];
+        return vec!["The search was interrupted. Any changes so far may be too few, or more than the site needs.".to_owned()];
     };
     let mut sentences = describe_open_failures(outcome, &proposal.kept);
     let [before, after] = [findings.main(), outcome].map(|design| design.baseline.faxes.missed);
@@ -154,7 +170,7 @@ fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<Stri
             && failure.impact.cut_off > 0.05
     };
     if outcome.failures.iter().any(cuts_off) {
-        sentences.push("New parts go only into the failure domains that the file declares, and clients fail with their LAN.".to_owned());
+        sentences.push("New parts go only on the LANs that the file declares, and clients are cut off with theirs.".to_owned());
     }
     if !sentences.is_empty() && !kept.is_empty() {
         sentences.push(format!("`keep` rules out changes to {}.", names(kept)));
@@ -190,11 +206,14 @@ pub(in crate::report) fn policy_note(proposal: &Proposal) -> Option<String> {
     ))
 }
 
+pub(in crate::report) fn amount(value: f64) -> String {
+    format!("{value:.2}").trim_end_matches(".00").to_owned()
+}
+
 /// States the cost with the prices behind it, unless nothing changes.
 pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
     proposal.changes.first()?;
     let (prices, mut rates) = (&proposal.prices, Vec::new());
-    let amount = |value: f64| format!("{value:.2}").trim_end_matches(".00").to_owned();
     for (item, _) in Item::WEIGHTS {
         let is_assumed = !prices.given.is_empty() && !prices.given.contains(&item);
         rates.push(format!(
@@ -214,7 +233,7 @@ pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
     if !proposal.assumed_redundant().is_empty() {
         text += " Making parts redundant is not included.";
     }
-    if proposal.has_sizes() && proposal.outcome.is_some() {
+    if proposal.has_sizes() && !proposal.has_listed_sizes && proposal.outcome.is_some() {
         text += " Sizes have a margin, so one line or channel less may do.";
     }
     Some(text)
@@ -242,7 +261,9 @@ pub(in crate::report) fn target_table(
     TextTable { headings, rows }
 }
 
-fn describe_result((failure, result): (Option<String>, &TargetResult)) -> String {
+pub(in crate::report) fn describe_result(
+    (failure, result): (Option<String>, &TargetResult),
+) -> String {
     let value = result.mean.map(|mean| {
         TargetLabels::new(&result.target).format_value(&result.target, mean.value) + ", "
     });

@@ -66,6 +66,7 @@ pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decisi
         text = render_conclusions(findings) + &render(table);
         text.extend(baseline_note(findings).map(|note| note + "\n"));
     }
+    text += &render_remedies(findings, decision);
     text.push('\n');
     if let Some(year) = &findings.year {
         let _ = writeln!(
@@ -75,7 +76,8 @@ pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decisi
             crate::report::year::summary(year).join(" ")
         );
     }
-    text + &format!("`--all` shows {omitted}more columns and the effect of single remedies.\n")
+    let further = if findings.has_chosen_parts { "notes" } else { "the effect of single remedies" };
+    text + &format!("`--all` shows {omitted}more columns and {further}.\n")
         + &render_proposal(findings, decision)
 }
 
@@ -95,6 +97,20 @@ pub(crate) fn render_text(
     for note in notes(findings) {
         let _ = writeln!(text, "{note}");
     }
+    text += &render_remedies(findings, decision);
+    if let Some(year) = &findings.year {
+        let _ = write!(text, "\n{}", crate::report::year::text(year));
+    }
+    if let Some(worst) = main.failures.first() {
+        let (runs, command) = (findings.runs, replay_command(file, worst));
+        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());
+        let _ = writeln!(text, "  {command}");
+    }
+    text + &render_proposal(findings, decision)
+}
+
+fn render_remedies(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
+    let (mut text, main) = (String::new(), findings.main());
     if main.failures.iter().any(|failure| failure.remedies.iter().flatten().next().is_some()) {
         let _ = writeln!(text, "{}", tables::REMEDY_CAPTION);
     }
@@ -111,15 +127,7 @@ pub(crate) fn render_text(
             let _ = writeln!(text, "{note}");
         }
     }
-    if let Some(year) = &findings.year {
-        let _ = write!(text, "\n{}", crate::report::year::text(year));
-    }
-    if let Some(worst) = main.failures.first() {
-        let (runs, command) = (findings.runs, replay_command(file, worst));
-        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());
-        let _ = writeln!(text, "  {command}");
-    }
-    text + &render_proposal(findings, decision)
+    text
 }
 
 /// Renders the proposal, or says how to get one. It comes last, so that it stays on the screen.

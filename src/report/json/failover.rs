@@ -141,6 +141,9 @@ fn finding_json(failure: &FailureFinding) -> Json {
         "identical": failure.identical.iter().map(|parts| failure_name(parts)).collect::<Json>(),
     });
     extend(&mut object, impact_json(&failure.impact));
+    if let Some(source) = &failure.copied_from {
+        object["copied_from"] = json!(source);
+    }
     object
 }
 

@@ -1,5 +1,6 @@
 //! The table `[design]`: the changes that a site can make, and their prices. No run depends on it.
 
+use super::design_sizes::{SizeList, SizesParser, check_sizes};
 use super::policy_names::PolicyNameParser;
 use crate::record::synonyms::WordKind;
 use crate::scenario::syntax::error::ScenarioError;
@@ -19,7 +20,7 @@ pub(in crate::scenario) const DESIGN_KEY: &str = "design";
 pub(crate) const MAX_PRICE: f64 = 1e15;
 
 /// Stands for every name in a path.
-const ANY_NAME: &str = "*";
+pub(super) const ANY_NAME: &str = "*";
 
 section! {
     /// The top-level key of the table.
@@ -37,6 +38,9 @@ section! {
         /// Parts and keys that may not change, such as "pri", "fax.lines" or "failover". A key
         /// without a name, such as "lines", is kept in all parts, and "count" forbids new servers.
         keep: Option<Vec<String>> = list(text()), optional;
+        /// The numbers of lines or channels that can be bought, with names as in `keep`. The most
+        /// specific name applies. Default: any number.
+        sizes: Option<Vec<SizeList>> = SizesParser, optional;
         /// The price of a line, also for `faxsim plan`. Default: a relative weight of 1.
         line_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a trunk's channel, also for `faxsim plan`. Default: a relative weight of 1.
@@ -45,6 +49,8 @@ section! {
         disk_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a bridge. Default: a relative weight of 50.
         bridge_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
+        /// The price of making a load balancer a redundant pair. Default: a relative weight of 50.
+        load_balancer_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a trunk without its channels. Default: a relative weight of 50.
         trunk_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a server without its lines, also for `faxsim plan`. Default: a relative
@@ -60,6 +66,7 @@ impl DesignOptions {
         reader: &ScenarioReader,
     ) -> Result<Self, ScenarioError> {
         let options = DesignKey::read_fields(root, reader)?.design;
+        check_sizes(root, reader)?;
         let kept = root.table(DESIGN_KEY).and_then(|design| design.get("keep"));
         let Some(Value::List(nodes)) = kept.map(|node| &node.value) else { return Ok(options) };
         for (path, node) in options.keep.iter().flatten().zip(nodes) {
@@ -121,13 +128,13 @@ impl LoadedScenario {
 }
 
 /// Returns whether one of two paths starts with the other.
-fn overlap(kept: &[String], changed: &[String]) -> bool {
+pub(super) fn overlap(kept: &[String], changed: &[String]) -> bool {
     kept.iter().zip(changed).all(|(kept, changed)| kept == changed || kept == ANY_NAME)
 }
 
 /// Returns the paths from the root that `path` stands for, or none if it names nothing. A group
 /// stands for each of its members.
-fn full_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
+pub(super) fn full_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
     // Only the first and the last word can be synonyms, and the name of a part wins over them.
     let mut words: Vec<_> = path.split('.').collect();
     let mut paths = literal_paths(root, path);
@@ -181,7 +188,7 @@ fn has_path(description: &SectionDescription, keys: &[&str]) -> bool {
     }
 }
 
-fn describe_unknown(root: &Table, path: &str) -> String {
+pub(super) fn describe_unknown(root: &Table, path: &str) -> String {
     let mut known: Vec<_> = DESCRIPTION.keys.iter().map(|key| key.name.clone()).collect();
     for (kind, description) in part_sections() {
         known.extend(description.keys.iter().map(|key| key.name.clone()));

@@ -13,6 +13,7 @@ pub(super) mod day_variation;
 pub(super) mod deadline;
 pub(super) mod defaults;
 pub(super) mod design;
+mod design_sizes;
 pub(super) mod disturbances;
 pub(super) mod documents;
 pub(super) mod drains;

@@ -71,6 +71,19 @@ impl LoadedScenario {
     /// Returns the option that adds `names` to the list at `path`, which starts at the root. The
     /// names of groups stay in the list.
     pub(crate) fn append_option(&self, path: &str, names: &[impl AsRef<str>]) -> String {
+        let mut items = self.list_items(path);
+        items.extend(names.iter().map(|name| format!("'{}'", name.as_ref())));
+        format!("{path}=[{}]", items.join(","))
+    }
+
+    /// Returns the option that takes `name` out of the list at `path`.
+    pub(crate) fn removal_option(&self, path: &str, name: &str) -> String {
+        let mut items = self.list_items(path);
+        items.retain(|item| item.trim_matches('\'') != name);
+        format!("{path}=[{}]", items.join(","))
+    }
+
+    fn list_items(&self, path: &str) -> Vec<String> {
         let mut keys = path.split('.');
         let list_key = keys.next_back().unwrap_or_default();
         let list = keys.try_fold(self.root(), Table::table).and_then(|table| table.get(list_key));
@@ -85,8 +98,7 @@ impl LoadedScenario {
         } else {
             items.extend(list.map(Node::to_toml));
         }
-        items.extend(names.iter().map(|name| format!("'{}'", name.as_ref())));
-        format!("{path}=[{}]", items.join(",").replace('"', "'"))
+        items.iter().map(|item| item.replace('"', "'")).collect()
     }
 
     /// Returns the fewest tables of `section` in which a key must be set for the entities `names`.

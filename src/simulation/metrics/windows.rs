@@ -29,22 +29,13 @@ pub(crate) fn measure_probes(
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Result<Vec<Option<f64>>, RunStopped> {
-    let checkpoints = Checkpoints {
-        times: &[],
-        dense_until: Time::MAX,
-        visit: &mut |_, _| ControlFlow::Continue(()),
-    };
+    let checkpoints = Checkpoints { times: &[], visit: &mut |_, _| ControlFlow::Continue(()) };
     measure_with_checkpoints(scenario, (probes, outage), observer, checkpoints, progress)
 }
-
-/// See [`Checkpoints::dense_until`].
-const SPARSE_VISITS: usize = 8;
 
 /// The times at which a run shows its state, in order.
 pub(crate) struct Checkpoints<'c> {
     pub(crate) times: &'c [Time],
-    /// After this time, only every few visits get the state, which is costly to summarise.
-    pub(crate) dense_until: Time,
     /// Can end the run early.
     pub(crate) visit: &'c mut dyn FnMut(Time, Option<StateSummary>) -> ControlFlow<()>,
 }
@@ -60,9 +51,7 @@ impl Checkpoints<'_> {
         while let Some((&time, later)) = self.times.split_first().filter(|(time, _)| **time < end) {
             self.times = later;
             simulation.run_until(time, progress)?;
-            let has_state = time <= self.dense_until || later.len().is_multiple_of(SPARSE_VISITS);
-            let state = has_state.then(|| StateSummary::of(simulation)).flatten();
-            if (self.visit)(time, state).is_break() {
+            if (self.visit)(time, StateSummary::of(simulation)).is_break() {
                 return Ok(ControlFlow::Break(()));
             }
         }

@@ -63,9 +63,4 @@ impl CallRateLimit {
         }
         if until > now { NextCall::At(until) } else { NextCall::Now }
     }
-
-    /// Returns the starts that can still hold up a call.
-    pub(super) fn recent_starts(&self, now: Time) -> impl Iterator<Item = Time> {
-        self.starts.iter().copied().filter(move |&start| start + MINUTE > now)
-    }
 }

@@ -6,7 +6,6 @@
 //! check is a SIP ping, which notices only a server that is down or hangs.
 
 use std::cmp::Reverse;
-use std::hash::{Hash as _, Hasher};
 
 use super::Telephony;
 use super::calls::CallKind;
@@ -91,16 +90,6 @@ pub(super) struct Balancers {
 }
 
 impl Balancers {
-    /// Hashes what decides the routes of later calls.
-    pub(super) fn hash_state(&self, now: Time, hasher: &mut impl Hasher) {
-        for state in &self.states {
-            state.next_turn.hash(hasher);
-            for Member { credit, health, .. } in &state.members {
-                (credit, health.passes(now), health.verdict_due.max(now)).hash(hasher);
-            }
-        }
-    }
-
     /// Returns `None` if the scenario has no load balancer.
     pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Option<Box<Self>> {
         if scenario.load_balancers().is_empty() {

@@ -41,7 +41,7 @@ mod wrong_numbers;
 use std::ops::{Index, IndexMut};
 
 use super::connections::ConnectionTable;
-use crate::engine::{Digest, DigestLevel, RandomStreams};
+use crate::engine::RandomStreams;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
@@ -69,17 +69,6 @@ pub(crate) struct Telephony {
 }
 
 impl Telephony {
-    /// Hashes the state that outlasts calls.
-    pub(super) fn hash_state(&self, now: Time, hasher: &mut impl std::hash::Hasher) {
-        let mut digest = Digest::default();
-        self.trunks.background_streams().for_each(|stream| stream.fold_into(&mut digest));
-        hasher.write_u64(digest.get(DigestLevel::Draws));
-        self.trunks.recent_call_starts(now).for_each(|start| hasher.write_u64(start.as_nanos()));
-        if let Some(balancers) = &self.balancers {
-            balancers.hash_state(now, hasher);
-        }
-    }
-
     /// Creates the idle telephone network of `scenario`.
     pub(crate) fn new(scenario: &Scenario, site_count: usize, streams: &RandomStreams) -> Self {
         let facsimiles = scenario.facsimiles.iter().enumerate().map(|(index, spec)| {

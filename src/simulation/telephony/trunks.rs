@@ -198,16 +198,6 @@ impl Trunk {
 }
 
 impl TrunkTable {
-    pub(super) fn background_streams(&self) -> impl Iterator<Item = &RandomStream> {
-        self.trunks.iter().filter_map(|trunk| Some(&trunk.background.as_ref()?.stream))
-    }
-
-    /// Returns the starts of the calls that still count towards a limit on new calls.
-    pub(super) fn recent_call_starts(&self, now: Time) -> impl Iterator<Item = Time> {
-        let limits = self.trunks.iter().filter_map(|trunk| trunk.rate_limit.as_ref());
-        limits.flat_map(move |limit| limit.recent_starts(now))
-    }
-
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let servers = || (0..scenario.servers.len()).map(ServerId::from);
         let trunks = scenario.trunks.iter().enumerate().map(|(index, spec)| Trunk {

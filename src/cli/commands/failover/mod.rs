@@ -3,6 +3,7 @@
 mod output;
 mod proposed_files;
 
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, value_parser};
@@ -78,7 +79,7 @@ pub(in crate::cli) struct Failover {
     /// Print the findings as JSON instead of text
     #[arg(long, conflicts_with = "shard")]
     json: bool,
-    /// On a terminal, print every failure and remedy, as piped output does
+    /// Also try single remedies for the worst failures. On a terminal, print every failure, as piped output does
     #[arg(long)]
     all: bool,
 }
@@ -130,6 +131,7 @@ impl Failover {
         has_report: bool,
         figures: &FigureArguments,
         format: OutputFormat,
+        jobs: Option<NonZeroUsize>,
     ) -> Result<(), Failure> {
         let options = AnalysisOptions::deserialize(&entry.options).map_err(|_| {
             usage(format_args!("{} holds a study of another version of faxsim", folder.display()))
@@ -155,7 +157,7 @@ impl Failover {
             files,
             options,
             replications: entry.replications,
-            study: StudyArguments { jobs: None, out: Some(folder.to_owned()), force: false },
+            study: StudyArguments { jobs, out: Some(folder.to_owned()), force: false },
             report: has_report.then(|| folder.to_owned()),
             propose: None,
             figures: figures.clone(),
@@ -218,12 +220,14 @@ impl Failover {
     fn request(&self, is_merge: bool) -> FailoverRequest {
         let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } =
             self.options.clone();
+        let has_folder = self.report.is_some() || self.study.out.is_some();
         FailoverRequest {
             options: CaseOptions { at, duration, parts, pairs, rules, targets, set },
             replications: self.replications,
             proposed_file: None,
             wants_page: self.report.is_some(),
             is_merge,
+            skips_remedies: !(self.all || self.json || has_folder) && self.options.parts.is_empty(),
         }
     }
 
@@ -251,7 +255,7 @@ impl Failover {
         format: OutputFormat,
     ) -> Result<(), Failure> {
         let shown = saved.filter(|_| self.propose.is_some() || self.report.is_some());
-        let text = output::render(&result, shown, format, screen::is_brief(self.all));
+        let text = output::render(&result, shown, format, self.all);
         let (finished, status) =
             (analysis.check_finished(&result), check_targets(result.findings()));
         // The files of a folder refer to the copies beside them.

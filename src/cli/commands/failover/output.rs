@@ -6,7 +6,7 @@ use crate::analysis::{Analysis, Failover};
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
-use crate::cli::output::scenario_notes;
+use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
 use crate::record::failover::FailoverFindings;
 use crate::released::SavedProposal;
@@ -23,7 +23,7 @@ pub(super) fn render(
     result: &Failover,
     saved: Option<&SavedProposal>,
     format: OutputFormat,
-    is_brief: bool,
+    shows_all: bool,
 ) -> String {
     match (format, saved) {
         (OutputFormat::Json, None) => result.render_json(),
@@ -36,7 +36,16 @@ pub(super) fn render(
         (OutputFormat::Table, _) => {
             let mut findings = result.findings().clone();
             scenario_notes::remove_printed(&mut findings.caveats);
-            text(result, &findings, is_brief)
+            if !shows_all && !findings.has_chosen_parts {
+                findings.policies[0]
+                    .failures
+                    .iter_mut()
+                    .for_each(|failure| failure.remedies = None);
+            }
+            if let [policy] = &mut findings.policies[..] {
+                policy.merge_copies();
+            }
+            text(result, &findings, screen::is_brief(shows_all))
                 + &saved.map(SavedProposal::to_text).unwrap_or_default()
         }
     }

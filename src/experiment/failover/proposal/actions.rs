@@ -1,7 +1,7 @@
-//! The changes to the structure of a site, and the `--set` options that make them.
+//! The changes to the structure of a site, and the `--set` options that make them. Proposals and remedies
+//! both consist of these.
 
-use super::new_parts;
-use crate::experiment::failover::remedies::{FAILOVER, SERVICE_CHECK};
+use super::{new_parts, reservations};
 use crate::experiment::formula::traffic_directions;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
@@ -26,6 +26,8 @@ pub(super) enum Action {
     Policy(&'static str),
     ActiveStandby(String),
     NewPart(Box<NewPart>),
+    /// A load balancer, and its second LAN if it has a first.
+    PairBalancer(String, Option<String>),
     /// Enlarges the disks of this size.
     LargerDisks(Octets),
     SharedTrunk(String),
@@ -34,6 +36,9 @@ pub(super) enum Action {
     AllPeers,
     SecondCopy,
     AcceptOneCopy,
+    /// Keeps so many lines of each server, or channels of each trunk, for callers.
+    Reserve(Item, u32),
+    RetryOnNextTrunk,
     T38Redundancy(String),
     Delay(Delay, Span),
     Overflow(String),
@@ -56,6 +61,7 @@ impl Edit {
     pub(super) fn cost(&self, prices: &PriceList) -> f64 {
         match &self.kind {
             ChangeKind::NewPart(part) => prices.of(part.item),
+            ChangeKind::PairedBalancer { .. } => prices.of(Item::Balancer),
             ChangeKind::LargerDisks { servers, .. } => servers.len() as f64 * prices.of(Item::Disk),
             _ => 0.0,
         }
@@ -71,6 +77,7 @@ pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
         Action::SharedNumber,
         Action::AllPeers,
         Action::AcceptOneCopy,
+        Action::RetryOnNextTrunk,
         Action::ServiceCheck,
         Action::Failover,
         Action::Delay(Delay::ClientFailover, shortest),
@@ -89,8 +96,46 @@ pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
         actions.push(Action::Overflow(name.clone()));
         actions.push(Action::Delay(Delay::HealthCheck { hunt_group: name.clone() }, shortest));
     }
-    actions.extend(scenario.trunks.iter().map(|trunk| Action::T38Redundancy(trunk.name.clone())));
+    actions.extend(scenario.trunks.iter().flat_map(|trunk| trunk_settings(&trunk.name)));
     actions
+}
+
+pub(super) fn trunk_settings(trunk: &str) -> [Action; 2] {
+    let [.., shortest] = DELAY_STEPS.map(Span::from_secs);
+    [
+        Action::T38Redundancy(trunk.to_owned()),
+        Action::Delay(Delay::TrunkCheck { trunk: trunk.to_owned() }, shortest),
+    ]
+}
+
+/// Returns `site` after the sorted `actions`, and their edits. Skips those that do not apply, are not
+/// permitted or give no valid scenario.
+pub(super) fn apply(
+    site: &LoadedScenario,
+    actions: &[Action],
+) -> (LoadedScenario, Vec<(Action, Edit)>) {
+    let (mut loaded, mut edits) = (site.clone(), Vec::new());
+    for action in actions {
+        let Some(edit) = action.edit(&loaded, &edits) else { continue };
+        // The search checks a policy itself, because it also tries one that is not permitted.
+        let is_permitted = matches!(action, Action::Policy(_))
+            || edit.set.iter().all(|option| site.permits(option));
+        if is_permitted && let Ok(changed) = loaded.with_overrides(&edit.set) {
+            loaded = changed;
+            edits.push((action.clone(), edit));
+        }
+    }
+    match edits
+        .iter()
+        .find(|(_, edit)| new_parts::server_without_trunk(&loaded.scenario, edit).is_some())
+    {
+        Some((server, _)) => apply(site, &without(actions, server)),
+        None => (loaded, edits),
+    }
+}
+
+pub(super) fn without(actions: &[Action], dropped: &Action) -> Vec<Action> {
+    actions.iter().filter(|action| *action != dropped).cloned().collect()
 }
 
 /// Returns the action that enlarges the smallest disks, if they may fill up.
@@ -101,7 +146,11 @@ pub(super) fn larger_disks(scenario: &Scenario) -> Option<Action> {
 
 impl Action {
     pub(super) const fn is_purchase(&self) -> bool {
-        matches!(self, Self::NewPart(_) | Self::LargerDisks(_))
+        matches!(self, Self::NewPart(_) | Self::PairBalancer(..) | Self::LargerDisks(_))
+    }
+
+    pub(super) fn new_part(&self) -> Option<&NewPart> {
+        if let Self::NewPart(part) = self { Some(part) } else { None }
     }
 
     /// Returns whether both actions differ at most in the name of a new part.
@@ -123,6 +172,7 @@ impl Action {
                 | Self::SharedNumber
                 | Self::AllPeers
                 | Self::AcceptOneCopy
+                | Self::RetryOnNextTrunk
                 | Self::ServiceCheck
                 | Self::Failover
         )
@@ -136,7 +186,7 @@ impl Action {
     }
 
     /// Returns `None` if the action does not apply to `site`, which has the `earlier` edits.
-    pub(super) fn edit(&self, site: &LoadedScenario, earlier: &[(Self, Edit)]) -> Option<Edit> {
+    fn edit(&self, site: &LoadedScenario, earlier: &[(Self, Edit)]) -> Option<Edit> {
         let scenario = &site.scenario;
         let has_peers = scenario.servers.len() > 1 && !scenario.is_ideal_pool();
         let (kind, set) = match self {
@@ -147,6 +197,13 @@ impl Action {
             Self::ActiveStandby(server) => return activate_standby(site, server),
             Self::NewPart(part) => return new_parts::add(site, part, earlier),
             Self::LargerDisks(from) => return enlarge_disks(site, *from),
+            Self::PairBalancer(name, lan) => {
+                return new_parts::pair_balancer(site, name, lan.as_ref());
+            }
+            &Self::Reserve(item, count) => {
+                return reservations::reserve(site, item, count, earlier);
+            }
+            Self::RetryOnNextTrunk => return retry_on_next_trunk(site),
             Self::SpreadClients => return spread_clients(site),
             Self::AllPeers => return complete_peers(site),
             Self::SharedTrunk(name) => return share_trunk(site, name),
@@ -183,10 +240,10 @@ impl Action {
                 )
             }
             Self::ServiceCheck if has_peers && !scenario.has_service_check() => {
-                (ChangeKind::ServiceCheck, vec![SERVICE_CHECK.to_owned()])
+                (ChangeKind::ServiceCheck, vec!["health-check=service".to_owned()])
             }
             Self::Failover if has_peers && !scenario.failover => {
-                (ChangeKind::Failover, vec![FAILOVER.to_owned()])
+                (ChangeKind::Failover, vec!["failover=true".to_owned()])
             }
             Self::AssumeRedundant(part, kind) if site.permits(part) => (
                 ChangeKind::Redundant { parts: vec![part.clone()], kind },
@@ -223,6 +280,13 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
                 scenario.load_balancers().iter().find(|(name, _)| name == hunt_group)?;
             (format!("hunt-groups.{hunt_group}.health-check-delay"), balancer.health_check_delay)
         }
+        Delay::TrunkCheck { trunk } => {
+            let index = scenario.trunks.iter().position(|other| other.name == *trunk)?;
+            (
+                format!("trunks.{trunk}.health-check-delay"),
+                scenario.trunk_check_delay(index.into())?,
+            )
+        }
         Delay::Rerouting => ("reroute-time".to_owned(), scenario.reroute_time()?),
         Delay::ClientFailover => ("failover-time".to_owned(), scenario.failover_time()),
     };
@@ -231,6 +295,26 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
         kind: ChangeKind::Delay { delay: delay.clone(), from, to },
         set: vec![format!("{path}={to}")],
     })
+}
+
+/// Another trunk is worth a retry only if one can fail calls while it seems to work.
+fn retry_on_next_trunk(site: &LoadedScenario) -> Option<Edit> {
+    let (scenario, mut servers) = (&site.scenario, Vec::new());
+    let option = |table: &String| format!("servers.{table}.retry-on-next-trunk=true");
+    for (index, server) in scenario.servers.iter().enumerate() {
+        let trunks: Vec<_> = scenario.trunks_of(index.into()).map(Part::Trunk).collect();
+        let can_help = scenario.has_trunk_errors()
+            || trunks.iter().any(|&trunk| scenario.fails_silently(trunk));
+        if can_help
+            && trunks.len() > 1
+            && !scenario.line_use(index.into()).retry_on_next_trunk
+            && site.permits(&option(&server.name))
+        {
+            servers.push(server.name.clone());
+        }
+    }
+    let set = site.tables_for("servers", &servers).iter().map(option).collect();
+    (!servers.is_empty()).then_some(Edit { kind: ChangeKind::RetryOnNextTrunk { servers }, set })
 }
 
 fn enlarge_disks(site: &LoadedScenario, from: Octets) -> Option<Edit> {

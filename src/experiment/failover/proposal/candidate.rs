@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use super::actions::{Action, Edit};
-use super::new_parts::server_without_trunk;
+use super::actions::{self, Action, Edit};
+use super::reservations::reserved;
 use crate::experiment::failover::failures::{self, Failure};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -39,32 +39,26 @@ pub(super) struct SizeGroup {
     /// The number that each part has, which is 0 for a new one.
     pub(super) owned: u32,
     pub(super) least: u32,
+    /// The only numbers from `least` on that a part can have, in ascending order. If empty, it can have any.
+    pub(super) listed: Vec<u32>,
 }
 
 impl Structure {
-    /// Skips the actions that do not apply, are not permitted or give no valid scenario.
     pub(super) fn new(site: &Site, mut actions: Vec<Action>) -> Rc<Self> {
         actions.stable_sort();
         actions.dedup();
-        let (mut loaded, mut edits) = (site.loaded.clone(), Vec::new());
-        for action in &actions {
-            let Some(mut edit) = action.edit(&loaded, &edits) else { continue };
-            // The search checks a policy itself, because it also tries one that is not permitted.
-            let is_permitted = matches!(action, Action::Policy(_))
-                || edit.set.iter().all(|option| site.loaded.permits(option));
-            if is_permitted && let Ok(changed) = loaded.with_overrides(&edit.set) {
-                if let ChangeKind::NewPart(part) = &mut edit.kind {
-                    part.has_clients = has_own_calls(&changed.scenario, &part.name);
+        let (loaded, mut edits) = actions::apply(&site.loaded, &actions);
+        for (_, edit) in &mut edits {
+            match &mut edit.kind {
+                ChangeKind::NewPart(part) => {
+                    part.has_clients = has_own_calls(&loaded.scenario, &part.name);
                 }
-                loaded = changed;
-                edits.push((action.clone(), edit));
+                // A candidate has its own sizes.
+                ChangeKind::Reserved { .. } => {
+                    edit.set.retain(|option| option.contains(".incoming-only="));
+                }
+                _ => {}
             }
-        }
-        if let Some((server, _)) =
-            edits.iter().find(|(_, edit)| server_without_trunk(&loaded.scenario, edit).is_some())
-        {
-            actions.retain(|action| action != server);
-            return Self::new(site, actions);
         }
         let graph = NetworkGraph::approximate(&loaded);
         let mut structure =
@@ -147,12 +141,24 @@ impl Structure {
                 }
             }
             let new_name = (owned == 0).then_some(name);
-            let index =
-                *indices.entry((item, owned, new_name, likeness)).or_insert(self.groups.len());
-            if index == self.groups.len() {
-                let least = if owned > 0 { owned } else { size.min(site.least_new_size) };
-                self.groups.push(SizeGroup { item, parts: Vec::new(), owned, least });
+            let mut least = if owned > 0 {
+                size
+            } else {
+                size.min(site.least_new_size.max(reserved(scenario, part)[0] + 1))
+            };
+            let mut listed = Vec::new();
+            if let Some(sizes) = listed_sizes(&self.loaded, name, &self.edits) {
+                listed.extend((owned == least).then_some(owned));
+                listed.extend(sizes.iter().filter(|&&listed| listed >= least));
+                least = listed[0];
             }
+            let index = *indices
+                .entry((item, owned, new_name, likeness, listed.clone()))
+                .or_insert(self.groups.len());
+            if index == self.groups.len() {
+                self.groups.push(SizeGroup { item, parts: Vec::new(), owned, least, listed });
+            }
+            self.groups[index].least = least.max(self.groups[index].least);
             self.groups[index].parts.push(name.to_owned());
         }
     }
@@ -165,7 +171,7 @@ fn has_own_calls(scenario: &Scenario, server: &str) -> bool {
 }
 
 /// Returns each server with its lines, and each trunk with its channels.
-fn sized_parts(scenario: &Scenario) -> impl Iterator<Item = (Part, Item, u32)> {
+pub(super) fn sized_parts(scenario: &Scenario) -> impl Iterator<Item = (Part, Item, u32)> {
     let servers = scenario.servers.iter().enumerate();
     let trunks = scenario.trunks.iter().enumerate();
     servers.map(|(index, server)| (Part::Server(index.into()), Item::Line, server.lines)).chain(
@@ -173,7 +179,22 @@ fn sized_parts(scenario: &Scenario) -> impl Iterator<Item = (Part, Item, u32)> {
     )
 }
 
-fn size_path(item: Item, table: &str) -> String {
+/// Returns the sizes in which a part can be bought. One that the `edits` have added has those of its model.
+pub(super) fn listed_sizes<'s>(
+    site: &'s LoadedScenario,
+    name: &str,
+    edits: &[(Action, Edit)],
+) -> Option<&'s [u32]> {
+    let new = edits.iter().filter_map(|(action, _)| action.new_part()).find(|new| new.name == name);
+    site.listed_sizes(new.map_or(name, |new| &new.model))
+}
+
+/// Returns the first of any `listed` sizes from `size` on, or else the largest.
+pub(super) fn next_size(listed: &[u32], size: u32) -> u32 {
+    listed.iter().find(|&&other| other >= size).or(listed.last()).copied().unwrap_or(size)
+}
+
+pub(super) fn size_path(item: Item, table: &str) -> String {
     if item == Item::Line {
         format!("servers.{table}.lines")
     } else {
@@ -195,13 +216,16 @@ impl Candidate {
             .resized(&structure.groups, size)
     }
 
-    /// Gives the parts of `groups` this `size`, or the least that they can have.
+    /// Gives the parts of `groups` this `size`, or the nearest that they can have.
     pub(super) fn resized(&self, groups: &[SizeGroup], size: u32) -> Self {
         let mut resized = self.clone();
         for group in groups {
-            resized
-                .sizes
-                .extend(group.parts.iter().map(|part| (part.clone(), size.max(group.least))));
+            resized.sizes.extend(
+                group
+                    .parts
+                    .iter()
+                    .map(|part| (part.clone(), next_size(&group.listed, size.max(group.least)))),
+            );
         }
         resized
     }
@@ -210,7 +234,7 @@ impl Candidate {
     pub(super) fn with_structure(&self, structure: &Rc<Structure>) -> Self {
         let mut other = Self::new(structure, 0);
         for (part, size) in other.sizes.iter_mut() {
-            *size = self.sizes.get(part).copied().unwrap_or(*size);
+            *size = self.sizes.get(part).map_or(*size, |&own| own.max(*size));
         }
         other
     }
@@ -237,7 +261,7 @@ impl Candidate {
             for parts in group.parts.chunk_by(|first, next| self.sizes[first] == self.sizes[next]) {
                 let size = self.sizes[&parts[0]];
                 if size > group.owned {
-                    enlargements.push((SizeGroup { parts: parts.to_vec(), ..*group }, size));
+                    enlargements.push((SizeGroup { parts: parts.to_vec(), ..group.clone() }, size));
                 }
             }
         }
@@ -261,13 +285,25 @@ impl Candidate {
 
     /// Returns the cost of everything that the site does not have yet.
     pub(super) fn cost(&self, prices: &PriceList) -> f64 {
-        let capacity: f64 =
-            self.enlargements().iter().map(|(group, size)| group.cost(*size, prices)).sum();
-        self.structure.cost(prices) + capacity
+        self.structure.cost(prices)
+            + self.cost_of(Item::Line, prices)
+            + self.cost_of(Item::Channel, prices)
+    }
+
+    /// Returns the cost of the further lines, or channels.
+    pub(super) fn cost_of(&self, item: Item, prices: &PriceList) -> f64 {
+        let own = self.enlargements().into_iter().filter(|(group, _)| group.item == item);
+        own.map(|(group, size)| group.cost(size, prices)).sum()
     }
 }
 
 impl SizeGroup {
+    /// Returns the next possible size below `size`, or else the least.
+    pub(super) fn below(&self, size: u32) -> u32 {
+        let listed = self.listed.iter().rfind(|&&listed| listed < size);
+        listed.map_or(size - 1, |&listed| listed).max(self.least)
+    }
+
     pub(super) fn cost(&self, size: u32, prices: &PriceList) -> f64 {
         self.parts.len() as f64 * f64::from(size - self.owned) * prices.of(self.item)
     }

@@ -3,13 +3,12 @@
 use std::slice;
 
 use super::acceptance::{Goal, Tolerance};
-use super::actions::{Action, Edit};
+use super::actions::{Action, Edit, without};
 use super::candidate::{Candidate, SizeGroup, Structure};
-use super::structure::without;
 use super::{Search, SearchError};
 use crate::experiment::design::path_of;
 use crate::ordering::StableSort as _;
-use crate::record::proposal::{Change, ChangeKind, ChangedKey, Miss, PolicyGain};
+use crate::record::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss, PolicyGain};
 use crate::record::sizing::TargetVerdict;
 
 impl Search<'_, '_> {
@@ -79,10 +78,13 @@ impl Search<'_, '_> {
             return Ok(self.incurable.get(&parts[0]).cloned());
         }
         let mut goals = self.goals(&reverted.structure);
-        if let &ChangeKind::Capacity { item, ref parts, from, to } = change {
-            let group = SizeGroup { item, parts: parts.clone(), owned: from, least: from };
-            let deciding =
-                self.first_new_shortfall(&design.resized(&[group], to - 1), design, &goals)?;
+        if let ChangeKind::Capacity { parts, to, .. } = change
+            && let Some(group) =
+                design.structure.groups.iter().find(|group| group.parts.contains(&parts[0]))
+        {
+            let smaller = design
+                .resized(&[SizeGroup { parts: parts.clone(), ..group.clone() }], group.below(*to));
+            let deciding = self.first_new_shortfall(&smaller, design, &goals)?;
             if let Some(Miss { failure, .. }) = deciding {
                 goals.stable_sort_by_key(|goal| goal.failure != failure);
             }
@@ -192,8 +194,17 @@ fn position(change: &ChangeKind, structure: &Structure) -> (u8, usize, bool) {
             ChangeKind::NewPart(own) if own.name == part.name => {
                 return (change.category().0, index, false);
             }
-            ChangeKind::T38Redundancy { trunk } if *trunk == part.name => {
+            ChangeKind::T38Redundancy { trunk }
+            | ChangeKind::Delay { delay: Delay::TrunkCheck { trunk }, .. }
+                if *trunk == part.name =>
+            {
                 return (edit.kind.category().0, index, true);
+            }
+            ChangeKind::Reserved { parts, .. }
+            | ChangeKind::RetryOnNextTrunk { servers: parts }
+                if parts.contains(&part.name) =>
+            {
+                return (edit.kind.category().0, usize::MAX, true);
             }
             _ => {}
         }

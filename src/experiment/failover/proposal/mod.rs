@@ -1,19 +1,22 @@
 //! Searches for the cheapest permitted changes with which the targets hold in every single failure.
 //!
-//! 1. `structure` chooses among the `actions` and `new_parts`, with ample capacity. A structural miss
+//! 1. `structure` chooses among the `actions`, `reservations` and `new_parts`, with ample capacity. A structural miss
 //!    is gross, so a few runs show it.
 //! 2. `sizing` lowers lines and channels against the failures that limit them. The settings that the
 //!    sized design does not need are then dropped.
 //! 3. The design is confirmed in every failure, with `runs` that the search has not used. A failure
 //!    that misses becomes a goal of its own, and the search is repeated, mostly from saved runs.
 //!
-//! `acceptance` judges a `candidate`, and `changes` describes the result.
+//! `acceptance` judges a `candidate`, and `changes` describes the result. `remedies` picks from the same
+//! actions those that may help in one failure.
 
 mod acceptance;
 mod actions;
 mod candidate;
 mod changes;
 mod new_parts;
+mod remedies;
+mod reservations;
 mod runs;
 mod sizing;
 mod structure;
@@ -21,6 +24,7 @@ mod structure;
 use self::acceptance::{Goal, Tolerance};
 use self::actions::Action;
 use self::candidate::{Candidate, Site, Structure};
+pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{Runs, SearchRuns};
 use super::design::{FailoverDesign, FailureQuery};
@@ -29,7 +33,7 @@ use crate::experiment::cases::CaseError;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::TargetResult;
 use crate::record::failover::{Impact, PolicyFindings};
-use crate::record::proposal::{Item, Miss, PriceList, Proposal};
+use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{DesignOptions, ScenarioError, display_policy_name};
 
@@ -47,13 +51,17 @@ pub(crate) enum SearchError {
     Case(#[from] CaseError),
 }
 
+type MissReporter<'r> = &'r dyn Fn(&[Miss]);
+
 /// Returns the changes for the site of `request`, whose first policy has the cases `design` and the
-/// `findings`. If `source` stops, they are the best so far, and have no outcome.
+/// `findings`. If `source` stops, they are those of the last design that was sized, and have no outcome.
+/// Before any sizing, `on_unreachable` gets the cases that no permitted structure passes.
 pub(crate) fn propose(
     (request, design): (&FailureQuery<'_>, &FailoverDesign<'_>),
     replications: Option<u32>,
     findings: &PolicyFindings,
     source: SearchRuns<'_>,
+    on_unreachable: MissReporter<'_>,
 ) -> Result<Proposal, SearchError> {
     let mut findings = findings.clone();
     findings.failures.retain(|failure| !failure.is_pair());
@@ -66,6 +74,7 @@ pub(crate) fn propose(
         prices: price_list(&loaded.design),
         outcome: None,
         kept: loaded.design.keep.clone().unwrap_or_default(),
+        has_listed_sizes: loaded.design.sizes.is_some(),
         hardened_gain: None,
     };
     if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {
@@ -82,6 +91,7 @@ pub(crate) fn propose(
         set,
         policies: Vec::new(),
         tries_pairs: false,
+        tries_remedies: false,
         compares_times: false,
         ..request.clone()
     };
@@ -94,7 +104,7 @@ pub(crate) fn propose(
         runs: Runs::new(request, design, replications, source),
         rejections: Vec::new(),
         incurable: CompactMap::new(),
-        has_sized: false,
+        on_unreachable: Some(on_unreachable),
     };
     match search.complete(&mut proposal) {
         Err(SearchError::Stopped) => {
@@ -112,6 +122,7 @@ fn price_list(options: &DesignOptions) -> PriceList {
         Item::Server => options.server_cost,
         Item::Trunk => options.trunk_cost,
         Item::Bridge => options.bridge_cost,
+        Item::Balancer => options.load_balancer_cost,
         Item::Disk => options.disk_cost,
         Item::Line => options.line_cost,
         Item::Channel => options.channel_cost,
@@ -131,8 +142,8 @@ struct Search<'a, 's> {
     /// For each part that is assumed redundant, what its failure misses despite all other changes.
     incurable: CompactMap<String, Miss>,
     best_so_far: Candidate,
-    /// Whether the sizes of `best_so_far` come from runs.
-    has_sized: bool,
+    /// Taken at its only use.
+    on_unreachable: Option<MissReporter<'s>>,
 }
 
 impl Search<'_, '_> {
@@ -153,6 +164,17 @@ impl Search<'_, '_> {
         self.runs.stage = "finding the reasons";
         for (mut change, reverted) in self.list_changes(&design)? {
             change.reason = self.reason(&change.kind, &reverted, &design)?;
+            if let ChangeKind::NewPart(part) = &mut change.kind {
+                let moved =
+                    outcome.failures.iter().flat_map(|failure| &failure.impact.moved_numbers);
+                part.numbers.extend(
+                    moved
+                        .filter(|moved| moved.trunk == part.name)
+                        .map(|moved| moved.number.clone()),
+                );
+                part.numbers.stable_sort();
+                part.numbers.dedup();
+            }
             proposal.changes.push(change);
         }
         proposal.hardened_gain = self.hardened_gain(&design)?;
@@ -163,12 +185,14 @@ impl Search<'_, '_> {
     /// Returns the best design under any permitted policy. The site's own wins a tie.
     fn best_design(&mut self) -> Result<Candidate, SearchError> {
         let ample = self.choose_structure(None)?;
+        let mut policies = self.site.loaded.design.policies.clone().unwrap_or_default();
+        policies
+            .retain(|&policy| policy != self.findings.policy && self.site.loaded.permits("rules"));
+        self.report_unreachable(&ample, &policies)?;
         let (mut grade, mut best) = (self.grade(&ample)?, self.cheapest(ample)?);
-        for policy in self.site.loaded.design.policies.clone().unwrap_or_default() {
-            let is_unbeatable = grade == [0, 0] && best.cost(&self.prices) == 0.0;
-            if is_unbeatable || policy == self.findings.policy || !self.site.loaded.permits("rules")
-            {
-                continue;
+        for policy in policies {
+            if grade == [0, 0] && best.cost(&self.prices) == 0.0 {
+                break;
             }
             let ample = self.choose_structure(Some(policy))?;
             let other_grade = self.grade(&ample)?;
@@ -182,9 +206,37 @@ impl Search<'_, '_> {
         self.without_needless_settings(&best)
     }
 
+    /// Reports the misses of `ample`, unless one of the other `policies` has none.
+    fn report_unreachable(
+        &mut self,
+        ample: &Candidate,
+        policies: &[&'static str],
+    ) -> Result<(), SearchError> {
+        let mut misses = Vec::new();
+        for goal in self.goals(&ample.structure) {
+            let mut unmet =
+                self.runs.unmet(ample, &goal)?.into_iter().map(|(_, result)| goal.miss(result));
+            misses.extend(unmet.find(|miss| miss.result.verdict == TargetVerdict::No));
+        }
+        let Some(report) = self.on_unreachable.take().filter(|_| !misses.is_empty()) else {
+            return Ok(());
+        };
+        for &policy in policies {
+            let other = self.choose_structure(Some(policy))?;
+            if let [0, _] = self.grade(&other)? {
+                return Ok(());
+            }
+        }
+        report(&misses);
+        Ok(())
+    }
+
     /// If `design` is much worse than the unchanged site while nothing fails, keeps the keys that are to
     /// blame, and returns `true`. More channels on a poor trunk, for example, carry more poor calls.
     fn rule_out_harm(&mut self, design: &Candidate) -> Result<bool, SearchError> {
+        // Retries over another trunk would hide the harm from the targets, but not undo it for callers.
+        let plain = actions::without(&design.structure.actions, &Action::RetryOnNextTrunk);
+        let design = &design.with_structure(&Structure::new(&self.site, plain));
         let (unchanged, normal) =
             (Candidate::new(&Structure::new(&self.site, Vec::new()), 0), [Goal::screened(None)]);
         let is_harmful = |runs: &mut Runs<'_, '_>, candidate: &Candidate| {
@@ -282,7 +334,13 @@ impl Search<'_, '_> {
                 .push((if goal.failure.is_none() && slack < 0.0 { f64::MIN } else { slack }, goal));
         }
         goals.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        goals.into_iter().map(|(_, goal)| goal).chain(self.rejections.clone()).collect()
+        // The failure of a part that is yet to be bought must not count against buying it.
+        let mut rejections = self.rejections.clone();
+        rejections.retain(|goal| {
+            goal.failure.as_deref().and_then(|name| structure.failure(name)).is_some()
+                || goal.failure.is_none()
+        });
+        goals.into_iter().map(|(_, goal)| goal).chain(rejections).collect()
     }
 
     fn original_impact(&self, failure: Option<&str>) -> Option<&Impact> {
@@ -318,15 +376,5 @@ impl Search<'_, '_> {
             }
         }
         Ok(None)
-    }
-
-    /// Keeps `candidate` for an interruption. Erlang's figure stands in for an ample size.
-    fn note_progress(&mut self, candidate: &Candidate) {
-        let mut groups = candidate.structure.groups.clone();
-        groups.retain(|group| candidate.size_of(group) == self.ample_size());
-        if groups.is_empty() || !self.has_sized {
-            self.best_so_far = candidate.resized(&groups, self.erlang_size);
-            self.has_sized = groups.is_empty();
-        }
     }
 }

@@ -1,10 +1,11 @@
-//! The servers, trunks and bridges that a site could buy, and the places in which they could stand.
-//! Their models are parts of the unchanged site. A place is a set of failure domains,
-//! which is empty only if the site has none for such a part.
+//! The parts that a site could buy, and the places in which they could stand. Their models are parts of
+//! the unchanged site. A place is a set of locations: failure domains that are more than a carrier or an SBC.
 
 use super::actions::{
-    Action, Edit, FAST_SWITCHOVER, active_servers, join_hunt_groups, name_list, server_id,
+    Action, Edit, FAST_SWITCHOVER, active_servers, join_hunt_groups, larger_disks, name_list,
+    server_id,
 };
+use super::candidate::{next_size, size_path, sized_parts};
 use crate::ids::parts::Part;
 use crate::ids::{LanId, ServerId};
 use crate::ordering::StableSort as _;
@@ -16,32 +17,156 @@ const SERVER_ROLE: [&str; 3] = ["peers", "proxy", "own-lines"];
 const TRUNK_ROLE: [&str; 4] =
     ["other-traffic", "other-call-time", "incoming-only", "outgoing-only"];
 
+/// The most LANs that are tried for a trunk in one place, or for the partner of a load balancer.
+const MAX_LANS: usize = 3;
+
 pub(super) fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
     let domains = scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part));
     domains.map(|domain| domain.name.clone()).collect()
 }
 
-/// Returns the places for an `item`, starting with those of the parts `nearby`. A new part shares the
-/// place of an old one, so it is never in a rack without being in the rack's room. Only a trunk shares
-/// that of a trunk or load balancer, whose domain may be a carrier or an SBC.
-fn places(scenario: &Scenario, item: Item, nearby: &[Part]) -> Vec<Vec<String>> {
+/// Returns each set of purchases that may make up for the `failed` parts. `changed` is `site` with any
+/// earlier ones.
+pub(super) fn orders(
+    site: &LoadedScenario,
+    changed: &LoadedScenario,
+    failed: &[Part],
+) -> Vec<Vec<Action>> {
+    let (servers, trunks) = (servers(site), trunks(site, failed));
+    let buy = |part: &NewPart| {
+        Action::NewPart(Box::new(NewPart { name: changed.unused_name(&part.name), ..part.clone() }))
+    };
+    let mut orders = Vec::from_iter(larger_disks(&changed.scenario).map(|action| vec![action]));
+    orders.extend(bridges(site, failed).iter().chain(&trunks).map(|part| vec![buy(part)]));
+    // A new server may have no working trunk, and a new trunk no working server.
+    let has_failed_trunk = failed.iter().any(|part| matches!(part, Part::Trunk(_)));
+    for server in &servers {
+        let link = link_to(&changed.scenario, server);
+        let order: Vec<_> = link.iter().chain([server]).map(buy).collect();
+        let may_need_trunk = has_failed_trunk || server.connections.is_empty();
+        for trunk in trunks.iter().filter(|_| may_need_trunk) {
+            if server.domains.is_empty() || trunk.domains == server.domains {
+                orders.push([&order[..], &[buy(trunk)]].concat());
+            }
+        }
+        orders.push(order);
+    }
+    for pair in balancer_pairs(&changed.scenario, failed) {
+        // An SBC takes its trunks with it.
+        for trunk in trunks.iter().filter(|_| has_failed_trunk) {
+            orders.push(vec![buy(trunk), pair.clone()]);
+        }
+        orders.push(vec![pair]);
+    }
+    orders
+}
+
+/// Leaves out the domains that have only trunks and load balancers.
+pub(super) fn place_of(scenario: &Scenario, part: Part) -> Vec<String> {
+    let mut place = Vec::new();
+    for domain in scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part)) {
+        if !domain.parts.iter().all(|member| matches!(member, Part::Trunk(_) | Part::Balancer(_))) {
+            place.push(domain.name.clone());
+        }
+    }
+    place
+}
+
+/// Returns the places for a part like one of the `models`, starting with those of the parts `nearby`. A
+/// new part shares the place of an old one, so it is never in a rack without being in the rack's room. It
+/// stands in no location only if a model does, or if one location holds all others.
+fn places(scenario: &Scenario, models: &[Part], nearby: &[Part]) -> Vec<Vec<String>> {
     let mut places = Vec::new();
     for &part in
         nearby.iter().chain(scenario.failure_domains().iter().flat_map(|domain| &domain.parts))
     {
-        let (place, is_suitable) = (
-            domains_of(scenario, part),
-            item == Item::Trunk || !matches!(part, Part::Trunk(_) | Part::Balancer(_)),
-        );
-        if is_suitable && !place.is_empty() && !places.contains(&place) {
+        let place = place_of(scenario, part);
+        if !place.is_empty() && !places.contains(&place) {
             places.push(place);
         }
     }
-    if places.is_empty() { vec![Vec::new()] } else { places }
+    let mut common = places.first().cloned().unwrap_or_default();
+    for place in &places {
+        common.retain(|location| place.contains(location));
+    }
+    if !common.is_empty() || models.iter().any(|&model| stands_in(scenario, model, &[])) {
+        places.push(Vec::new());
+    }
+    places
 }
 
 fn stands_in(scenario: &Scenario, part: Part, place: &[String]) -> bool {
-    place.is_empty() || domains_of(scenario, part).iter().any(|domain| place.contains(domain))
+    let own = place_of(scenario, part);
+    own == place || own.iter().any(|location| place.contains(location))
+}
+
+/// Returns whether a circuit that ends at the servers of the trunk with this `index` reaches `lan`. A trunk
+/// that has a LAN of its own is reached over the network.
+fn ends_on(scenario: &Scenario, index: usize, lan: LanId) -> bool {
+    let trunk = &scenario.trunks[index];
+    let mut users = trunk.servers.iter().flatten();
+    trunk.servers.is_none()
+        || !scenario.place_of(&trunk.name).is_empty()
+        || users.any(|user| scenario.servers[user.id().index()].lan.id() == lan)
+}
+
+/// Returns whether the trunk with this `index` stands in `place`, or stands nowhere and has a server there.
+fn is_trunk_of(scenario: &Scenario, index: usize, place: &[String]) -> bool {
+    let (trunk, mut users) =
+        (Part::Trunk(index.into()), scenario.trunks[index].servers.iter().flatten());
+    stands_in(scenario, trunk, place)
+        || stands_in(scenario, trunk, &[])
+            && users.any(|user| stands_in(scenario, Part::Server(user.id()), place))
+}
+
+/// Returns all LANs, starting with those that have a server.
+fn lans_by_use(scenario: &Scenario) -> Vec<LanId> {
+    let used: Vec<_> = scenario.servers.iter().map(|server| server.lan.id()).collect();
+    let mut lans: Vec<_> = (0..scenario.lans.len()).map(LanId::from).collect();
+    lans.stable_sort_by_key(|lan| !used.contains(lan));
+    lans
+}
+
+/// Returns the ways of pairing the `failed` load balancers.
+fn balancer_pairs(scenario: &Scenario, failed: &[Part]) -> Vec<Action> {
+    let mut pairs = Vec::new();
+    for balancer in (0..scenario.hunt_groups.len() as u32)
+        .map(Part::Balancer)
+        .filter(|part| failed.contains(part))
+    {
+        let name = balancer.owner(scenario);
+        if let [own] = scenario.place_of(name) {
+            for lan in lans_by_use(scenario).iter().filter(|lan| *lan != own).take(MAX_LANS) {
+                pairs.push(Action::PairBalancer(
+                    name.to_owned(),
+                    Some(scenario.lans[lan.index()].name.clone()),
+                ));
+            }
+        } else {
+            pairs.push(Action::PairBalancer(name.to_owned(), None));
+        }
+    }
+    pairs
+}
+
+pub(super) fn pair_balancer(
+    site: &LoadedScenario,
+    name: &str,
+    lan: Option<&String>,
+) -> Option<Edit> {
+    let index = site.scenario.hunt_groups.iter().position(|group| group.name == name)?;
+    let domains = domains_of(&site.scenario, Part::Balancer(index as u32));
+    let mut set = Vec::from_iter(
+        lan.map(|lan| site.append_option(&format!("hunt-groups.{name}.lan"), &[lan])),
+    );
+    set.extend(
+        domains
+            .iter()
+            .map(|domain| site.removal_option(&format!("failure-domains.{domain}.parts"), name)),
+    );
+    let kind = ChangeKind::PairedBalancer { name: name.to_owned(), lan: lan.cloned(), domains };
+    (!set.is_empty() && site.permits(&format!("hunt-groups.{name}.lan")))
+        .then_some(Edit { kind, set })
 }
 
 /// The name may be taken.
@@ -58,6 +183,7 @@ fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -
         lans: Vec::new(),
         connections: Vec::new(),
         hunt_groups: Vec::new(),
+        numbers: Vec::new(),
         standby_for: None,
         has_clients: false,
         size: 0,
@@ -65,9 +191,10 @@ fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -
 }
 
 /// Returns a server for each place, LAN and set of trunks.
-pub(super) fn servers(site: &LoadedScenario) -> Vec<NewPart> {
+fn servers(site: &LoadedScenario) -> Vec<NewPart> {
     let (scenario, mut parts) = (&site.scenario, Vec::<NewPart>::new());
-    for place in places(scenario, Item::Server, &[]) {
+    let all: Vec<_> = active_servers(scenario).into_iter().map(Part::Server).collect();
+    for place in places(scenario, &all, &[]) {
         let mut models = active_servers(scenario);
         if models.iter().any(|&server| stands_in(scenario, Part::Server(server), &place)) {
             models.retain(|&server| stands_in(scenario, Part::Server(server), &place));
@@ -129,9 +256,13 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
         all.find(|&server| is_elsewhere && stands_in(scenario, Part::Server(server), place));
     for (index, trunk) in scenario.trunks.iter().enumerate() {
         let id = Part::Trunk(index.into());
-        let stays_behind = is_elsewhere && !home.is_empty() && stands_in(scenario, id, &home);
+        let stays_behind = if is_elsewhere && !home.is_empty() {
+            stands_in(scenario, id, &home)
+        } else {
+            !ends_on(scenario, index, lan)
+        };
         let is_near = trunk.is_used_by(neighbour.unwrap_or(model)) && !stays_behind
-            || is_elsewhere && stands_in(scenario, id, place);
+            || is_elsewhere && !place.is_empty() && stands_in(scenario, id, place);
         if trunk.servers.is_none()
             || is_near && site.permits(&format!("trunks.{}.servers", trunk.name))
         {
@@ -141,23 +272,47 @@ fn server_like(site: &LoadedScenario, model: ServerId, lan: LanId, place: &[Stri
     part
 }
 
-/// Returns a trunk for each place. If there are several models, it is like one of those that `failed`.
-pub(super) fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
-    let scenario = &site.scenario;
-    let mut parts = Vec::new();
-    for place in places(scenario, Item::Trunk, failed) {
-        let all = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into()));
+/// Returns the trunks for each place: one like each that has `failed` there, or else like the nearest. If
+/// its model has a LAN, there is one for each LAN of the place.
+fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
+    let (scenario, mut parts) = (&site.scenario, Vec::new());
+    let all: Vec<_> = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())).collect();
+    for place in places(scenario, &all, failed) {
         // Only a copy of the failed trunk is sure to deliver its numbers.
         let is_remote =
-            |trunk| !scenario.has_listed_numbers() && !stands_in(scenario, trunk, &place);
-        let model = all.min_by_key(|&trunk| (is_remote(trunk), !failed.contains(&trunk)));
-        parts.extend(model.map(|model| unwired(scenario, Item::Trunk, model, place)));
+            |index| !scenario.has_listed_numbers() && !is_trunk_of(scenario, index, &place);
+        let rank = |index: &usize| (is_remote(*index), !failed.contains(&all[*index]));
+        let mut models: Vec<_> =
+            (0..all.len()).filter(|index| rank(index) == (false, false)).collect();
+        models.dedup_by_key(|index| {
+            (&scenario.trunks[*index].servers, scenario.numbers_of_trunk((*index).into()))
+        });
+        if models.is_empty() {
+            models.extend((0..all.len()).min_by_key(rank));
+        }
+        for model in models {
+            let part = unwired(scenario, Item::Trunk, all[model], place.clone());
+            let (usual, mut lans) = (scenario.place_of(&part.model), lans_by_use(scenario));
+            if usual.is_empty() {
+                parts.push(part);
+                continue;
+            }
+            lans.retain(|&lan| stands_in(scenario, Part::Lan(lan), &place));
+            lans.stable_sort_by_key(|lan| !usual.contains(lan));
+            lans.extend(lans.is_empty().then_some(usual[0]));
+            for lan in lans.iter().take(MAX_LANS) {
+                parts.push(NewPart {
+                    lans: vec![scenario.lans[lan.index()].name.clone()],
+                    ..part.clone()
+                });
+            }
+        }
     }
     parts
 }
 
 /// Returns the bridges that lead around the `failed` bridges and LANs, in each place.
-pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
+fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
     let (scenario, mut parts) = (&site.scenario, Vec::new());
     for &hop in failed {
         let (mut models, mut ends) = (Vec::new(), Vec::new());
@@ -172,7 +327,7 @@ pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
         if ends.len() < 2 {
             continue;
         }
-        for place in places(scenario, Item::Bridge, &[&models[..], &ends].concat()) {
+        for place in places(scenario, &models, &[&models[..], &ends].concat()) {
             let lans = ends.iter().map(|lan| lan.owner(scenario).to_owned()).collect();
             parts.push(NewPart { lans, ..unwired(scenario, Item::Bridge, models[0], place) });
         }
@@ -181,7 +336,7 @@ pub(super) fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
 }
 
 /// Returns the bridge from the first client to the new `server`, if its LAN has none yet.
-pub(super) fn link_to(scenario: &Scenario, server: &NewPart) -> Option<NewPart> {
+fn link_to(scenario: &Scenario, server: &NewPart) -> Option<NewPart> {
     let lans = vec![scenario.terminals.first()?.lan.to_string(), server.lans[0].clone()];
     let mut joined = scenario.bridges.iter().flat_map(|bridge| &bridge.joins);
     if scenario.bridges.is_empty()
@@ -204,7 +359,8 @@ pub(super) fn server_without_trunk(scenario: &Scenario, edit: &Edit) -> Option<S
     server_id(scenario, &part.name).filter(|&server| scenario.trunk_of(server).is_none())
 }
 
-/// Returns the edit that adds `part`, with the size of its model. The `earlier` edits have led to `site`.
+/// Returns the edit that adds `part`, with the size of its model or the next that can be bought.
+/// The `earlier` edits have led to `site`.
 pub(super) fn add(
     site: &LoadedScenario,
     part: &NewPart,
@@ -219,6 +375,14 @@ pub(super) fn add(
             format!("bridges.{}.joins={}", part.name, name_list(&part.lans)),
         ],
     };
+    let scenario = &site.scenario;
+    if let Some((_, item, size)) =
+        sized_parts(scenario).find(|(model, ..)| model.owner(scenario) == part.model)
+        && let Some(listed) =
+            site.listed_sizes(&part.model).filter(|listed| !listed.contains(&size))
+    {
+        set.push(format!("{}={}", size_path(item, &part.name), next_size(listed, size)));
+    }
     for domain in &part.domains {
         set.push(site.append_option(&format!("failure-domains.{domain}.parts"), &[&part.name]));
     }
@@ -262,7 +426,7 @@ fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> 
 }
 
 /// The trunk serves the servers in its place, and those of its model unless that stands elsewhere.
-/// A server with direct lines keeps them.
+/// Outside any location, a place is a LAN. A server with direct lines keeps them.
 fn add_trunk(
     site: &LoadedScenario,
     part: &mut NewPart,
@@ -270,13 +434,14 @@ fn add_trunk(
 ) -> Option<Vec<String>> {
     let scenario = &site.scenario;
     let index = scenario.trunks.iter().position(|trunk| trunk.name == part.model)?;
-    let (model, trunk) = (&scenario.trunks[index], Part::Trunk(index.into()));
-    let is_beside_model = model.servers.is_none()
-        || domains_of(scenario, trunk).is_empty()
-        || stands_in(scenario, trunk, &part.domains);
+    let model = &scenario.trunks[index];
+    let is_beside_model = model.servers.is_none() || is_trunk_of(scenario, index, &part.domains);
     for server in (0..scenario.servers.len()).map(ServerId::from) {
-        let is_local = stands_in(scenario, Part::Server(server), &part.domains)
-            || domains_of(scenario, Part::Server(server)).is_empty();
+        let is_local = if stands_in(scenario, Part::Server(server), &[]) {
+            ends_on(scenario, index, scenario.servers[server.index()].lan.id())
+        } else {
+            stands_in(scenario, Part::Server(server), &part.domains)
+        };
         let needs_trunk = scenario.trunk_of(server).is_some()
             || earlier.iter().any(|(_, edit)| server_without_trunk(scenario, edit) == Some(server));
         if is_local && needs_trunk || is_beside_model && model.is_used_by(server) {
@@ -284,14 +449,7 @@ fn add_trunk(
         }
     }
     let mut set = vec![site.copy_option("trunks", &part.model, &part.name, &TRUNK_ROLE)];
-    if !scenario.place_of(&model.name).is_empty() {
-        let usual = scenario.place_of(&model.name).iter().copied();
-        let mut lans = usual.clone().chain((0..scenario.lans.len()).map(LanId::from));
-        let lan =
-            lans.find(|&lan| stands_in(scenario, Part::Lan(lan), &part.domains)).or(usual.min())?;
-        part.lans.push(scenario.lans[lan.index()].name.clone());
-        set.push(format!("trunks.{}.lan='{}'", part.name, part.lans[0]));
-    }
+    set.extend(part.lans.iter().map(|lan| format!("trunks.{}.lan='{lan}'", part.name)));
     if model.servers.is_some() {
         set.push(format!("trunks.{}.servers={}", part.name, name_list(&part.connections)));
     }

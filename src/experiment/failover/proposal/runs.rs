@@ -233,12 +233,13 @@ impl<'a, 's> Runs<'a, 's> {
             return Ok(Vec::new());
         }
         let design = self.design_of(candidate)?;
-        let baseline = &design.policies[0].baseline;
-        let failed = failure.and_then(|name| design.find_failure(name)).map(|(_, cases)| cases);
         let (replications, mut source) =
             (self.replications, ConfirmingRuns { design: &design, runs: self });
         let mut analysis = Analysis::new(&design, replications, &mut source);
-        Ok(analysis.worst_impact(failed.unwrap_or(baseline), failed.and(Some(baseline)))?.1.targets)
+        Ok(match failure.and_then(|name| design.find_failure(name)) {
+            Some(position) => analysis.finding(&design.policies[0], position, &[])?.impact.targets,
+            None => analysis.worst_impact(&design.policies[0].baseline, None)?.1.targets,
+        })
     }
 
     /// Returns the findings for all failures that `candidate` must survive.
@@ -304,12 +305,12 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
         let (design, mut rows) = (self.design, Vec::new());
         let complete_runs = self.runs.replications.unwrap_or(DEFAULT_REPLICATIONS);
         for runs in runs.chunk_by(|first, next| first.0 == next.0) {
-            let (number, (case, is_pilot)) = (runs[0].0, design.case_of(runs[0].0));
+            let (number, (case, is_auxiliary)) = (runs[0].0, design.case_of(runs[0].0));
             let (first_column, probes) =
                 (design.columns(case).start, &design.criteria(case).probes);
             let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
                 let mut values = design.run((number, replication), should_continue)?;
-                if replication > complete_runs && !is_pilot {
+                if replication > complete_runs.max(PILOT_RUNS) {
                     // Further runs serve only the targets, and a small site has many thousands.
                     values.truncate(first_column + probes.len());
                 }
@@ -326,7 +327,7 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
                 probes,
                 &first_column,
                 &complete_runs,
-                &is_pilot,
+                &is_auxiliary,
             ]);
             let case = CaseRuns { key, simulate: &simulate };
             rows.extend(

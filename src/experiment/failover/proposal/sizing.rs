@@ -4,8 +4,10 @@
 use std::slice;
 
 use super::acceptance::{Goal, Tolerance};
-use super::candidate::{Candidate, SizeGroup};
+use super::actions::Action;
+use super::candidate::{Candidate, SizeGroup, sized_parts};
 use super::{Search, SearchError};
+use crate::call_logs::Direction;
 use crate::experiment::sizing;
 use crate::ordering::StableSort as _;
 use crate::record::proposal::Item;
@@ -15,20 +17,28 @@ use crate::scenario::traffic_load::call_times::CallSource;
 use crate::statistics::erlang;
 use crate::units::Span;
 
+/// A smaller saving is within the precision of the sizes.
+const MIN_SAVING: f64 = 0.03;
+
 /// The most lines that a server can have.
 const MAX_SIZE: u32 = 10_000;
 
-/// Returns the lines that block 1 % of all calls, voice included, in the busiest ten minutes of the
-/// first day of any of `outages`.
-pub(super) fn erlang_size(scenario: &Scenario, outages: &[Window]) -> u32 {
+/// Returns the load of the calls in a `direction`, or of all, in the busiest ten minutes of the first day of
+/// any of the `periods`.
+pub(super) fn peak_erlangs(
+    scenario: &Scenario,
+    periods: &[Window],
+    direction: Option<Direction>,
+) -> f64 {
     const SLICE: Span = Span::from_secs(600);
     const SLICES_PER_DAY: u64 = 144;
-    let (sources, mut peak) = (CallSource::all(scenario), 0.0_f64);
+    let (mut sources, mut peak) = (CallSource::all(scenario), 0.0_f64);
+    sources.retain(|source| direction.is_none_or(|wanted| wanted == source.direction));
     let turnaround = scenario.behaviour_of(0_usize.into()).busy_turnaround(true).as_secs_f64();
-    for outage in outages {
+    for period in periods {
         for from in (0..SLICES_PER_DAY)
-            .map(|index| outage.from + SLICE * index)
-            .filter(|from| outage.contains(*from))
+            .map(|index| period.from + SLICE * index)
+            .filter(|from| period.contains(*from))
         {
             let loads = sources
                 .iter()
@@ -36,11 +46,21 @@ pub(super) fn erlang_size(scenario: &Scenario, outages: &[Window]) -> u32 {
             peak = peak.max(loads.map(|load| load.seconds + load.faxes * turnaround).sum());
         }
     }
+    peak / SLICE.as_secs_f64()
+}
+
+/// Returns the fewest lines with at most this `blocking`, by Erlang B.
+pub(super) fn lines_for(erlangs: f64, blocking: f64) -> u32 {
+    erlang::min_lines(MAX_SIZE, |lines| erlang::loss(lines, erlangs) <= blocking)
+        .unwrap_or(MAX_SIZE)
+}
+
+/// Returns the lines that block 1 % of all calls, voice included, at the peak of the `outages`.
+pub(super) fn erlang_size(scenario: &Scenario, outages: &[Window]) -> u32 {
     let voice =
         scenario.trunks.iter().flat_map(|trunk| &trunk.other_traffic).map(|calls| calls.load).max();
-    let erlangs = peak / SLICE.as_secs_f64()
-        + voice.unwrap_or_default().call_rate(Span::from_secs(1)).per_second();
-    erlang::min_lines(MAX_SIZE, |lines| erlang::loss(lines, erlangs) <= 0.01).unwrap_or(MAX_SIZE)
+    let voice = voice.unwrap_or_default().call_rate(Span::from_secs(1)).per_second();
+    lines_for(peak_erlangs(scenario, outages, None) + voice, 0.01)
 }
 
 impl Search<'_, '_> {
@@ -49,15 +69,19 @@ impl Search<'_, '_> {
         (4 * self.erlang_size + 20).min(MAX_SIZE)
     }
 
-    /// Returns the cheapest design with the structure of `ample`, or with further parts that save more
-    /// lines and channels than they cost.
+    /// Returns the cheapest design with the structure of `ample`, or with reservations or further parts
+    /// that save more lines and channels than they cost.
     pub(super) fn cheapest(&mut self, mut ample: Candidate) -> Result<Candidate, SearchError> {
         let mut best = self.size(&ample)?;
         loop {
-            self.note_progress(&best);
+            self.best_so_far = best.clone();
             let (before, goals) = (ample.clone(), self.goals(&ample.structure));
             let limiting = self.limiting_goals(&before)?;
-            for structure in self.purchases(&before.structure, &limiting) {
+            let sized_before = best.clone();
+            for structure in
+                [self.reservations(&before.structure), self.purchases(&before.structure, &limiting)]
+                    .concat()
+            {
                 if structure.cost(&self.prices) - before.structure.cost(&self.prices)
                     >= best.cost(&self.prices)
                 {
@@ -69,15 +93,15 @@ impl Search<'_, '_> {
                     Candidate::new(&structure, self.ample_size()),
                     &added,
                 )?;
-                if Candidate::new(&other.structure, 0).cost(&self.prices) >= best.cost(&self.prices)
+                let worthwhile = (1.0 - MIN_SAVING) * best.cost(&self.prices);
+                if self.least_cost(&other, &added, &sized_before) >= worthwhile
                     || self.runs.first_shortfall(&other, &before, &goals)?.is_some()
                     || self.grade(&other)? > self.grade(&before)?
                 {
                     continue;
                 }
                 let sized = self.size(&other)?;
-                // A smaller saving is within the precision of the sizes.
-                if sized.cost(&self.prices) < 0.97 * best.cost(&self.prices) {
+                if sized.cost(&self.prices) < worthwhile {
                     (ample, best) = (other, sized);
                 }
             }
@@ -85,6 +109,35 @@ impl Search<'_, '_> {
                 return Ok(best);
             }
         }
+    }
+
+    /// Returns a bound on the cost of the structure of `other`, which is that of `sized` with the `added`
+    /// actions. A server saves only lines, and a trunk only channels. At best, the parts are then equal, and
+    /// all but one of them have Erlang's figure together, or as many as are enough in `sized`.
+    fn least_cost(&self, other: &Candidate, added: &[Action], sized: &Candidate) -> f64 {
+        let (least, prices) = (Candidate::new(&other.structure, 0), &self.prices);
+        let bought: Vec<_> =
+            added.iter().filter_map(Action::new_part).map(|part| part.item).collect();
+        let only_adds =
+            sized.structure.actions.iter().all(|action| other.structure.actions.contains(action));
+        if bought.is_empty() || !only_adds || self.site.loaded.design.sizes.is_some() {
+            return least.cost(prices);
+        }
+        let mut cost = other.structure.cost(prices);
+        for (item, owner) in [(Item::Line, Item::Server), (Item::Channel, Item::Trunk)] {
+            let [present, parts] =
+                [sized, other].map(|candidate| sizes_of(&candidate.scenario(), item));
+            let (total, mut saved) = (present.iter().sum::<u32>(), 0.0);
+            if parts.len() > 1 && (bought.contains(&owner) || bought.contains(&Item::Bridge)) {
+                let needed = self.erlang_size.min(total - present.iter().max().unwrap_or(&0));
+                saved = f64::from(total)
+                    - f64::from(needed) * parts.len() as f64 / (parts.len() - 1) as f64;
+            }
+            cost += least
+                .cost_of(item, prices)
+                .max(sized.cost_of(item, prices) - saved * prices.of(item));
+        }
+        cost
     }
 
     /// Returns the goals that need more lines or channels than the site has, the worst first.
@@ -130,13 +183,13 @@ impl Search<'_, '_> {
             if size > group.least
                 && self
                     .runs
-                    .first_shortfall(&current.resized(groups, size - 1), ample, &goals)?
+                    .first_shortfall(&current.resized(groups, group.below(size)), ample, &goals)?
                     .is_none()
             {
                 current = self.lowest(
-                    &current.resized(groups, size - 1),
+                    &current.resized(groups, group.below(size)),
                     groups,
-                    size - 2,
+                    group.below(size) - 1,
                     ample,
                     &goals,
                 )?;
@@ -175,4 +228,9 @@ impl Search<'_, '_> {
         }
         Ok(enough.resized(groups, size))
     }
+}
+
+/// Returns the lines of each server, or the channels of each trunk.
+fn sizes_of(scenario: &Scenario, item: Item) -> Vec<u32> {
+    sized_parts(scenario).filter(|&(_, own, _)| own == item).map(|(.., size)| size).collect()
 }

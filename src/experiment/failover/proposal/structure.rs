@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use super::acceptance::{Goal, Tolerance};
-use super::actions::{self, Action};
+use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Structure};
-use super::{Search, SearchError, new_parts};
+use super::{Search, SearchError, new_parts, reservations};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::failover::DOMAIN_KIND;
-use crate::record::proposal::NewPart;
 
 /// The most steps that are taken beyond the free actions.
 const MAX_STEPS: usize = 12;
@@ -26,7 +25,6 @@ impl Search<'_, '_> {
         actions.extend(policy.map(Action::Policy));
         let mut current = self.ample(actions);
         for _ in 0..MAX_STEPS {
-            self.note_progress(&current);
             match self.best_step(&current)? {
                 Some(next) => current = next,
                 None => break,
@@ -65,6 +63,7 @@ impl Search<'_, '_> {
         for action in structure.applied().iter().filter(|action| action.can_harm()) {
             steps.push(Structure::new(&self.site, without(&structure.actions, action)));
         }
+        steps.extend(self.reservations(structure));
         steps.extend(self.purchases(structure, &open));
         let mut best: Option<(f64, Candidate)> = None;
         for step in steps {
@@ -91,50 +90,41 @@ impl Search<'_, '_> {
     /// Returns `None` unless all of `actions` are new and apply.
     fn extended(&self, structure: &Structure, actions: &[Action]) -> Option<Rc<Structure>> {
         let mut all = [&structure.actions, actions].concat();
-        for action in actions {
-            if let Action::NewPart(part) = action {
-                // A new trunk has the packet loss of its model.
-                all.push(Action::T38Redundancy(part.name.clone()));
-            }
-        }
+        // A new trunk has the packet loss and the health check of its model.
+        all.extend(
+            actions
+                .iter()
+                .filter_map(Action::new_part)
+                .flat_map(|part| actions::trunk_settings(&part.name)),
+        );
         let extended = Structure::new(&self.site, all);
         let is_added =
             |action| extended.applied().contains(action) && !structure.actions.contains(action);
         actions.iter().all(is_added).then_some(extended)
     }
 
+    /// Returns `structure` with each other way of keeping lines and channels for callers.
+    pub(super) fn reservations(&self, structure: &Structure) -> Vec<Rc<Structure>> {
+        let (mut others, mut changed) = (structure.actions.clone(), Vec::new());
+        others.retain(|action| !matches!(action, Action::Reserve(..)));
+        for actions in reservations::alternatives(&structure.loaded.scenario) {
+            let reserving = Structure::new(&self.site, [&others[..], &actions].concat());
+            let applied = reserving.applied();
+            if reserving.actions != structure.actions
+                && actions.iter().all(|action| applied.contains(action))
+            {
+                changed.push(reserving);
+            }
+        }
+        changed
+    }
+
     /// Returns `structure` with each purchase that may help in `goals`, the cheapest first.
     pub(super) fn purchases(&self, structure: &Structure, goals: &[Goal]) -> Vec<Rc<Structure>> {
-        let site = &self.site.loaded;
         let failures = goals.iter().filter_map(|goal| structure.failure(goal.failure.as_ref()?));
         let mut failed: Vec<_> = failures.flat_map(|failure| failure.parts.clone()).collect();
         failed.dedup();
-        let (servers, trunks) = (new_parts::servers(site), new_parts::trunks(site, &failed));
-        let buy = |part: &NewPart| {
-            Action::NewPart(Box::new(NewPart {
-                name: structure.loaded.unused_name(&part.name),
-                ..part.clone()
-            }))
-        };
-        let mut orders = Vec::from_iter(
-            actions::larger_disks(&structure.loaded.scenario).map(|action| vec![action]),
-        );
-        orders.extend(
-            new_parts::bridges(site, &failed).iter().chain(&trunks).map(|part| vec![buy(part)]),
-        );
-        // A new server may have no working trunk, and a new trunk no working server.
-        let has_failed_trunk = failed.iter().any(|part| matches!(part, Part::Trunk(_)));
-        for server in &servers {
-            let link = new_parts::link_to(&structure.loaded.scenario, server);
-            let order: Vec<_> = link.iter().chain([server]).map(buy).collect();
-            let may_need_trunk = has_failed_trunk || server.connections.is_empty();
-            for trunk in trunks.iter().filter(|_| may_need_trunk) {
-                if server.domains.is_empty() || trunk.domains == server.domains {
-                    orders.push([&order[..], &[buy(trunk)]].concat());
-                }
-            }
-            orders.push(order);
-        }
+        let orders = new_parts::orders(&self.site.loaded, &structure.loaded, &failed);
         let mut purchases: Vec<_> =
             orders.iter().filter_map(|order| self.extended(structure, order)).collect();
         purchases.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
@@ -242,12 +232,8 @@ impl Search<'_, '_> {
                     break;
                 }
             }
-            self.note_progress(&current);
+            self.best_so_far = current.clone();
         }
         Ok(current)
     }
-}
-
-pub(super) fn without(actions: &[Action], dropped: &Action) -> Vec<Action> {
-    actions.iter().filter(|action| *action != dropped).cloned().collect()
 }

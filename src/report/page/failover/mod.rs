@@ -1,16 +1,16 @@
-//! The page of `faxsim failover`. Its first part is for a decision, and prints on two sheets: the
-//! changes to make, the site before and after, the worst failures and the assumptions. The rest has
-//! all failures, the remedies for single ones, and each failure's backlog over time.
+//! The page of `faxsim failover`. Its open part is for a decision: the verdict, the targets, the changes
+//! with their prices, the site before and after, and the assumptions. All else is folded.
 
 mod backlog;
 mod comparison;
 mod map;
 mod summary;
+mod targets;
 
 use maud::{Markup, PreEscaped, html};
 
 pub(crate) use self::comparison::ComparisonView;
-use super::{collapsible, page_header, provenance, render_page_with_head, render_warning};
+use super::{collapsible, page_header, prose, provenance, render_page_with_head, render_warning};
 use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::report::chart::svg::{self, SvgChart};
@@ -25,9 +25,6 @@ const OTHER_MODEL: &str = "These results are from another version of faxsim, and
     date. To simulate again and search for changes, repeat the command with --force.";
 
 const STYLE: &str = include_str!("style.css");
-
-/// The backlog of further failures is in a collapsed section.
-const MAX_OPEN_CHARTS: usize = 12;
 
 /// Returns the name and contents of each file: the charts, and then the page. `file` is the name of
 /// the scenario's file, and `command` the analysis.
@@ -47,49 +44,49 @@ pub(crate) fn files(
     let context = html! {
         b { (title) } span { "Failure analysis" } span { "Policy " (format::policy_name(main.policy)) }
     };
-    let cards: Vec<_> = (main.failures.iter().zip(&charts).enumerate())
-        .map(|(rank, (failure, chart))| failure_card(rank, failure, chart, file))
-        .collect();
-    let (open_cards, other_cards) = cards.split_at(cards.len().min(MAX_OPEN_CHARTS));
-    let grid = |cards: &[Markup]| html! { div.grid { @for card in cards { (card) } } };
     let data_files = [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE, file];
     let (headline, sentences) = text::summary(findings);
+    let [verdict, lead] = text::decision::opening(findings);
+    let has_remedies =
+        main.failures.iter().any(|failure| failure.remedies.iter().flatten().next().is_some());
     let details = html! {
-        section {
-            h2 { "All failures, worst first" }
+        @if !findings.caveats.is_empty() {
+            (collapsible("Warnings", "", &html! { @for caveat in &findings.caveats { (render_warning(caveat)) } }))
+        }
+        (collapsible("Findings", "", &html! {
+            p.statement { (prose(&headline)) " " (prose(&sentences.join(" "))) }
+            (summary::capacity(findings, decision))
+            (summary::worst_failures(findings, decision))
+        }))
+        (collapsible("All failures", "", &html! {
             p { (text::method(findings)) }
             (ranking(findings))
             p.pale.notes { (text::notes(findings).join(" ")) }
+        }))
+        @if has_remedies {
+            (collapsible("Single remedies", "", &html! { @for failure in &main.failures { (remedies(findings, failure, decision)) } }))
         }
-        @for failure in &main.failures { (remedies(findings, failure, decision)) }
-        @if let Some(year) = &findings.year { (super::year::section(year)) }
-        section {
-            h2 { "Backlog over time" }
+        @if let Some(year) = &findings.year { (collapsible("Availability", "", &super::year::section(year))) }
+        (collapsible("Backlog over time", "", &html! {
             p { "The mean number of faxes that wait, on one scale for all failures. Each command replays one run; with a report folder, it shows that run in detail." }
             (svg::render_legend(&backlog::legend()))
-            (grid(open_cards))
-        }
-        section {
-            @if !other_cards.is_empty() {
-                (collapsible("Milder failures", &format!("{} more", other_cards.len()), &grid(other_cards)))
-            }
-            (collapsible("How this page was made", "", &provenance(command, &data_files, &html! { " " (findings.runs) " runs." })))
-        }
+            div.grid { @for (rank, (failure, chart)) in main.failures.iter().zip(&charts).enumerate() { (failure_card(rank, failure, chart, file)) } }
+        }))
+        (collapsible("How this page was made", "", &provenance(command, &data_files, &html! { " " (findings.runs) " runs." })))
     };
     let body = html! {
         @if let Some(policies) = policies {
             (policies.render(title))
             section.first-policy {
                 h2 { "The rest of this page is about " (format::policy_name(main.policy)) ", the first policy" }
-                p.statement { (headline) " " (sentences.join(" ")) }
+                p.statement { (verdict) " " (lead) }
             }
-        } @else { (page_header(&context, &headline, &sentences.join(" "), &[])) }
+        } @else { (page_header(&context, &verdict, &lead, &[])) }
         @if decision.is_none() { (render_warning(OTHER_MODEL)) }
-        @for caveat in &findings.caveats { (render_warning(caveat)) }
         (summary::changes(findings, decision))
         section.maps {
             h2 { "Where a failure hurts" }
-            p { "Each part shows the additional undelivered faxes, and then the late ones, if it fails. A stronger colour means more. A group shows its worst member." }
+            p { "Each part shows the undelivered and the late faxes that its failure adds. A group shows its worst member." }
             div.grid.sites {
                 figure { h3 { "The site now" } (map.to_html()) (svg::download_links(MAP_NAME, csv::FAILURES_FILE)) }
                 @if let Some(map) = &proposed_map {
@@ -97,8 +94,7 @@ pub(crate) fn files(
                 }
             }
         }
-        (summary::worst_failures(findings, decision))
-        (summary::assumptions(findings, scenario))
+        (summary::assumptions(findings, outcome, scenario))
         div.further { (details) }
         script { (PreEscaped(super::PNG_EXPORT_SCRIPT)) }
     };

@@ -1,14 +1,14 @@
-//! The part of the page that is printed and forwarded: the changes to make, the worst failures, and
-//! the assumptions.
+//! The changes to make, the worst failures, and the assumptions.
 
 use maud::{Markup, html};
 
-use super::anchor;
+use super::{anchor, targets};
 use crate::ordering::StableSort as _;
 use crate::record::decision::Decision;
 use crate::record::failover::{
     FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
 };
+use crate::record::proposal::{Change, ChangeKind, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::failover::{self as text, changes, decision, proposal, tables};
 use crate::report::headline::pluralise;
@@ -16,35 +16,51 @@ use crate::report::metric_labels::describe_late_limits;
 use crate::report::page::{collapsible, prose, status_icon};
 use crate::scenario::Scenario;
 
-/// The number of failures in the table, so that the page prints on two sheets.
+/// The number of failures that matter most.
 const MAX_ROWS: usize = 10;
 
+pub(super) fn capacity(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
+    html! { section { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } } }
+}
+
 pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
-    let capacity = html! { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } };
     let Some(decision @ Decision { proposal, file, .. }) = decision else {
-        return html! { section { (capacity) } };
+        return html! { section { (targets::picture(findings.main(), None)) } };
     };
     let remarks = proposal::remarks(findings, proposal);
-    html! {
-        section { (capacity) }
-        section #changes {
-            h2 { (proposal::heading(findings, proposal)) }
-            @if !proposal.changes.is_empty() {
-                ol.changes { @for change in &proposal.changes {
-                    li { b { (changes::describe(change)) } " " span.reason { (changes::describe_reason(change)) } }
-                } }
-            }
-            (super::table(&proposal::target_table(findings, proposal), &|_, target| html! { (target) }))
-            @if !remarks.is_empty() { p.statement { (prose(&remarks.join(" "))) } }
-            @if let Some(note) = proposal::policy_note(proposal) { p.statement { (prose(&note)) } }
-            @if let Some(cost) = proposal::describe_cost(proposal) {
-                p.pale { (prose(&cost)) " The changed scenario is " a href=(file) { (file) } "." }
-                @if let Some(command) = proposal::check_command(decision) {
-                    (collapsible("The command that checks it", "", &html! { pre { (command) } }))
-                }
-            }
+    let details = html! {
+        @if !proposal.changes.is_empty() { ol { @for change in &proposal.changes { li { (changes::describe_reason(change)) } } } }
+        @if !remarks.is_empty() { p { (prose(&remarks.join(" "))) } }
+        @if let Some(note) = proposal::policy_note(proposal) { p { (prose(&note)) } }
+        @if let Some(cost) = proposal::describe_cost(proposal) {
+            p { (prose(&cost)) " The changed scenario is " a href=(file) { (file) } "." }
+            @if let Some(command) = proposal::check_command(decision) { pre { (command) } }
         }
-    }
+    };
+    html! { section #changes {
+        h2 { (proposal::heading(findings, proposal)) }
+        div.decision {
+            (targets::picture(findings.main(), proposal.changed_outcome()))
+            @if !proposal.changes.is_empty() { (price_list(proposal)) }
+        }
+        @if !details.0.is_empty() { (collapsible("Reasons and remaining risks", "", &details)) }
+    } }
+}
+
+fn price_list(proposal: &Proposal) -> Markup {
+    let price = |change: &Change| match change.kind {
+        ChangeKind::Redundant { .. } => "not priced".to_owned(),
+        _ => proposal::amount(change.cost),
+    };
+    let label = match (proposal.prices.given.is_empty(), proposal.has_assumed_prices()) {
+        (true, _) => "Total, in relative units",
+        (false, true) => "Total, with some prices assumed",
+        (false, false) => "Total",
+    };
+    html! { div.order {
+        ol.changes { @for change in &proposal.changes { li { div { span { (changes::describe(change)) } " " b { (price(change)) } } } } }
+        p.total { span { (label) } " " b { (proposal::amount(proposal.cost())) } }
+    } }
 }
 
 /// Renders the failures that stop service or miss a target, and then the most harmful others.
@@ -131,10 +147,14 @@ fn verdict(impact: &Impact) -> Markup {
     }
 }
 
-pub(super) fn assumptions(findings: &FailoverFindings, scenario: &Scenario) -> Markup {
+pub(super) fn assumptions(
+    findings: &FailoverFindings,
+    changed: Option<&PolicyFindings>,
+    scenario: &Scenario,
+) -> Markup {
     html! { section #assumptions {
         h2 { "Assumptions" }
-        dl.assumptions { @for (subject, text) in decision::assumptions(findings, scenario) {
+        dl.assumptions { @for (subject, text) in decision::assumptions(findings, changed, scenario) {
             dt { (subject) } dd { (prose(&text)) }
         } }
     } }

@@ -199,7 +199,7 @@ fn printed_options_reproduce_each_remedy() {
     for expected in [
         "big: one more server",
         "big: 8 more lines on each survivor",
-        "big: a second copy",
+        "fax2: a second copy, with failover",
         "fax.storage: one more server, with the policy hardened",
         "sip: a second trunk",
         "fax2: failover",
@@ -209,6 +209,18 @@ fn printed_options_reproduce_each_remedy() {
     ] {
         assert!(tried.iter().any(|it| it == expected), "{expected}: {tried:?}");
     }
+}
+
+#[test]
+fn text_has_remedies_only_on_request() {
+    let dir = TestDir::new(THREE_SERVERS);
+    for (option, has_remedies) in
+        [("--jobs=1", false), ("--out=saved", false), ("--all", true), ("--part=fax1", true)]
+    {
+        let text = failover(&dir, &format!("--replications|2|{option}")).stdout;
+        assert_eq!(text.contains("Remedies for"), has_remedies, "{text}");
+    }
+    assert!(fs::read_to_string(dir.path("saved/failover.json")).unwrap().contains("\"remedy\""));
 }
 
 #[test]
@@ -488,7 +500,7 @@ fn jobs_shards_and_resumption_do_not_change_the_results() {
     failover(&dir, &format!("{options}|--out|shards|--shard|0/2")).expect_success();
     assert!(dir.faxsim("merge shards").expect_error(5).contains("runs are missing"));
     failover(&dir, &format!("{options}|--out|shards|--shard|1/2")).expect_success();
-    assert!(dir.faxsim("merge shards --report").stdout.contains("Remedies for sip"));
+    assert!(dir.faxsim("merge shards --report --jobs 1").stdout.contains("Remedies for sip"));
     for name in ["failover.json", "failures.csv", "backlog.csv", "index.html"] {
         let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
         assert!(read("whole") == read("resumed") && read("whole") == read("shards"), "{name}");

@@ -31,6 +31,24 @@ fn read_page(dir: &TestDir) -> String {
     fs::read_to_string(dir.path("page/index.html")).unwrap()
 }
 
+/// Returns the text of a page outside its diagrams and its folded parts.
+#[cfg(unix)]
+fn open_text(page: &str) -> String {
+    let (mut text, mut hidden) = (String::new(), 0);
+    for (tag, content) in page.split('<').filter_map(|piece| piece.split_once('>')) {
+        match tag.split(' ').next().unwrap() {
+            "svg" | "style" | "script" | "title" | "details" | "/summary" => hidden += 1,
+            "/svg" | "/style" | "/script" | "/title" | "/details" | "summary" => hidden -= 1,
+            _ => {}
+        }
+        if hidden == 0 {
+            assert_ne!(tag, "code", "the open part has the key {content}");
+            text.extend([content, " "]);
+        }
+    }
+    text
+}
+
 fn read_proposal(dir: &TestDir) -> String {
     fs::read_to_string(dir.path("page/proposed.toml")).unwrap()
 }
@@ -116,17 +134,10 @@ fn failure_at_the_limit_gets_the_setting_that_settles_it() {
 }
 
 #[test]
-fn second_copy_that_stops_the_service_is_explained() {
-    for (servers, options, is_explained) in
-        [(2, "", true), (3, "", false), (2, " --set settings.hardened.accept-one-copy=true", false)]
-    {
-        let dir = TestDir::new(&site(servers, 3, "design.policies = ['hardened']"));
-        let command = format!("failover office.toml --part fax1 --replications 10{options}");
-        let text = dir.faxsim(&command).stdout;
-        let row = between(&text, "\na second copy", "\n");
-        assert_eq!(row.contains("down for"), is_explained, "{text}");
-        assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
-    }
+fn second_copy_as_a_remedy_does_not_stop_the_service() {
+    let dir = TestDir::new(&site(2, 3, "design.policies = ['hardened']"));
+    let text = dir.faxsim("failover office.toml --part fax1 --replications 10").stdout;
+    assert!(!between(&text, "\na second copy", "\n").contains("down for"), "{text}");
 }
 
 #[test]
@@ -389,7 +400,7 @@ fn no_server_is_bought_if_other_changes_are_enough() {
     );
     dir.faxsim("failover office.toml --report page");
     let page = read_page(&dir);
-    assert!(!page.contains("<b>Add a server"));
+    assert!(!page.contains("Add a server"));
     assert_eq!(rerun(&dir, &page)["verdict"], "met");
 }
 
@@ -459,8 +470,8 @@ fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
          traffic = [{ from = 'remote', rate = '40 /h' }]\n",
     );
     let text = dir.faxsim("failover office.toml --part dc1 --replications 5 --json").stdout;
-    assert!(text.contains("spare.lan=south"), "{text}");
-    assert!(text.contains("failure-domains.dc2.parts=['south','spare']"), "{text}");
+    assert!(text.contains("new-dc2-server.lan='south'"), "{text}");
+    assert!(text.contains("failure-domains.dc2.parts=['south','new-dc2-server']"), "{text}");
 }
 
 /// Each server is sending one fax on average when it fails, and 60 are offered in the outage.
@@ -558,9 +569,10 @@ fn published_decision_for_two_data_centres() {
     doc_figures::check_image("docs/site.svg", &fs::read(dir.path("site.svg")).unwrap());
     let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
     showcase::publish(&dir.path("page"), "reports/two-data-centres");
-    browser::assert_printed_sheets(&dir.path("page"), 2);
+    browser::assert_printed_sheets(&dir.path("page"), 1);
     assert_eq!(before["proposal"]["rules"], "conventional");
     let page = read_page(&dir);
+    assert!(open_text(&page).split_whitespace().count() <= 500);
     assert_eq!(rerun(&dir, &page)["verdict"], "met");
     let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());
     let changes = between(changes_heading(&page), "With ", ",");

@@ -9,9 +9,6 @@ use rand_chacha::ChaCha8Rng;
 use super::proposal::propose;
 use crate::cli::TestDir;
 
-/// Leaves no remedy to simulate.
-const NO_REMEDIES: &str = "--set design.keep=['servers','trunks','bridges','hunt-groups']";
-
 /// Calls take at most 90 s, so the faxes that a crash holds up stay within the default targets.
 fn traffic(random: &mut ChaCha8Rng) -> String {
     let [seconds, outgoing, incoming] =
@@ -93,14 +90,14 @@ fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
         let text = feasible_site(&mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&text);
         let (proposal, _) = propose(&dir, "");
-        let code = dir.faxsim(&format!("failover better.toml {NO_REMEDIES}")).code;
+        let code = dir.faxsim("failover better.toml").code;
         println!("site {seed}: exit code {code}, {}", proposal["set"]);
         assert_eq!(code == 0, proposal["verdict"] == "met", "{text}");
         assert_eq!(proposal["assumed_redundant"], serde_json::json!(["campus"]), "{text}");
         if code == 0 {
             // The name of a traffic source selects its random numbers.
             let renamed = "--set traffic.1.name=other-out --set traffic.2.name=other-in";
-            let code = dir.faxsim(&format!("failover better.toml {NO_REMEDIES} {renamed}")).code;
+            let code = dir.faxsim(&format!("failover better.toml {renamed}")).code;
             assert!(matches!(code, 0 | 5), "{text}");
             passed += 1;
         }
@@ -151,8 +148,7 @@ fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
                         " --set sip.channels={channels} --set trunks.second={{channels={channels}}}"
                     );
                 }
-                let code =
-                    dir.faxsim(&format!("failover office.toml {NO_REMEDIES} {options}")).code;
+                let code = dir.faxsim(&format!("failover office.toml {options}")).code;
                 assert!(matches!(code, 1 | 5), "site {seed}: {options} beats {}", proposal["set"]);
                 (most_lines, rivals) = (lines, rivals + 1);
             }

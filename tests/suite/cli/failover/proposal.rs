@@ -57,7 +57,7 @@ fn terminal_page_json_and_file_agree() {
     assert_eq!(output.code, 1, "the exit code judges the input");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     let printed = page.split_once("class=\"further\"").unwrap().0;
-    assert!(!printed.contains("--set") && printed.contains("assumed redundant"));
+    assert!(!printed.contains("--set") && printed.contains("Make office redundant"));
     for change in changes(&proposal) {
         for text in ["description", "reason"].map(|field| change[field].as_str().unwrap()) {
             assert!(
@@ -240,8 +240,15 @@ fn no_server_stands_in_a_carrier() {
         "[trunks.sip]\nchannels = 8\n[failure-domains]\ncarrier.parts = ['sip']\nroom.parts = ['fax']",
     );
     let (proposal, file) = propose(&dir, "--replications 10 --part fax,room");
-    assert_eq!(file["failure-domains"]["room"]["parts"], json!(["fax", "new-room-server"]));
-    assert_eq!((&proposal["verdict"], count(&file["servers"])), (&json!("missed"), 2));
+    assert_eq!(
+        file["failure-domains"],
+        json!({ "carrier": { "parts": ["sip"] }, "room": { "parts": ["fax"] } })
+    );
+    assert_eq!(count(&file["servers"]), 2);
+    assert!(
+        proposal["changes"].to_string().contains("must not share a failure of room"),
+        "{proposal}"
+    );
 }
 
 #[test]
@@ -350,6 +357,7 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
         read("resumed/proposed.toml").contains("unconfirmed")
             && read("resumed/index.html").contains("Unconfirmed")
     );
+    assert_eq!(output.json()["proposal"]["set"], json!([]), "nothing has been sized yet");
     for folder in ["resumed", "resumed", "whole"] {
         assert_eq!(dir.faxsim(&format!("{command} {folder}")).code, 1);
     }

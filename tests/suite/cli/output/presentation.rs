@@ -87,7 +87,7 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
     let dir = TestDir::new(BUSY_OFFICE);
     for (command, detail) in [
         ("run office.toml", "\nTimes "),
-        ("failover office.toml --replications 2", "Remedies for"),
+        ("failover office.toml --replications 2", "To replay one of"),
         (
             "failover office.toml --replications 2 --policy conventional,patent",
             "Under conventional",

@@ -94,9 +94,21 @@ fn ask(site: &Site) -> [Answer; 4] {
 
     let plan = dir.faxsim(&format!("plan office.toml --choose fax.lines={lines} --json")).json();
     let failover = dir.faxsim("failover office.toml --part lan --json").json();
-    assert_eq!(failover["baseline"]["verdict"], failover["verdict"]);
+    // The baseline covers the whole run and the failure one hour, so they can differ near the limit.
+    check_verdict(site, "failover", &judged(&failover["baseline"]["targets"][0], calls_per_run));
     let row = judged(&failover["failures"][0]["targets"][0], site.hourly_calls);
     [compared, tested, judged(&plan["search"]["tried"][0], calls_per_run), row]
+}
+
+fn check_verdict(site: &Site, command: &str, answer: &Answer) {
+    let (ratio, context) = (site.blocking / site.limit, format!("{command}: {answer:?}\n{site:?}"));
+    if (ratio - 1.0).abs() > 0.2 {
+        assert_ne!(answer.is_met, Some(ratio > 1.0), "{context}");
+    }
+    if ["plan", "failover"].contains(&command) && !(0.5..2.0).contains(&ratio) {
+        assert!(answer.is_met.is_some(), "{context}");
+    }
+    assert!(answer.interval[1] > 0.0, "{context}");
 }
 
 /// Checks the verdicts. Returns for each command how many of its intervals with 30 or more expected
@@ -104,17 +116,9 @@ fn ask(site: &Site) -> [Answer; 4] {
 fn check_sites(seeds: Range<u64>) -> [[u32; 2]; 4] {
     let mut coverage = [[0; 2]; 4];
     for site in seeds.map(generate_site) {
-        let ratio = site.blocking / site.limit;
         for (index, answer) in ask(&site).into_iter().enumerate() {
-            let context = format!("{}: {answer:?}\n{site:?}", COMMANDS[index]);
-            if (ratio - 1.0).abs() > 0.2 {
-                assert_ne!(answer.is_met, Some(ratio > 1.0), "{context}");
-            }
-            if ["plan", "failover"].contains(&COMMANDS[index]) && !(0.5..2.0).contains(&ratio) {
-                assert!(answer.is_met.is_some(), "{context}");
-            }
+            check_verdict(&site, COMMANDS[index], &answer);
             let [low, high] = answer.interval;
-            assert!(high > 0.0, "{context}");
             if answer.expected_calls * site.blocking >= 30.0 {
                 coverage[index][0] += u32::from((low..=high).contains(&site.blocking));
                 coverage[index][1] += 1;

@@ -1,15 +1,19 @@
 //! The remedies of model revision 5 and before, in the order in which their cases are numbered.
 
-use super::CaseRules;
-use crate::experiment::failover::failures::Failure;
-use crate::experiment::failover::remedies::{
+use super::{
     HARDENED, Remedy, WITH_HARDENED, can_fail_over, copy_option, faster_rerouting, more_channels,
     more_lines, one_more_server, policy_changes, stranded_trunks, t38_redundancy,
 };
+use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
+use crate::released::CaseRules;
 use crate::scenario::LoadedScenario;
 
-pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure, rules: CaseRules) -> Vec<Remedy> {
+pub(in crate::released) fn propose(
+    loaded: &LoadedScenario,
+    failure: &Failure,
+    rules: CaseRules,
+) -> Vec<Remedy> {
     let (scenario, parts) = (&loaded.scenario, &failure.parts);
     let is_failed = |index: &usize| parts.iter().any(|part| part.server() == Some((*index).into()));
     let servers: Vec<_> = (0..scenario.servers.len()).filter(is_failed).collect();

@@ -1,38 +1,31 @@
-//! Proposes the obvious changes to a design that may reduce the harm of a failure, as `--set`
-//! options. Runs decide whether they do.
+//! The remedies of model revision 6, in the order in which their cases are numbered.
 
-use super::failures::Failure;
+pub(super) mod revision5;
+
 use crate::experiment::design::path_of;
-use crate::ids::ServerId;
+use crate::experiment::failover::failures::Failure;
+use crate::experiment::failover::proposal::Remedy;
 use crate::ids::parts::Part;
 use crate::record::failover::TWO_COPIES;
 use crate::scenario::{LoadedScenario, Scenario};
-use crate::simulation::Access;
 use crate::units::Span;
 
-pub(super) const FAILOVER: &str = "failover=true";
-pub(super) const SERVICE_CHECK: &str = "health-check=service";
-pub(crate) const HARDENED: &str = "rules=hardened";
+const FAILOVER: &str = "failover=true";
+const SERVICE_CHECK: &str = "health-check=service";
+const HARDENED: &str = "rules=hardened";
 const SECOND_COPY: &str = "a second copy";
 const ONE_MORE_SERVER: &str = "one more server";
 const WITH_FAILOVER: &str = ", with failover";
-pub(crate) const WITH_HARDENED: &str = ", with the policy hardened";
+const WITH_HARDENED: &str = ", with the policy hardened";
 /// The value to which a longer delay in reacting to a failure is cut.
 const SHORT_DELAY: Span = Span::from_secs(30);
 
-/// A change to the design.
-#[derive(Clone, Debug)]
-pub(crate) struct Remedy {
-    pub(crate) description: String,
-    pub(crate) set: Vec<String>,
-}
-
 impl Remedy {
-    pub(crate) fn new(description: &str, set: Vec<String>) -> Self {
+    fn new(description: &str, set: Vec<String>) -> Self {
         Self { description: description.to_owned(), set }
     }
 
-    pub(crate) fn failover() -> Self {
+    fn failover() -> Self {
         Self::new("failover", vec![FAILOVER.to_owned()])
     }
 
@@ -90,7 +83,7 @@ impl Remedy {
     }
 
     /// Adds failover if it is off, because the change is of little use without it.
-    pub(crate) fn with_failover(mut self, scenario: &Scenario) -> Self {
+    fn with_failover(mut self, scenario: &Scenario) -> Self {
         if !scenario.failover {
             self.description += WITH_FAILOVER;
             self.set.insert(0, FAILOVER.to_owned());
@@ -160,7 +153,7 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
         let copy = copy_option(loaded, "bridges", part.owner(scenario), "backup", &[]);
         remedies.push(Remedy::new("a second bridge", vec![copy]));
     }
-    remedies.splice(0..0, client_settings(scenario, parts, has_survivors));
+    remedies.splice(0..0, client_settings(scenario, failure, has_survivors));
     if servers.iter().any(|&server| !loaded.permits_copy_of(&scenario.servers[server].name)) {
         remedies.retain(|remedy| !remedy.description.starts_with(ONE_MORE_SERVER));
     }
@@ -168,21 +161,14 @@ pub(super) fn propose(loaded: &LoadedScenario, failure: &Failure) -> Vec<Remedy>
     remedies
 }
 
-/// Returns the settings that make clients and routes leave the failed `parts`, or do so sooner.
-fn client_settings(scenario: &Scenario, parts: &[Part], has_survivors: bool) -> Vec<Remedy> {
-    let mut remedies = Vec::new();
+/// Returns the settings that make clients and routes leave the failed parts, or do so sooner.
+fn client_settings(scenario: &Scenario, failure: &Failure, has_survivors: bool) -> Vec<Remedy> {
+    let (parts, mut remedies) = (&failure.parts, Vec::new());
     let is_network = parts.iter().all(|part| part.is_network());
     if is_network && has_survivors && scenario.lans.len() > 1 && !scenario.failover {
         remedies.push(Remedy::failover());
     }
-    let running = (0..scenario.servers.len())
-        .map(ServerId::from)
-        .filter(|&server| !parts.contains(&Part::Server(server)));
-    let access = Access::settled(scenario, parts);
-    let (working, impaired): (Vec<_>, Vec<_>) =
-        running.partition(|&server| access.failed_service_part(server).is_none());
-    if !working.is_empty()
-        && !impaired.is_empty()
+    if failure.impairs_some_servers(scenario)
         && !scenario.has_service_check()
         && !scenario.is_ideal_pool()
     {
@@ -199,18 +185,8 @@ fn client_settings(scenario: &Scenario, parts: &[Part], has_survivors: bool) -> 
     remedies
 }
 
-/// Returns whether `failure` leaves one server with a disk, which accepts no fax without a second copy.
-pub(super) fn lacks_second_copy(scenario: &Scenario, failure: &Failure) -> bool {
-    let has_disk = |&index: &usize| {
-        [Part::Server, Part::Storage]
-            .iter()
-            .all(|part| !failure.parts.contains(&part(index.into())))
-    };
-    scenario.requires_second_copy() && (0..scenario.servers.len()).filter(has_disk).count() == 1
-}
-
 /// Without a service check, a server with a failed disk keeps its callers and clients.
-pub(crate) fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
+fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
     (0..scenario.servers.len()).any(|index| {
         [Part::Server, Part::Unit].iter().any(|part| failure.parts.contains(&part(index.into())))
             || scenario.has_service_check() && failure.parts.contains(&Part::Storage(index.into()))
@@ -218,7 +194,7 @@ pub(crate) fn can_fail_over(scenario: &Scenario, failure: &Failure) -> bool {
 }
 
 /// Gives T.38 with redundancy to the trunks that have not `failed`, and whose packet loss drops calls.
-pub(crate) fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
     let (mut names, mut set) = (Vec::new(), Vec::new());
     for (index, trunk) in scenario.trunks.iter().enumerate().filter(|it| !failed.contains(&it.0)) {
         if let Some(options) = scenario.redundancy_options(index.into()) {
@@ -232,11 +208,7 @@ pub(crate) fn t38_redundancy(scenario: &Scenario, failed: &[usize]) -> Option<Re
 
 /// Returns the changes to standbys and load balancers that move calls away from the failed `servers`
 /// and `trunks` sooner.
-pub(crate) fn faster_rerouting(
-    scenario: &Scenario,
-    servers: &[usize],
-    trunks: &[usize],
-) -> Vec<Remedy> {
+fn faster_rerouting(scenario: &Scenario, servers: &[usize], trunks: &[usize]) -> Vec<Remedy> {
     let loses_trunk = |server| scenario.trunks_of(server).any(|it| trunks.contains(&it.index()));
     let mut remedies = Vec::new();
     for (name, balancer) in scenario.load_balancers() {
@@ -266,7 +238,7 @@ pub(crate) fn faster_rerouting(
 }
 
 /// Returns the change to `hardened`, and to a second copy if stored faxes are at risk.
-pub(crate) fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
+fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy> {
     let is_hardened = scenario.is_hardened();
     let policy = Vec::from_iter((!is_hardened).then(|| HARDENED.to_owned()));
     let mut remedies = Vec::new();
@@ -284,7 +256,7 @@ pub(crate) fn policy_changes(scenario: &Scenario, parts: &[Part]) -> Vec<Remedy>
 
 /// Divides the lines of the `failed` servers among the others. The failed ones get more lines too
 /// if they stand for identical ones, since any of these may be a survivor.
-pub(crate) fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> Remedy {
+fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Failure) -> Remedy {
     let servers = &loaded.scenario.servers;
     let lost_lines: u32 = failed.iter().map(|&index| servers[index].lines).sum();
     let extra = lost_lines.div_ceil((servers.len() - failed.len()) as u32);
@@ -306,7 +278,7 @@ pub(crate) fn more_lines(loaded: &LoadedScenario, failed: &[usize], failure: &Fa
 }
 
 /// Returns the trunks that only the `failed` servers use.
-pub(crate) fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
+fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usize> {
     let is_stranded = |trunk: &usize| {
         let users = scenario.trunks[*trunk].servers.as_ref();
         users.is_some_and(|users| users.iter().all(|it| failed.contains(&it.id().index())))
@@ -315,7 +287,7 @@ pub(crate) fn stranded_trunks(scenario: &Scenario, failed: &[usize]) -> Vec<usiz
 }
 
 /// Divides the channels of the `failed` trunks among the others, if there are any.
-pub(crate) fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
+fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Remedy> {
     let trunks = &scenario.trunks;
     let survivors: Vec<_> = (0..trunks.len()).filter(|index| !failed.contains(index)).collect();
     if survivors.is_empty() || failed.is_empty() {
@@ -334,11 +306,7 @@ pub(crate) fn more_channels(scenario: &Scenario, failed: &[usize]) -> Option<Rem
 /// Adds a server like the one at `index`: to its group, or else as a copy without clients that
 /// joins its hunt groups, trunks, failure domains and peers. It stays out of the domains and LANs
 /// that are down in `avoided`, and gets a trunk that is not.
-pub(crate) fn one_more_server(
-    loaded: &LoadedScenario,
-    index: usize,
-    avoided: Option<&Failure>,
-) -> Remedy {
+fn one_more_server(loaded: &LoadedScenario, index: usize, avoided: Option<&Failure>) -> Remedy {
     let scenario = &loaded.scenario;
     let server = &scenario.servers[index];
     let is_down = |part| avoided.is_some_and(|failure| failure.parts.contains(&part));
@@ -417,7 +385,7 @@ pub(crate) fn one_more_server(
 
 /// Returns the option that adds a copy of the entity `original` to `section`, without the keys
 /// `omitted`. The copy is called `name` if that is free.
-pub(crate) fn copy_option(
+fn copy_option(
     loaded: &LoadedScenario,
     section: &str,
     original: &str,

@@ -1,0 +1,85 @@
+//! Keeps lines and channels for callers. A batch takes all others, however many there are.
+
+use super::actions::{Action, Edit};
+use super::candidate::{listed_sizes, size_path, sized_parts};
+use super::sizing::{lines_for, peak_erlangs};
+use crate::call_logs::Direction;
+use crate::ids::parts::Part;
+use crate::record::proposal::{ChangeKind, Item};
+use crate::record::window::Window;
+use crate::scenario::traffic_load::peaks::Peaks;
+use crate::scenario::{LoadedScenario, Scenario};
+
+/// The blocking probability of the reserved lines alone. It leaves room for retries and dropped calls.
+const BLOCKING: f64 = 0.002;
+
+/// Returns the lines that callers need while a batch may be going out, or `None` if the two never meet.
+fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
+    let mut periods =
+        Vec::from_iter(scenario.has_random_surges().then(|| scenario.measured_window()));
+    for (source, burst) in Peaks::of(scenario).largest_bursts() {
+        let (from, lifetime) = (burst.window.from, scenario.traffic[source].longest_lifetime());
+        periods.extend(lifetime.map(|lifetime| Window { from, until: from + lifetime }));
+    }
+    let erlangs = peak_erlangs(scenario, &periods, Some(Direction::Incoming));
+    (erlangs > 0.0).then(|| lines_for(erlangs, BLOCKING))
+}
+
+/// Returns the sets of actions that keep enough for callers while half of the parts are down: channels,
+/// lines, and both.
+pub(super) fn alternatives(scenario: &Scenario) -> Vec<Vec<Action>> {
+    let Some(needed) = lines_for_callers(scenario) else { return Vec::new() };
+    let reserve =
+        |item, parts: usize| Action::Reserve(item, needed.div_ceil(parts.div_ceil(2) as u32));
+    let lines = reserve(Item::Line, scenario.servers.len());
+    if scenario.trunks.is_empty() {
+        return vec![vec![lines]];
+    }
+    let channels = reserve(Item::Channel, scenario.trunks.len());
+    vec![vec![channels.clone()], vec![lines.clone()], vec![lines, channels]]
+}
+
+/// Returns the lines or channels of `part` that only incoming calls can use, and only outgoing ones.
+pub(super) fn reserved(scenario: &Scenario, part: Part) -> [u32; 2] {
+    match part {
+        Part::Trunk(trunk) => {
+            let trunk = &scenario.trunks[trunk.index()];
+            [trunk.incoming_only, trunk.outgoing_only]
+        }
+        _ => [part.server().map_or(0, |server| scenario.line_use(server).incoming_only), 0],
+    }
+}
+
+/// A part that would have nothing left for outgoing calls grows, or is left out if it may not.
+pub(super) fn reserve(
+    site: &LoadedScenario,
+    item: Item,
+    count: u32,
+    earlier: &[(Action, Edit)],
+) -> Option<Edit> {
+    let (scenario, mut parts, mut growth) = (&site.scenario, Vec::new(), Vec::new());
+    let section = if item == Item::Line { "servers" } else { "trunks" };
+    let option = |table: &str| format!("{section}.{table}.incoming-only={count}");
+    for (part, _, size) in sized_parts(scenario).filter(|&(_, own, _)| own == item) {
+        let (name, [incoming, outgoing]) = (part.owner(scenario), reserved(scenario, part));
+        let lacks_numbers = matches!(part, Part::Trunk(trunk) if scenario.numbers_of_trunk(trunk).is_some_and(<[_]>::is_empty));
+        if incoming >= count || outgoing >= size || lacks_numbers || !site.permits(&option(name)) {
+            continue;
+        }
+        let least = count + outgoing.max(1);
+        if size < least {
+            let larger = match listed_sizes(site, name, earlier) {
+                Some(sizes) => sizes.iter().copied().find(|&listed| listed >= least),
+                None => Some(least),
+            };
+            let Some(larger) = larger.filter(|_| site.permits(&size_path(item, name))) else {
+                continue;
+            };
+            growth.push(format!("{}={larger}", size_path(item, name)));
+        }
+        parts.push(name.to_owned());
+    }
+    let set =
+        site.tables_for(section, &parts).iter().map(|table| option(table)).chain(growth).collect();
+    (!parts.is_empty()).then_some(Edit { kind: ChangeKind::Reserved { item, parts, count }, set })
+}

@@ -1,0 +1,200 @@
+//! Proposals can be ordered: their sizes are for sale, their parts have a place, and settings come first.
+
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+use serde_json::{Value, json};
+
+use super::proposal::propose;
+use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
+
+/// Lenient targets, which a few runs decide.
+const COMMON: &str = "policy = 'conventional'\nlength = '2 h'\nfailover = true\n\
+    targets = ['calls.incoming.answered >= 90 %', 'outgoing.within(10 min) >= 85 %']\n\
+    documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+    traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '80 /h' }]\n";
+
+/// The mailing takes every line for some minutes, however many there are.
+const MAILING: &str = "policy = 'conventional'\nstart = 'Mon 09:00'\nlength = '2 h'\n\
+    targets = ['calls.incoming.answered >= 97 %', 'outgoing.within(90 min) >= 90 %']\n\
+    servers.fax = { lines = 24, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
+    documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+    traffic = [{ from = 'remote', rate = '60 /h' }, { at = '09:30', batch = 100 }]\n";
+
+fn site(parts: &str) -> TestDir {
+    TestDir::new(&format!("{COMMON}{parts}"))
+}
+
+fn sizes(tables: &Value, key: &str) -> Vec<u64> {
+    tables.as_object().unwrap().values().map(|table| table[key].as_u64().unwrap()).collect()
+}
+
+#[test]
+fn sizes_are_listed_or_present_and_parts_are_added_beyond_the_largest() {
+    for seed in 0..quick_or_full(1, 8) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let [boards, circuits] =
+            [(); 2].map(|()| *[[2, 4], [4, 8], [3, 12]].choose(random).unwrap());
+        let [lines, channels] = [(); 2].map(|()| random.random_range(1..=3));
+        let dir = site(&format!(
+            "servers.fax = {{ lines = {lines}, disk = '20 GiB' }}\ntrunks.pri.channels = {channels}\n\
+             design.sizes = {{ channels = [99], 'pri.channels' = {circuits:?}, fax.lines = {boards:?} }}\n"
+        ));
+        let (proposal, file) = propose(&dir, "--replications 10");
+        for (table, key, present, listed) in
+            [("servers", "lines", lines, boards), ("trunks", "channels", channels, circuits)]
+        {
+            let sizes = sizes(&file[table], key);
+            assert!(sizes[0] == present || listed.contains(&sizes[0]), "{file}");
+            assert!(sizes[1..].iter().all(|size| listed.contains(size)), "{file}");
+            // Erlang B: five lines block 11 % of 3 erlangs.
+            assert!(sizes.iter().sum::<u64>() - sizes.iter().max().unwrap() > 5, "{file}");
+        }
+        assert_ne!(proposal["verdict"], "missed", "{file}");
+    }
+}
+
+#[test]
+fn plan_and_remedies_name_listed_sizes() {
+    let dir = site("servers.fax = { count = 2, lines = 2 }\ndesign.sizes.lines = [16, 2]\n");
+    let plan =
+        |options: &str| dir.faxsim(&format!("plan office.toml --replications 10 {options}")).stdout;
+    assert!(plan("").contains("the next size is 16"));
+    assert!(plan("--set design.sizes={lines=[2]}").contains("no listed size is enough"));
+    assert!(!plan("--choose fax.lines=1..8").contains("bought"));
+    assert!(
+        dir.faxsim("failover office.toml --part fax1 --replications 5")
+            .stdout
+            .contains("--set fax2.lines=16")
+    );
+}
+
+#[test]
+fn bad_sizes_get_an_error_at_their_place() {
+    for (sizes, place, cause) in [
+        ("{ 'fax.line' = [2] }", "8:18", "`fax.lines`"),
+        ("{ disk = [2] }", "8:18", "has no sizes"),
+        ("{ lines = [] }", "8:26", "at least 1"),
+        ("{ lines = [0] }", "8:27", "from 1"),
+        ("[2, 4]", "8:16", "a table such as"),
+    ] {
+        let error = site(&format!("servers.fax.lines = 2\ndesign.sizes = {sizes}\n"))
+            .faxsim("run office.toml")
+            .expect_error(2);
+        assert!(
+            error.contains(&format!("office.toml:{place}")) && error.contains(cause),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn channels_are_kept_for_callers_before_any_is_bought() {
+    let dir =
+        TestDir::new(&format!("{MAILING}trunks = {{ east.channels = 12, west.channels = 12 }}"));
+    let (proposal, file) = propose(&dir, "--part east,west --replications 20");
+    assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)), "{file}");
+    assert!(file["trunks"]["west"]["incoming-only"].is_u64(), "{file}");
+}
+
+#[test]
+fn advice_of_plan_to_keep_lines_for_callers_works() {
+    let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
+    let text = dir.faxsim(command).stdout;
+    let (_, advice) = text.split_once("With lines kept for callers, ").expect(&text);
+    let (lines, options) = (advice.split(' ').next().unwrap(), advice.split('`').nth(1).unwrap());
+    let plan = dir.faxsim(&format!("{command} --json {options} --set fax.lines={lines}")).json();
+    assert_eq!(plan["situations"][0]["verdict"], "met");
+    assert!(
+        !dir.faxsim(&format!("{command} --set design.keep=['incoming-only']"))
+            .stdout
+            .contains("kept for callers")
+    );
+}
+
+#[test]
+fn new_trunk_has_another_carrier_in_proposal_and_remedy() {
+    let dir = site(
+        "servers.fax.lines = 10\ntrunks.sip.channels = 10\nfailure-domains.carrier.parts = ['sip']\n",
+    );
+    let findings =
+        dir.faxsim("failover office.toml --part carrier --json --propose new.toml").json();
+    assert_eq!(findings["failures"][0]["remedies"][0]["verdict"], "met");
+    assert_eq!(findings["proposal"]["verdict"], "met");
+    let change = findings["proposal"]["changes"][0]["description"].as_str().unwrap();
+    assert!(
+        change.contains("not share a failure of carrier")
+            && change.contains("deliver the calls for fax"),
+        "{change}"
+    );
+}
+
+#[test]
+fn circuit_ends_in_one_building() {
+    let dir = site(
+        "lans = { hq = {}, shop = {} }\nbridges.wan.joins = ['hq', 'shop']\n\
+         servers = { big = { lines = 8, lan = 'hq' }, small = { lines = 8, lan = 'shop' } }\n\
+         trunks = { t1 = { channels = 23, servers = ['big'] }, bri = { channels = 2, servers = ['small'] } }\n\
+         design.keep = ['t1', 'bri']\n",
+    );
+    let (proposal, file) = propose(&dir, "--part t1,big");
+    assert_eq!(proposal["verdict"], "met", "{file}");
+    for trunk in file["trunks"].as_object().unwrap().values() {
+        let users = trunk["servers"].as_array().unwrap().iter();
+        let mut lans: Vec<_> =
+            users.map(|user| &file["servers"][user.as_str().unwrap()]["lan"]).collect();
+        lans.dedup();
+        assert_eq!(lans.len(), 1, "{file}");
+    }
+}
+
+#[test]
+fn load_balancer_is_paired_and_leaves_its_domain() {
+    let dir = site(
+        "lans = { a = {}, b = {} }\nbridges.wan.joins = ['a', 'b']\n\
+         servers = { east = { lines = 9, lan = 'a' }, west = { lines = 9, lan = 'b' } }\n\
+         load-balancers.main = { servers = ['east', 'west'], lan = 'a' }\nclients.pc = { server = 'west', number = 'main' }\n\
+         failure-domains.room.parts = ['east', 'a', 'main']\ndesign.load-balancer-cost = 7\n",
+    );
+    let (proposal, file) = propose(&dir, "--part room --replications 10");
+    assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(7.0)), "{file}");
+    assert_eq!(file["load-balancers"]["main"]["lan"], json!(["a", "b"]));
+    assert_eq!(file["failure-domains"]["room"]["parts"], json!(["east", "a"]));
+}
+
+#[test]
+fn silent_trunk_gets_a_faster_check_or_retries_over_the_next() {
+    let dir = site(
+        "servers.fax.lines = 12\ntrunks = { a = { channels = 12, health-check-delay = '40 min' }, b.channels = 12 }\n",
+    );
+    let (proposal, file) = propose(&dir, "--part a --replications 10");
+    assert_eq!(
+        (&proposal["verdict"], &file["trunks"]["a"]["health-check-delay"]),
+        (&json!("met"), &json!("30 s"))
+    );
+    let (proposal, file) = propose(
+        &dir,
+        "--part a --replications 10 --target outgoing.within(10min)>85% --set design.keep=['a']",
+    );
+    assert_eq!(
+        (&proposal["verdict"], &file["servers"]["fax"]["retry-on-next-trunk"]),
+        (&json!("met"), &json!(true))
+    );
+}
+
+#[test]
+fn search_says_early_if_no_structure_passes() {
+    for (keep, is_said) in [("['trunks']", true), ("[]", false)] {
+        let dir = site(&format!(
+            "servers.fax.lines = 9\ntrunks.sip.channels = 9\ndesign.keep = {keep}\n"
+        ));
+        let output =
+            dir.faxsim("failover office.toml --part sip --replications 10 --propose new.toml");
+        assert_eq!(
+            output.stderr.contains("meets the targets in the failure of sip"),
+            is_said,
+            "{output:?}"
+        );
+    }
+}
