@@ -50,6 +50,7 @@ impl Core<'_, '_> {
             if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
         let Some(line) = line else {
             site.waiting_probes = site.waiting_probes.saturating_add(1);
+            self.telephony.claim_line(from);
             let end = CallEnd::NotDialled;
             return self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };

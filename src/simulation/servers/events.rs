@@ -191,8 +191,11 @@ impl Core<'_, '_> {
         if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
-        if waiting != Some(0) && self.telephony.may_leave_line_idle(input, &self.servers) {
-            self.review_lines_for_next_fax(server);
+        if waiting != Some(0) {
+            self.telephony.claim_line(server);
+            if self.telephony.may_leave_line_idle(input, &self.servers) {
+                self.review_lines_for_next_fax(server);
+            }
         }
         // The node has checked its resources for this job. If a page is still unconfirmed, the
         // node is withholding the confirmation.

@@ -26,6 +26,14 @@ impl Servers<'_> {
             || self.destination_awaiting_line(server).is_some()
     }
 
+    /// Whether `server` has a fax or a probe that waits for a line, or cannot tell.
+    pub(crate) fn has_claim_to_line(&self, server: ServerId) -> bool {
+        self.dispatcher().is_some()
+            || self.node(server).waiting_for_line() != Some(0)
+            || self[server].waiting_probes > 0
+            || self.destination_awaiting_line(server).is_some()
+    }
+
     /// Returns a free number whose queued faxes are waiting for a line of `server`.
     #[inline]
     pub(crate) fn destination_awaiting_line(&self, server: ServerId) -> Option<FacsimileId> {

@@ -127,6 +127,7 @@ impl Core<'_, '_> {
         if self.servers.destination_awaiting_line(server).is_none() {
             return;
         }
+        self.telephony.claim_line(server);
         // The servers of a pool share the queue, so the next fax may be another one's.
         let idle = self
             .servers
@@ -195,6 +196,11 @@ impl Core<'_, '_> {
     /// Assigns idle lines and channels to the faxes that wait at `server` and at the other servers
     /// of its trunk pool, by priority and then in arrival order.
     pub(crate) fn assign_lines(&mut self, server: ServerId) {
+        if let Some(pool) = self.telephony.trunks.pools.of_server_mut(server) {
+            let has_claim = |other: &ServerId| self.servers.has_claim_to_line(*other);
+            pool.claimants.retain(has_claim);
+            debug_assert!(pool.servers.iter().filter(|other| has_claim(other)).eq(&pool.claimants));
+        }
         for index in 0..self.telephony.competing_servers(&server).len() {
             let server = self.telephony.competing_servers(&server)[index];
             if self.servers[server].has_probe_to_dial() {
@@ -230,20 +236,22 @@ impl Core<'_, '_> {
     fn next_server_for_line(&mut self, first: ServerId, declined: &[ServerId]) -> Option<ServerId> {
         let trunks = &self.telephony.trunks;
         let servers = self.telephony.competing_servers(&first);
-        let position = trunks.pools.of_server(first).map_or(0, |pool| pool.next_server);
-        let is_candidate = |&(_, &server): &(usize, &ServerId)| {
+        let in_turn =
+            trunks.pools.of_server(first).map_or(first, |pool| pool.servers[pool.next_server]);
+        let is_candidate = |&server: &ServerId| {
             self.can_start_dial(server)
                 && (server == first || trunks.tracks_channels(server))
                 && self.servers.node(server).waiting_for_line() != Some(0)
                 && !declined.contains(&server)
         };
-        let rank = |&(index, &server): &(usize, &ServerId)| {
+        let rank = |&server: &ServerId| {
             let next_job = self.next_job_for_line(server);
-            (next_job.is_none(), next_job, (index + servers.len() - position) % servers.len())
+            (next_job.is_none(), next_job, server < in_turn)
         };
-        let (index, &server) = servers.iter().enumerate().filter(is_candidate).min_by_key(rank)?;
+        let server = servers.iter().copied().filter(is_candidate).min_by_key(rank)?;
         if let Some(pool) = self.telephony.trunks.pools.of_server_mut(first) {
-            pool.next_server = (index + 1) % pool.servers.len();
+            pool.next_server =
+                pool.servers.partition_point(|&other| other <= server) % pool.servers.len();
         }
         Some(server)
     }
@@ -277,10 +285,21 @@ impl Telephony {
         }
     }
 
-    /// Returns the servers of the trunk pool of `server`, or just that server if it has none.
+    /// Lets `server` take part in assignments, until it [has no claim](Servers::has_claim_to_line).
+    #[inline]
+    pub(crate) fn claim_line(&mut self, server: ServerId) {
+        if let Some(pool) = self.trunks.pools.of_server_mut(server)
+            && pool.claimants.len() < pool.servers.len()
+            && let Err(position) = pool.claimants.binary_search(&server)
+        {
+            pool.claimants.insert(position, server);
+        }
+    }
+
+    /// Returns the claimants in the trunk pool of `server`, or just that server if it has none.
     fn competing_servers<'a>(&'a self, server: &'a ServerId) -> &'a [ServerId] {
         let pool = self.trunks.pools.of_server(*server);
-        pool.map_or(std::slice::from_ref(server), |pool| &pool.servers)
+        pool.map_or(std::slice::from_ref(server), |pool| &pool.claimants)
     }
 }
 

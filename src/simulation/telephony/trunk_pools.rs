@@ -20,6 +20,8 @@ pub(crate) struct TrunkPools {
 pub(super) struct TrunkPool {
     /// In ascending order.
     pub(super) servers: Vec<ServerId>,
+    /// Those of `servers` that may have a use for a line, in the same order. Assignments skip the others.
+    pub(super) claimants: Vec<ServerId>,
     /// The round-robin position in `servers`. It decides which server gets an idle channel when the
     /// protocol cannot say which fax each server would send next.
     pub(super) next_server: usize,
@@ -49,6 +51,7 @@ impl TrunkPools {
             pools.by_server.push(pool_index);
             let (server, pool) = (ServerId::from(index), &mut pools.pools[pool_index]);
             pool.servers.push(server);
+            pool.claimants.push(server);
             if trunks.iter().any(|it| scenario.trunks[it.index()].when_full == WhenFull::Wait) {
                 let lines = scenario.servers[index].lines;
                 let calls = planned_calls(has_queue, scenario.behaviour_of(server), lines);
