@@ -7,7 +7,6 @@
 
 mod table;
 
-use std::borrow::Cow;
 use std::ops::Deref;
 
 use super::events::Direction;
@@ -378,7 +377,7 @@ fn collect_values(
     wanted: Option<&[&str]>,
 ) -> Vec<MetricValue> {
     let empty = ExtendedMetrics::default();
-    let mut values = Vec::new();
+    let (mut values, mut name) = (Vec::new(), String::new());
     let mut sorted = wanted.unwrap_or_default().to_vec();
     sorted.sort_unstable();
     let wanted = wanted.map(|_| &sorted[..]);
@@ -395,9 +394,15 @@ fn collect_values(
         for spec in METRICS {
             let Some(value) = get(spec.accessor) else { continue };
             let Metric { name: template, unit, .. } = spec.metric;
-            let mut name = Cow::from(template);
+            template.clone_into(&mut name);
             for (placeholder, text) in fillings {
-                name = name.replace(placeholder, text).into();
+                // A part starts a name, and a duration ends it in parentheses.
+                let from = if template.starts_with(placeholder) {
+                    0
+                } else {
+                    name.len() - placeholder.len() - 1
+                };
+                name.replace_range(from..from + placeholder.len(), text);
             }
             if let Some(weight) = spec.weight
                 && let Ok(index) =
@@ -407,7 +412,7 @@ fn collect_values(
                 values.push(MetricValue { name: weights[index].to_owned(), unit: "1", value });
             }
             if wanted.is_none_or(|names| names.binary_search(&&*name).is_ok()) {
-                values.push(MetricValue { name: name.into_owned(), unit, value });
+                values.push(MetricValue { name: name.clone(), unit, value });
             }
         }
     };
@@ -415,8 +420,9 @@ fn collect_values(
         Accessor::Run(get) => Some(get(MetricSource { base: record, extended: run })),
         _ => None,
     });
-    for service_level in &record.within {
-        add(&[("SPAN", &service_level.limit.to_string())], &|accessor| match accessor {
+    let limits: Vec<_> = record.within.iter().map(|level| level.limit.to_string()).collect();
+    for (service_level, limit) in record.within.iter().zip(&limits) {
+        add(&[("SPAN", limit)], &|accessor| match accessor {
             Accessor::Within(get) => Some(get(service_level)),
             _ => None,
         });
@@ -463,13 +469,11 @@ fn collect_values(
             Accessor::Faxes(get) => Some(faxes.and_then(get)),
             _ => None,
         });
-        for (position, ServiceLevel { limit, .. }) in record.within.iter().enumerate() {
+        for (position, limit) in limits.iter().enumerate() {
             let level = faxes.and_then(|faxes| faxes.within.get(position));
-            add(&[("SPAN", &limit.to_string()), ("TRAFFIC", &source.name)], &|accessor| {
-                match accessor {
-                    Accessor::SourceWithin(get) => Some(level.and_then(get)),
-                    _ => None,
-                }
+            add(&[("SPAN", limit), ("TRAFFIC", &source.name)], &|accessor| match accessor {
+                Accessor::SourceWithin(get) => Some(level.and_then(get)),
+                _ => None,
             });
         }
     }

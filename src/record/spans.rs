@@ -70,6 +70,10 @@ fn nanos_to_seconds(nanos: u64) -> f64 {
 /// outgoing, incoming and internal durations, in that order.
 pub(crate) fn by_direction(samples: [&SpanSample; 3]) -> TimesByDirection {
     let [outgoing, incoming, internal] = samples.map(SpanSample::statistics);
+    let count = outgoing.count + incoming.count + internal.count;
+    if let Some(all) = [outgoing, incoming, internal].into_iter().find(|own| own.count == count) {
+        return TimesByDirection { all, outgoing, incoming, internal };
+    }
     let mut combined = SpanSample::default();
     for sample in samples {
         combined.sketch.add_all(&sample.sketch);

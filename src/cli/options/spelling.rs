@@ -55,6 +55,10 @@ pub(in crate::cli) fn adopt_from_options(options: &ArgMatches) {
 /// command line has chosen one. If several scenarios are loaded, output uses `seed` as soon as one
 /// of them spells its first mention that way.
 pub(super) fn adopt_from_scenario(text: &str) {
+    // Most files need not be parsed a second time.
+    if !text.contains("seed") {
+        return;
+    }
     let Ok(mut table) = text.parse::<Table>() else { return };
     let mut names = Vec::new();
     for_each_policy(&mut table, &mut |name| names.push(name.clone()));

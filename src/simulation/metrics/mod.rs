@@ -623,11 +623,12 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Results {
+        let record = self.record(resources, scenario, events, digest);
         let (mut run_metrics, mut server_metrics, mut traffic_metrics) = self.blocking.results();
         run_metrics.causes =
             self.outcomes.directions.each_ref().map(|totals| totals.causes.clone());
         for (metrics, faxes) in
-            traffic_metrics.iter_mut().zip(self.outcomes.by_source(&self.on_time))
+            traffic_metrics.iter_mut().zip(self.outcomes.by_source(&self.on_time, &record))
         {
             metrics.faxes = Some(faxes);
         }
@@ -641,7 +642,6 @@ impl MetricsCollector {
         for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {
             metrics.always_busy = counts.always_busy;
         }
-        let record = self.record(resources, scenario, events, digest);
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
         run_metrics.findings.faxes.damaged = self.damaged;
         run_metrics.not_submitted = self.not_submitted;
@@ -716,7 +716,7 @@ impl MetricsCollector {
             internal: directions[Direction::Internal as usize].jobs,
             doubled: self.duplicates,
             late: self.outcomes.late,
-            within: self.on_time.results(None),
+            within: self.on_time.results(),
             delivery_time: by_direction(directions.map(|totals| &totals.delivery_time)),
             result_time: by_direction(directions.map(|totals| &totals.result_time)),
             blocked: self.blocked,

@@ -164,19 +164,32 @@ impl OnTimeCounter {
         }
     }
 
-    /// Returns the service levels of the source at index `flow`, or of all.
-    pub(crate) fn results(&self, flow: Option<usize>) -> Vec<ServiceLevel> {
-        let groups = flow.and_then(|flow| self.sources[flow].as_ref()).unwrap_or(&self.directions);
-        let (sole, empty) =
-            (flow.and_then(|flow| self.sole_directions[flow]), DirectionCounts::default());
-        let [outgoing, incoming, internal] = Direction::ALL.map(|direction| {
-            let counts = if sole.unwrap_or(direction) == direction {
-                &groups[direction as usize]
-            } else {
-                &empty
-            };
-            counts.estimate_on_time(&self.limits)
-        });
+    /// Returns the service levels of all faxes.
+    pub(crate) fn results(&self) -> Vec<ServiceLevel> {
+        self.service_levels(&self.directions)
+    }
+
+    /// Returns the service levels of the source at index `flow`, given those of `all` faxes.
+    pub(super) fn results_of_source(&self, flow: usize, all: &[ServiceLevel]) -> Vec<ServiceLevel> {
+        if let Some(groups) = &self.sources[flow] {
+            return self.service_levels(groups);
+        }
+        let mut levels = all.to_vec();
+        for ServiceLevel { outgoing, incoming, internal, .. } in &mut levels {
+            for (counts, direction) in
+                [outgoing, incoming, internal].into_iter().zip(Direction::ALL)
+            {
+                if self.sole_directions[flow] != Some(direction) {
+                    *counts = OnTimeCounts::default();
+                }
+            }
+        }
+        levels
+    }
+
+    fn service_levels(&self, groups: &[DirectionCounts; 3]) -> Vec<ServiceLevel> {
+        let [outgoing, incoming, internal] =
+            groups.each_ref().map(|counts| counts.estimate_on_time(&self.limits));
         let limits = self.limits.iter().enumerate();
         limits
             .map(|(index, &limit)| ServiceLevel {

@@ -5,7 +5,7 @@ use crate::record::causes::{CauseTotals, LatencyBreakdown};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::lateness::LateLimits;
 use crate::record::spans::SpanSample;
-use crate::record::{FaxStats, JobCounts};
+use crate::record::{FaxStats, JobCounts, Record};
 use crate::scenario::{Scenario, Traffic};
 use crate::units::{Span, Time};
 
@@ -131,22 +131,28 @@ impl OutcomeCounter {
         }
     }
 
-    /// Returns the figures of each source, unless they are ignored.
-    pub(super) fn by_source(&self, on_time: &OnTimeCounter) -> Vec<FaxStats> {
-        let stats = |(flow, (totals, late)): (usize, &(FaxTotals, u64))| {
-            let totals = match self.sole_directions[flow] {
-                Some(direction) => &self.directions[direction as usize],
-                None => totals,
+    /// Returns the figures of each source, unless they are ignored. `record` has those of the directions.
+    pub(super) fn by_source(&self, on_time: &OnTimeCounter, record: &Record) -> Vec<FaxStats> {
+        let mut stats = Vec::new();
+        for (flow, (own, late)) in self.sources.iter().enumerate() {
+            let (totals, [delivery_time, result_time]) = match self.sole_directions[flow] {
+                Some(direction) => (
+                    &self.directions[direction as usize],
+                    [record.delivery_time, record.result_time].map(|times| {
+                        [times.outgoing, times.incoming, times.internal][direction as usize]
+                    }),
+                ),
+                None => (own, [&own.delivery_time, &own.result_time].map(SpanSample::statistics)),
             };
-            FaxStats {
+            stats.push(FaxStats {
                 jobs: totals.jobs,
                 late: *late,
-                delivery_time: totals.delivery_time.statistics(),
-                result_time: totals.result_time.statistics(),
+                delivery_time,
+                result_time,
                 causes: totals.causes.clone(),
-                within: on_time.results(Some(flow)),
-            }
-        };
-        self.sources.iter().enumerate().map(stats).collect()
+                within: on_time.results_of_source(flow, &record.within),
+            });
+        }
+        stats
     }
 }

@@ -111,12 +111,13 @@ pub(crate) fn measure_with_checkpoints(
     let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
-    let names: Vec<&str> = probes.iter().map(|probe| &*probe.metric).collect();
-    let metric_values_of = |scoped: &ScopedCollector| {
-        scoped.metrics.results(&resources, scenario, events, &digest).values_of(&names)
-    };
-    let values_by_collector: Vec<Vec<MetricValue>> =
-        collectors.scoped.iter().map(metric_values_of).collect();
+    let mut values_by_collector: Vec<Vec<MetricValue>> = Vec::new();
+    for (collector, scoped) in collectors.scoped.iter().enumerate() {
+        let own = probes.iter().zip(&indices).filter(|(_, index)| **index == Some(collector));
+        let names: Vec<&str> = own.map(|(probe, _)| &*probe.metric).collect();
+        let results = scoped.metrics.results(&resources, scenario, events, &digest);
+        values_by_collector.push(results.values_of(&names));
+    }
     let probe_value = |position: usize| {
         if let Some((get, window)) = service_probes[position] {
             return get(&service_records[window?]);
