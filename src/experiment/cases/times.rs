@@ -1,6 +1,7 @@
 //! Chooses the times at which parts fail, for every analysis. The candidates for the worst moment are:
 //!
-//! - the start of each source's largest burst, and a minute later, when the servers have accepted it;
+//! - each fixed time at which faxes are due, unless another repeats it, and a minute later, when the servers
+//!   have accepted them;
 //! - the time from which an outage holds up a burst until just before another;
 //! - the time from which it lasts until a burst's time limit;
 //! - the busiest hour of all faxes, and of each direction, route, source and trunk;
@@ -25,8 +26,6 @@ const HOUR: Span = Span::from_secs(3_600);
 
 /// The time after a burst in which the servers usually accept it.
 const ACCEPTANCE: Span = Span::from_secs(60);
-/// A burst this near to a candidate is tried like the largest.
-const NEARBY: Span = Span::from_secs(1_800);
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
@@ -78,27 +77,17 @@ pub(crate) fn outage_starts(
     let most = starts.iter().map(|&from| faxes(from)).fold(0.0, f64::max);
     let first =
         starts.iter().copied().find(|&from| faxes(from) >= 0.999 * most).unwrap_or(run.from);
-    let mut tried_bursts = peaks.largest_bursts();
-    for from in peaks.further_outages(&outages, duration.unwrap_or(run.length())) {
-        starts.push(from);
-        tried_bursts.extend(
-            peaks.first_bursts_in(Window { from: from.earlier_by(NEARBY), until: from + NEARBY }),
-        );
+    let length = duration.unwrap_or(run.length());
+    let further = peaks.further_scheduled(run, length);
+    for (_, burst) in &further {
+        starts.push(burst.window.from);
+        outages.push(outage_from(burst.window.from));
     }
-    if let Some(duration) = duration {
-        let mut later_bursts: Vec<_> = bursts.iter().map(|burst| burst.window.from).collect();
-        for &from in &starts {
-            let window = Window { from: from + ACCEPTANCE, until: from + duration + NEARBY };
-            later_bursts
-                .extend(peaks.first_bursts_in(window).iter().map(|(_, burst)| burst.window.from));
-        }
-        starts.extend(
-            later_bursts.into_iter().filter_map(|due| start_before_burst(scenario, due, duration)),
-        );
-    }
-    for &(source, burst) in &tried_bursts {
+    starts.extend(peaks.further_outages(&outages, length));
+    for (source, burst) in [peaks.largest_bursts(), further].concat() {
         starts.push(burst.window.until.earlier_by(Span::from_nanos(1)) + ACCEPTANCE);
         if let Some(duration) = duration {
+            starts.extend(start_before_burst(scenario, burst.window.from, duration));
             starts.extend(starts_before_limits(
                 scenario,
                 source,

@@ -330,14 +330,19 @@ pub(super) fn label(failure: &FailureFinding) -> String {
 
 /// Describes the experiment, such as "Each part is down from 10:00 to 11:00 ...".
 pub(super) fn method(findings: &FailoverFindings) -> String {
-    let reason = match findings.outages.len() {
-        1 => "",
-        _ => ", in separate runs. The worst time counts",
+    let times = match &outage_times(findings)[..] {
+        [only] => only.clone(),
+        all @ [first, .., last] if all.len() > MAX_LISTED => format!(
+            "at {} times, in separate runs: the first {first}, and the last {last}. The worst time counts",
+            all.len()
+        ),
+        all => {
+            format!("{}, in separate runs. The worst time counts", list(all.to_vec(), MAX_LISTED))
+        }
     };
     format!(
-        "Each part is down {}{reason}. Targets are evaluated over the outage, and a fax is late after {}. Counts are \
+        "Each part is down {times}. Targets are evaluated over the outage, and a fax is late after {}. Counts are \
          additional faxes, compared with the same traffic without the failure: {}.",
-        list(outage_times(findings), MAX_LISTED),
         describe_late_limits(&findings.late_limits),
         if findings.is_exact {
             EXACT_VALUES.to_owned()

@@ -118,6 +118,24 @@ impl Traffic {
         times
     }
 
+    /// Returns the faxes of the measured run that are due at a fixed time, but in none of the source's
+    /// `bursts`. Those of a log are its steady traffic.
+    pub(super) fn scheduled_between(&self, scenario: &Scenario, bursts: &[Burst]) -> Vec<Burst> {
+        let mut others = Vec::new();
+        if !self.active || matches!(self.arrivals, Arrivals::Log(_)) {
+            return others;
+        }
+        for from in self.fixed_due_times(scenario, scenario.measured_window()) {
+            let window = Window { from, until: from + INSTANT };
+            let faxes = self.due_in(scenario, window, None);
+            let next = bursts.get(bursts.partition_point(|burst| burst.window.until <= from));
+            if faxes >= 0.5 && !next.is_some_and(|burst| burst.window.contains(from)) {
+                others.push(Burst { window, faxes });
+            }
+        }
+        others
+    }
+
     /// Returns the bursts that begin in `period`, in order.
     pub(crate) fn bursts(&self, scenario: &Scenario, period: Window) -> Vec<Burst> {
         let least =

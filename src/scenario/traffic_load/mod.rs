@@ -9,5 +9,6 @@ mod excerpt;
 mod offered_load;
 pub(crate) mod peaks;
 pub(crate) mod profile;
+mod schedule;
 pub(crate) mod scope;
 mod timeline;

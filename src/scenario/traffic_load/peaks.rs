@@ -11,6 +11,7 @@ use super::call_times::CallSource;
 use super::due_times::Burst;
 use super::offered_load::direction_of;
 use super::profile::{Load, LoadProfile};
+use super::schedule::{Entry, Schedule};
 use super::timeline::Timeline;
 use crate::ids::TerminalId;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -242,7 +243,7 @@ impl<'s> Peaks<'s> {
 
     /// Returns each source's index with its largest burst. Of equal ones, these are the first with the most
     /// faxes in its hour, with the most voice calls, and with the most faxes in the hours before it.
-    pub(crate) fn largest_bursts(&self) -> Vec<(usize, Burst)> {
+    pub(crate) fn largest_bursts(&self) -> Vec<Entry> {
         let other_load = |burst: &Burst| {
             let hour = Window { from: burst.window.from, until: burst.window.from + HOUR };
             let voice =
@@ -286,6 +287,13 @@ impl<'s> Peaks<'s> {
                 hours.extend((!hours.contains(&own)).then_some(own));
             }
         }
+        for (own, burst) in self.further_scheduled(period, HOUR) {
+            if (burst.faxes >= MIN_PEAK || source == Some(own))
+                && !hours.iter().any(|&hour| burst.is_covered_by(hour, HOUR))
+            {
+                hours.extend(hour_from(burst.window.from));
+            }
+        }
         hours
             .extend(self.timeline().further_hours(hours, period).into_iter().filter_map(hour_from));
     }
@@ -302,18 +310,12 @@ impl<'s> Peaks<'s> {
         self.timeline.get_or_init(|| Timeline::new(self.scenario, &self.bursts, &steady))
     }
 
-    /// Returns the first burst of each source in `window`, with the index of the source.
-    pub(crate) fn first_bursts_in(&self, window: Window) -> Vec<(usize, Burst)> {
-        let mut found = Vec::new();
-        for (source, bursts) in self.bursts.iter().enumerate() {
-            found.extend(
-                bursts
-                    .iter()
-                    .find(|burst| window.contains(burst.window.from))
-                    .map(|&burst| (source, burst)),
-            );
-        }
-        found
+    /// Returns the faxes at fixed times in `period` that an outage of `length` meets in
+    /// [another situation](super::schedule) than the largest bursts.
+    pub(crate) fn further_scheduled(&self, period: Window, length: Span) -> Vec<Entry> {
+        let mut known = self.largest_bursts();
+        known.retain(|(_, burst)| period.contains(burst.window.from));
+        Schedule::new(self.scenario, &self.bursts).distinct(&known, period, length, self.timeline())
     }
 
     fn has_burst(&self, window: Window) -> bool {

@@ -199,6 +199,25 @@ impl Timeline {
         added.iter().map(|slot| start_of(slot.first)).collect()
     }
 
+    /// Returns whether `known` has the rates of `other` in each quarter before, during and after it, and is
+    /// as near to each closing time.
+    pub(super) fn has_background_of(&self, known: Window, other: Window) -> bool {
+        let (known, other) = (self.slot(known), self.slot(other));
+        let end = self.quarters.len().min(other.end + QUARTERS_AFTER);
+        for index in other.first.saturating_sub(QUARTERS_BEFORE)..end {
+            let rates = &self.quarters[index].rates;
+            let shifted = (index + known.first).checked_sub(other.first);
+            let is_as_high = match shifted.and_then(|own| self.quarters.get(own)) {
+                Some(own) => are_as_high(&own.rates, rates),
+                None => rates.iter().all(|&rate| rate == 0.0),
+            };
+            if !is_as_high {
+                return false;
+            }
+        }
+        self.closes_as_soon(known, other)
+    }
+
     /// Returns whether `known` has each load of the first hour of `other`, for nearly as long.
     fn has_loads_of(&self, known: Slot, other: Slot) -> bool {
         let (own, hour) = (self.between(known.first, known.end), self.first_hour(other));

@@ -22,8 +22,8 @@ pub(crate) struct GeneratedSite {
 
 pub(crate) struct Source {
     pub(crate) direction: Direction,
-    /// For a batch, the seconds from the start of the run at which all of it is due.
-    pub(crate) batch_due: Option<u64>,
+    /// The seconds from the start of the run at which its batches are due. No fax is due before the first.
+    pub(crate) batch_times: Vec<u64>,
     deadline_minutes: Option<u64>,
     faxes: u64,
     keys: String,
@@ -107,7 +107,7 @@ impl GeneratedSite {
             );
             sources.push(Source {
                 direction: Direction::Outgoing,
-                batch_due: Some(due),
+                batch_times: vec![due],
                 deadline_minutes: Some(minutes),
                 faxes,
                 keys,
@@ -115,6 +115,79 @@ impl GeneratedSite {
         }
         let promises = default_targets(&sources);
         Self::assemble(text, sources, promises)
+    }
+
+    /// Returns a site with a narrow backup trunk, and sources that send at several fixed times. Some have one
+    /// or two long faxes, and some times are only minutes apart.
+    pub(crate) fn with_schedules(seed: u64) -> Self {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let mut text = format!(
+            "start = 'Mon {}'\nlength = '24 h'\npolicy = 'conventional'\nfailover = true\nhealth-check = 'service'\n\
+             servers.fax = {{ count = 2, lines = 8, disk = '20 GiB' }}\nclients.users = {{ count = 2, server = 'fax' }}\n\
+             trunks = {{ main.channels = 10, backup.channels = {} }}\n",
+            clock(0),
+            random.random_range(2..=3),
+        );
+        let (meeting, mut sources) = (60 * random.random_range(120..=1_200), Vec::new());
+        for index in 0..random.random_range(2..=4) {
+            let [faxes, call_minutes, deadline] =
+                if index % 2 == 0 { [1..=2, 10..=20, 120..=170] } else { [6..=14, 1..=1, 13..=18] }
+                    .map(|range| random.random_range(range));
+            let mut times = vec![meeting + 60 * (index % 2 * 2 + random.random_range(0..=2))];
+            for _ in 0..random.random_range(1..=2) {
+                times.push(900 * random.random_range(2..=80));
+            }
+            times.sort_unstable();
+            times.dedup();
+            let _ = writeln!(
+                text,
+                "documents.kind{index} = {{ pages = ['itu1'], holding-time = '{call_minutes} min' }}"
+            );
+            let clocks: Vec<_> = times.iter().copied().map(clock).collect();
+            sources.push(Source {
+                direction: Direction::Outgoing,
+                deadline_minutes: Some(deadline),
+                faxes: faxes * times.len() as u64,
+                batch_times: times,
+                keys: format!(
+                    "from = 'users{}'\nat = {clocks:?}\nbatch = {faxes}\ndocuments = 'kind{index}'\n",
+                    random.random_range(1..=2)
+                ),
+            });
+        }
+        let promises = default_targets(&sources);
+        Self::assemble(text, sources, promises)
+    }
+
+    /// Returns the site with two of each trunk and bridge, with these `lines` and `channels` of which some are
+    /// kept for callers, and with redundant LANs and disks.
+    pub(crate) fn redundant_design(&self, lines: i64, channels: i64) -> String {
+        let (mut site, mut redundant) = (self.text.parse::<toml::Table>().unwrap(), Vec::new());
+        for (section, parts) in &mut site {
+            let Some(parts) = parts.as_table_mut() else { continue };
+            for (name, mut part) in parts.clone() {
+                let size = match section.as_str() {
+                    "servers" => Some(("lines", lines)),
+                    "trunks" => Some(("channels", channels)),
+                    _ => None,
+                };
+                if let Some((key, size)) = size {
+                    part[key] = size.into();
+                    part.as_table_mut()
+                        .unwrap()
+                        .insert("incoming-only".to_owned(), (size / 4).into());
+                    parts[&name] = part.clone();
+                }
+                match section.as_str() {
+                    "lans" => redundant.push(name),
+                    "servers" => redundant.push(format!("{name}.disk")),
+                    "trunks" | "bridges" => _ = parts.insert(format!("second-{name}"), part),
+                    _ => {}
+                }
+            }
+        }
+        site.insert("assume-redundant".to_owned(), redundant.into());
+        site.to_string()
     }
 
     fn assemble(mut text: String, sources: Vec<Source>, promises: Vec<Promise>) -> Self {
@@ -205,7 +278,13 @@ fn shift(random: &mut ChaCha8Rng, direction: Direction, route: String) -> Source
         let _ = write!(stages, "{{ at = '{hour} h', rate = '{rate} /h' }}, ");
     }
     let keys = route + &format!("\nstages = [{stages}]\n");
-    Source { direction, batch_due: None, deadline_minutes: None, faxes: (hours + 1) * rate, keys }
+    Source {
+        direction,
+        batch_times: Vec::new(),
+        deadline_minutes: None,
+        faxes: (hours + 1) * rate,
+        keys,
+    }
 }
 
 /// Returns a batch that is submitted at once, or collected during the hours before it is due.
@@ -224,7 +303,7 @@ fn batch(random: &mut ChaCha8Rng, office: usize) -> Source {
     };
     Source {
         direction: Direction::Outgoing,
-        batch_due: Some(due),
+        batch_times: vec![due],
         deadline_minutes: [None, Some(45), Some(60), Some(150)].choose(random).copied().unwrap(),
         faxes,
         keys: format!("from = 'users{office}'\n{arrivals}\npriority = 200\n"),

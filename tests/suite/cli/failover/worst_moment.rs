@@ -88,7 +88,8 @@ impl Tally {
                 }
             }
             Promise::OnTime { direction, source, seconds } => {
-                let batch_due = site.sources[fax.flow as usize].batch_due.unwrap_or(0);
+                let batch_due =
+                    site.sources[fax.flow as usize].batch_times.first().map_or(0, |&due| due);
                 let due = fax.arrived.as_secs_f64().max(batch_due as f64);
                 let is_covered = fax.direction == direction
                     && source.is_none_or(|source| source == fax.flow as usize);
@@ -143,7 +144,7 @@ fn broken_promise(site: &GeneratedSite, swept: &[Tally], reported: &[Tally]) -> 
 /// Describes the first time at which the failure of `part`, met at the `reported` time, is not.
 fn refutation(site: &GeneratedSite, part: &str, reported: u64) -> Option<String> {
     let mut starts: Vec<_> = (0..24).map(|hour| hour * HOUR).collect();
-    for due in site.sources.iter().filter_map(|source| source.batch_due) {
+    for due in site.sources.iter().flat_map(|source| &source.batch_times) {
         starts.extend(MINUTES_AFTER_BATCH.map(|minutes| due + 60 * minutes));
     }
     let (flawless, mut at_reported) = (vec![Tally::default(); site.promises.len()], None);
@@ -165,8 +166,7 @@ fn refutation(site: &GeneratedSite, part: &str, reported: u64) -> Option<String>
 }
 
 /// Returns the number of rows that are met on the site of `seed`, and the refutations of any.
-fn check_site(generate: fn(u64) -> GeneratedSite, seed: u64) -> (usize, Vec<String>) {
-    let site = generate(seed);
+pub(super) fn check_site(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>) {
     let findings = TestDir::new(&site.text)
         .faxsim(&format!("failover office.toml --json --jobs 1 {NO_REMEDIES}"))
         .json();
@@ -176,7 +176,7 @@ fn check_site(generate: fn(u64) -> GeneratedSite, seed: u64) -> (usize, Vec<Stri
         let (part, reported) =
             (row["part"].as_str().unwrap(), row["outage_s"][0].as_f64().unwrap() as u64);
         refutations.extend(
-            refutation(&site, part, reported)
+            refutation(site, part, reported)
                 .map(|reason| format!("site {seed}: {reason}\n{}", site.text)),
         );
         met += 1;
@@ -193,6 +193,11 @@ fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
 #[test]
 fn batches_that_go_out_late_are_failed_then() {
     check_sites(GeneratedSite::with_backlogs, quick_or_full(4, 30));
+}
+
+#[test]
+fn scheduled_faxes_are_failed_wherever_they_meet() {
+    check_sites(GeneratedSite::with_schedules, quick_or_full(4, 30));
 }
 
 /// The shifts of two offices overlap at noon, which is the peak of neither, nor of the site.
@@ -224,6 +229,7 @@ fn closing_times_and_the_traffic_around_an_outage_count() {
         ("lunch-break", "branch"),
         ("hourly-batch", "h"),
         ("repeating-batches", "wan"),
+        ("long-faxes-first", "main"),
     ] {
         let path = repository().join(format!("tests/fixtures/verdicts/{name}.toml"));
         let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
@@ -242,7 +248,7 @@ fn closing_times_and_the_traffic_around_an_outage_count() {
 fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
     let first = std::env::var("FAXSIM_FIRST_SITE").map_or(FIRST_SITE, |seed| seed.parse().unwrap());
     let (mut met, mut refutations) = (0, Vec::new());
-    let check = |seed| check_site(generate, seed);
+    let check = |seed| check_site(&generate(seed), seed);
     thread::scope(|scope| {
         let check_half = |half: u64| {
             move || (first + half..first + count).step_by(2).map(check).collect::<Vec<_>>()
