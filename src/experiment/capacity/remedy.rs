@@ -52,6 +52,19 @@ pub(super) fn find_bottleneck<E>(
         if claim.is_upper_bound() { value - claim.limit } else { claim.limit - value }
     };
     let (before, mut suspect) = (shortfall(&runs[..count]), first.clone());
+    // An outage delays faxes, but they may be late only because the site cannot catch up.
+    if let Some(Bottleneck::Outage(_)) = first {
+        let mut shortages = vec![Bottleneck::Lines(None)];
+        shortages.extend((!scenario.trunks.is_empty()).then_some(Bottleneck::Channels(None)));
+        for shortage in &shortages {
+            relieve(shortage, &mut scenario);
+        }
+        let relieved = situation.with_only(case, scenario);
+        let mut test = Trial::new(&relieved, trial.evaluator.judge(), &|_| {});
+        test.extend_all(count as u32, source, "causes")?;
+        let is_met = before > 0.0 && shortfall(test.evaluator.runs(0)) < 0.0;
+        return Ok(if is_met { shortages.into_iter().find(is_other) } else { first });
+    }
     // Lines, channels and disks may all be short at once.
     for _ in 0..3 {
         if !suspect.as_ref().is_some_and(|shortage| relieve(shortage, &mut scenario)) {
