@@ -2,13 +2,14 @@
 //! check is one target in one time window. A probe is a metric that each run measures, possibly
 //! limited to a time window.
 
+use super::evaluation::has_uneven_runs;
 use super::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
-use crate::scenario::{MetricClaim, Scenario};
+use crate::scenario::{Arrivals, MetricClaim, Scenario};
 use crate::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::units::Span;
 
@@ -16,6 +17,8 @@ const HOUR: Span = Span::from_secs(3_600);
 
 /// Maximum number of scheduled outages to evaluate. Later ones are ignored.
 const MAX_OUTAGES: usize = 32;
+
+const LARGE_BATCH: f64 = 50.0;
 
 /// The service targets for capacity planning.
 #[derive(Clone, Debug)]
@@ -113,6 +116,8 @@ pub(crate) struct TargetCheck {
     pub(crate) is_of_repair: bool,
     /// Whether the same outage has over twice the faxes of the target at another time.
     pub(crate) is_minor: bool,
+    /// Whether it has only the faxes of one source, which schedules at least [`LARGE_BATCH`] at once.
+    pub(crate) is_of_large_batch: bool,
     /// If the check has only faxes from before its outage, the probe for those that were still under way.
     pub(crate) unfinished_probe: Option<usize>,
 }
@@ -272,7 +277,10 @@ impl Criteria {
             let direction = metrics::direction(&metric);
             let has_faxes = direction.is_none_or(|measured| measured == Direction::Outgoing)
                 || hour.length() == HOUR && scenario.has_traffic(hour, direction);
-            if metrics::is_about_jobs(&metric) && has_faxes {
+            // The batch adds no incoming faxes, so a check of those stays as it is.
+            let is_checked = direction == Some(Direction::Incoming)
+                && self.checks_of(target).any(|check| self.probe_of(check).window == Some(hour));
+            if metrics::is_about_jobs(&metric) && has_faxes && !is_checked {
                 self.add_check(target, metrics::without_busy_hour(&metric), Some(hour));
             }
         }
@@ -299,6 +307,32 @@ impl Criteria {
         }
         self.probes.clone_from(&peaks.probes);
         Some(peaks)
+    }
+
+    /// Marks the checks of large batches, and makes that of an hour minor if its target has over twice the
+    /// faxes in another.
+    pub(super) fn prepare_for_screening(&mut self, scenario: &Scenario) {
+        let mut loads = Vec::new();
+        for check in 0..self.checks.len() {
+            let WindowedMetric { metric, window } = self.probe_of(check);
+            let scope = FaxScope::of_metric(scenario, metric);
+            let is_of_busy_hour = metrics::without_busy_hour(metric) != metric;
+            let busy_hour = scenario.busy_hour_within(scenario.measured_window(), scope.direction);
+            let hour = window.or(busy_hour.filter(|_| is_of_busy_hour));
+            let hour = hour.filter(|hour| hour.length() == HOUR && is_diluted_by_time(metric));
+            loads.push(hour.map(|hour| scope.faxes_in(hour)));
+            let source = scope.source.map(|source| &scenario.traffic[source]);
+            self.checks[check].is_of_large_batch = !has_uneven_runs(scenario)
+                && source.is_some_and(|traffic| {
+                    matches!(traffic.arrivals, Arrivals::At { .. })
+                        && traffic.batch.mean() >= LARGE_BATCH
+                });
+        }
+        for (check, load) in loads.iter().enumerate() {
+            let others = self.checks_of(self.checks[check].target).filter_map(|other| loads[other]);
+            let highest = others.fold(0.0, f64::max);
+            self.checks[check].is_minor |= load.is_some_and(|load| highest > 2.0 * load);
+        }
     }
 
     /// Returns these criteria with only the given `checks`.
@@ -335,6 +369,7 @@ impl Criteria {
             loss_probes,
             is_of_repair: false,
             is_minor: false,
+            is_of_large_batch: false,
             unfinished_probe: None,
         })
     }

@@ -1,7 +1,7 @@
 //! Adds runs to one design until it is clear whether it meets its targets in all cases. A check is
 //! one target in one time window.
 
-use super::judge::{Evidence, Judge};
+use super::judge::{AMPLE_SLACK, Evidence, Judge};
 use super::run_limit::RunLimit;
 use super::run_source::{CaseRun, Extent, RunSource};
 use crate::experiment::criteria::Criteria;
@@ -36,6 +36,8 @@ pub(crate) struct Evaluator<'c, R> {
     skipped: Vec<(usize, usize)>,
     /// Whether a missed target leaves the others to be decided.
     settles_each_target: bool,
+    /// The targets that other runs have shown to be missed.
+    missed_elsewhere: Vec<usize>,
     /// The evaluator of some of the checks on excerpts alone, if the scenario has any.
     excerpts: Option<Box<Self>>,
 }
@@ -51,6 +53,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             verdicts: vec![vec![TargetVerdict::Undecided; criteria.checks.len()]; cases],
             skipped: Vec::new(),
             settles_each_target: false,
+            missed_elsewhere: Vec::new(),
             excerpts: None,
         }
     }
@@ -90,6 +93,51 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Lets sampling go on after a miss, for a report that shows the verdict of every target.
     pub(crate) fn settle_each_target(&mut self) {
         self.settles_each_target = self.criteria.allows_follow_up_runs;
+    }
+
+    /// Makes no further runs for the targets that `results` of the same design have as missed.
+    pub(crate) fn accept_misses(&mut self, results: &[TargetResult]) {
+        let targets = 0..results.len();
+        self.missed_elsewhere =
+            targets.filter(|&target| results[target].verdict == TargetVerdict::No).collect();
+    }
+
+    /// Leaves out the checks that show [only noise](Evidence::is_only_noise), for a search whose result other
+    /// runs confirm.
+    pub(crate) fn skip_quiet_checks(&mut self) {
+        for case in self.cases() {
+            for check in 0..self.criteria.checks.len() {
+                if self.verdicts[case][check] != TargetVerdict::No
+                    && self.evidence(case, check).is_only_noise()
+                {
+                    self.skipped.push((case, check));
+                    self.verdicts[case][check] = TargetVerdict::Yes;
+                }
+            }
+        }
+    }
+
+    /// Decides the checks of large batches if all runs so far are far from the limit, for a search whose
+    /// result other runs confirm. Such a batch fares much the same in every run.
+    pub(crate) fn settle_plain_batches(&mut self) {
+        for case in self.cases() {
+            for check in 0..self.criteria.checks.len() {
+                if !self.criteria.checks[check].is_of_large_batch
+                    || self.verdicts[case][check] != TargetVerdict::Undecided
+                {
+                    continue;
+                }
+                let slacks: Vec<_> = self.runs[case]
+                    .chunks(1)
+                    .map(|run| self.evidence_from(check, run).slack())
+                    .collect();
+                if slacks.iter().all(|&slack| slack >= AMPLE_SLACK) {
+                    self.verdicts[case][check] = TargetVerdict::Yes;
+                } else if slacks.iter().all(|&slack| slack <= -1.0) {
+                    self.verdicts[case][check] = TargetVerdict::No;
+                }
+            }
+        }
     }
 
     pub(crate) const fn judge(&self) -> Judge {
@@ -192,7 +240,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
 
     /// Returns the checks of `case` that are undecided, and worth further runs.
     fn open_checks(&self, case: usize) -> impl Iterator<Item = usize> {
-        let is_missed = self.verdict() == TargetVerdict::No;
+        let is_missed = self.verdict() == TargetVerdict::No || !self.missed_elsewhere.is_empty();
         (0..self.criteria.checks.len()).filter(move |&check| {
             let is_moot = is_missed && !self.settles_each_target || self.is_target_missed(check);
             if is_moot || self.verdicts[case][check] != TargetVerdict::Undecided {
@@ -207,8 +255,11 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
 
     /// Returns whether the target of `check` is missed in any case or window.
     fn is_target_missed(&self, check: usize) -> bool {
-        let mut pairs = self.pairs_of(self.criteria.checks[check].target);
-        pairs.any(|(case, check)| self.verdicts[case][check] == TargetVerdict::No)
+        let target = self.criteria.checks[check].target;
+        self.missed_elsewhere.contains(&target)
+            || self
+                .pairs_of(target)
+                .any(|(case, check)| self.verdicts[case][check] == TargetVerdict::No)
     }
 
     /// Returns whether excerpts can measure all open checks of `case`, and one needs `count` of them.

@@ -49,6 +49,11 @@ pub(super) const AMPLE_SLACK: f64 = 0.5;
 const MINOR_CHECK_FAILURES: f64 = 2.0;
 const MINOR_CHECK_RUNS: usize = 60;
 
+/// A minor check is quiet if its target allows fewer failures than this in a run. No budget can prove it
+/// near its limit, so a passing value is met after `MIN_EXPECTED_FAILURES`. A Poisson count with twice the
+/// permitted mean passes that test with a probability of 1 %.
+const QUIET_FAILURES: f64 = 0.25;
+
 /// This many equal values are significant in any test.
 const ENOUGH_VALUES: f64 = 20.0;
 
@@ -92,6 +97,19 @@ impl Evidence<'_> {
     /// Returns the failures that the target allows among the calls or faxes so far, if it allows any.
     fn allowed_failures(&self) -> Option<f64> {
         Some(self.estimate.trials? * allowance(self.claim)).filter(|failures| *failures > 0.0)
+    }
+
+    fn is_quiet(&self) -> bool {
+        let most = QUIET_FAILURES * self.runs as f64;
+        self.is_minor && self.allowed_failures().is_some_and(|failures| failures < most)
+    }
+
+    /// Returns whether the check is quiet, and exceeds its limit by no more than chance explains.
+    pub(super) fn is_only_noise(&self) -> bool {
+        let Some(allowed) = self.allowed_failures() else {
+            return self.is_minor && self.estimate.value().is_none();
+        };
+        self.is_quiet() && !self.is_exact && -self.slack() * allowed <= 1.0 + 2.0 * allowed.sqrt()
     }
 
     /// Returns whether nothing has failed among so many calls or faxes that even a sample with one
@@ -213,10 +231,16 @@ impl Judge {
             evidence.allowed_failures().is_some_and(|failures| failures < min_failures)
                 || evidence.days.is_some_and(|days| days < min_days)
                 || evidence.has_random_surges && (full_runs as f64) < MIN_DAYS && !is_final;
-        let is_screened = evidence.is_minor
-            && (evidence.slack() >= AMPLE_SLACK || evidence.estimate.value().is_none())
-            && (evidence.allowed_failures() >= Some(MINOR_CHECK_FAILURES)
-                || runs >= MINOR_CHECK_RUNS.min(judge.limit.most as usize));
+        let has_enough_runs =
+            if evidence.slack() >= AMPLE_SLACK || evidence.estimate.value().is_none() {
+                evidence.allowed_failures() >= Some(MINOR_CHECK_FAILURES)
+                    || runs >= MINOR_CHECK_RUNS.min(judge.limit.most as usize)
+            } else {
+                evidence.is_quiet()
+                    && evidence.slack() >= 0.0
+                    && evidence.allowed_failures() >= Some(MIN_EXPECTED_FAILURES)
+            };
+        let is_screened = evidence.is_minor && has_enough_runs;
         match verdict {
             TargetVerdict::Yes | TargetVerdict::Undecided if is_screened => TargetVerdict::Yes,
             TargetVerdict::Yes if is_premature => TargetVerdict::Undecided,
@@ -234,7 +258,7 @@ impl Judge {
         let is_futile = evidence.outlook.is_some_and(|outlook| {
             judge.is_futile(&excess_with_variance_at_limit(evidence.claim, &outlook), evidence.runs)
         });
-        !judge.is_at_limit(evidence.full_runs) && !is_futile
+        !judge.is_at_limit(evidence.full_runs) && (!is_futile || evidence.is_quiet())
     }
 
     /// Returns whether `excess`, from so many `runs`, is unlikely to become conclusive by the last

@@ -258,11 +258,16 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(runs.into_iter().map(|run| run.value).collect())
     }
 
-    fn impact_of_case(&mut self, case: usize, baseline: Option<usize>) -> Result<Impact, E> {
+    fn impact_of_case(
+        &mut self,
+        case: usize,
+        baseline: Option<usize>,
+        known: &[TargetResult],
+    ) -> Result<Impact, E> {
         let (runs, baseline) =
             (self.runs_of(case)?, baseline.map(|it| self.runs_of(it)).transpose()?);
         let scenario = self.design.scenario(case).expect("only valid cases are run");
-        let targets = self.judge_case(case, &scenario)?;
+        let targets = self.judge_case(case, &scenario, Some(known))?;
         let mut impact =
             self.design.measurement(case).summarise(&runs, baseline.as_deref(), targets);
         if impact.service_stop > 0.0 && !impact.stops_service() {
@@ -285,9 +290,18 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     ) -> Result<(usize, Impact), E> {
         let choice = self.choose_times([cases, baseline.unwrap_or(cases)])?;
         let (mut impacts, mut times, mut results) = (Vec::new(), Vec::new(), Vec::new());
+        // A miss that is plain at one time would take many runs to prove at a quiet one.
+        let (design, mut known) = (self.design, Vec::new());
+        for &time in choice.first.iter().filter(|_| design.has_pilots) {
+            let scenario = design.scenario(cases[time]).expect("only valid cases are run");
+            keep_worse_results(&mut known, self.judge_case(cases[time], &scenario, None)?);
+        }
         while let Some(time) = choice.next(&times, &results) {
-            let impact =
-                self.impact_of_case(cases[time], baseline.map(|baseline| baseline[time]))?;
+            let unfailed = baseline.map(|baseline| baseline[time]);
+            let impact = self.impact_of_case(cases[time], unfailed, &known)?;
+            if design.has_pilots {
+                keep_worse_results(&mut known, impact.targets.clone());
+            }
             keep_worse_results(&mut results, impact.targets.clone());
             impacts.push((cases[time], impact));
             times.push(time);
@@ -372,8 +386,14 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(PolicyFindings { policy: cases.policy, baseline, failures })
     }
 
-    /// Returns the result of each target in `case`, after as many further runs as it needs.
-    fn judge_case(&mut self, case: usize, scenario: &Scenario) -> Result<Vec<TargetResult>, E> {
+    /// Returns the result of each target in `case`. Given the results at `other_times`, those that are not
+    /// missed there get as many further runs as they need.
+    fn judge_case(
+        &mut self,
+        case: usize,
+        scenario: &Scenario,
+        other_times: Option<&[TargetResult]>,
+    ) -> Result<Vec<TargetResult>, E> {
         let (criteria, first_column) =
             (self.design.criteria(case), self.design.columns(case).start);
         let (mut count, mut limit) = (self.replications, self.limit);
@@ -396,7 +416,12 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         evaluator.skip_inapplicable_checks(0, scenario);
         evaluator.settle_each_target();
         evaluator.extend(count, (&mut source, ""))?;
-        evaluator.decide((&mut source, ""))?;
+        if let Some(results) = other_times {
+            evaluator.accept_misses(results);
+            evaluator.decide((&mut source, ""))?;
+        } else {
+            evaluator.update_verdicts();
+        }
         Ok(evaluator.target_results(&|_| None))
     }
 

@@ -16,7 +16,7 @@ const PROMISING_SLACK: f64 = 0.15;
 /// A value with this slack is inconclusive for lack of traffic, which no change can remedy.
 const FLAWLESS_SLACK: f64 = 0.9;
 /// A few runs measure a miss beyond this slack well enough.
-const GROSS_SLACK: f64 = -3.0;
+pub(super) const GROSS_SLACK: f64 = -3.0;
 
 /// A case in which the targets must hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,17 +71,14 @@ impl Runs<'_, '_> {
         let results = if goal.needs_confirmation {
             self.confirm(candidate, failure)?
         } else {
-            self.screen(candidate, failure, None)?.results
+            self.screen(candidate, failure)?.results
         };
         for (target, mut result) in
             results.into_iter().enumerate().filter(|(_, result)| !is_met(result))
         {
             if result.verdict == TargetVerdict::Undecided {
                 if !goal.needs_confirmation {
-                    result = self
-                        .screen(candidate, failure, Some(self.screening_limit))?
-                        .results
-                        .swap_remove(target);
+                    result = self.measure(candidate, failure, target, self.screening_limit)?;
                 }
                 // With a given number of runs, an inconclusive target need not be close to its limit.
                 let is_final = goal.needs_confirmation && self.replications.is_none();
@@ -114,12 +111,12 @@ impl Runs<'_, '_> {
             return Ok(None);
         }
         let failure = goal.failure.as_deref();
-        let own = self.screen(candidate, failure, None)?;
+        let own = self.screen(candidate, failure)?;
         let mut open: Vec<_> =
             own.results.into_iter().enumerate().filter(|(_, result)| !is_met(result)).collect();
         open.stable_sort_by_key(|(target, result)| (result.verdict.rank(), *target));
         for (target, result) in open {
-            let best = self.screen(reference, failure, None)?.results.into_iter().nth(target);
+            let best = self.screen(reference, failure)?.results.into_iter().nth(target);
             let Some(best) = best.filter(|best| !is_met(best) || result.slack >= best.slack / 2.0)
             else {
                 return Ok(Some(goal.miss(result)));
@@ -186,8 +183,7 @@ impl Runs<'_, '_> {
     ) -> Result<[f64; 2], SearchError> {
         let mut slacks = [0.0; 2];
         for (slack, candidate) in slacks.iter_mut().zip(candidates) {
-            *slack =
-                self.screen(candidate, goal.failure.as_deref(), Some(runs))?.results[target].slack;
+            *slack = self.measure(candidate, goal.failure.as_deref(), target, runs)?.slack;
         }
         Ok(slacks)
     }

@@ -101,6 +101,9 @@ pub(crate) fn propose(
         findings,
         prices: proposal.prices.clone(),
         erlang_size,
+        ample_size: sizing::ample_sizes(erlang_size)[0],
+        sizing_goals: Vec::new(),
+        needed_for: CompactMap::new(),
         runs: Runs::new(request, design, replications, source),
         rejections: Vec::new(),
         incurable: CompactMap::new(),
@@ -136,6 +139,12 @@ struct Search<'a, 's> {
     prices: PriceList,
     /// The lines that all calls would need together, by Erlang B.
     erlang_size: u32,
+    /// The lines and channels with which structures are compared.
+    ample_size: u32,
+    /// The goals that have decided a size, or are likely to.
+    sizing_goals: Vec<Goal>,
+    /// The failure that last showed a purchase to be needed. It is the first to try again.
+    needed_for: CompactMap<Action, Option<String>>,
     runs: Runs<'a, 's>,
     /// The goals in which confirmation has rejected a design.
     rejections: Vec<Goal>,
@@ -286,12 +295,12 @@ impl Search<'_, '_> {
         for goal in
             self.goals(&design.structure).into_iter().filter(|goal| !goal.needs_confirmation)
         {
-            let results = self.runs.screen(design, goal.failure.as_deref(), None)?.results;
+            let results = self.runs.screen(design, goal.failure.as_deref())?.results;
             let slacks = results.iter().filter(|result| result.applies).map(|result| result.slack);
             order.push((slacks.fold(f64::MAX, f64::min), goal));
         }
         order.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        let ample = Candidate::new(&design.structure, self.ample_size());
+        let ample = Candidate::new(&design.structure, self.ample_size);
         for (_, screened) in order {
             let failures = match &screened.failure {
                 Some(name) => design

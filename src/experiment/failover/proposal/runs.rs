@@ -4,6 +4,7 @@
 use std::rc::Rc;
 
 use super::SearchError;
+use super::acceptance::GROSS_SLACK;
 use super::candidate::Candidate;
 use crate::experiment::cases::{Outage, WorkPeaks};
 use crate::experiment::criteria::Criteria;
@@ -25,6 +26,18 @@ use crate::simulation::{self, RunStopped};
 
 /// Confirmation never gets as far as these seeds.
 const FIRST_SCREENING_SEED: u64 = 1_000_000;
+
+/// Each outage time has its own seeds, so that neighbouring ones see other callers.
+const SEEDS_PER_TIME: u64 = 2_000;
+
+/// The fewest runs that show how much a value varies.
+const MIN_RUNS: u32 = 2;
+
+/// A change that takes less than this part off a miss does not help.
+const MIN_IMPROVEMENT: f64 = 0.1;
+
+/// One pilot is enough if it has this many faxes.
+const LARGE_RUN_FAXES: f64 = 400.0;
 
 type Simulate<'r> =
     &'r (dyn Fn(u32, &mut dyn FnMut() -> bool) -> Result<RunValues, RunStopped> + Sync);
@@ -60,13 +73,25 @@ struct ScreeningCase {
     criteria: Criteria,
     excerpt: Vec<Window>,
     outage: Window,
+    pilot_runs: u32,
+    first_seed: u64,
 }
 
 impl ScreeningCase {
-    fn new(scenario: &Scenario, criteria: &Criteria, outage: Window) -> Self {
-        match ExcerptPlan::for_all_targets(scenario, criteria) {
-            Some(ExcerptPlan { windows, criteria }) => Self { criteria, excerpt: windows, outage },
-            None => Self { criteria: criteria.clone(), excerpt: Vec::new(), outage },
+    fn new(scenario: &Scenario, criteria: &Criteria, time: u64, outage: Window) -> Self {
+        let (mut criteria, excerpt) = match ExcerptPlan::for_all_targets(scenario, criteria) {
+            Some(ExcerptPlan { windows, criteria }) => (criteria, windows),
+            None => (criteria.clone(), Vec::new()),
+        };
+        criteria.prepare_for_screening(scenario);
+        let faxes: f64 = excerpt.iter().map(|&window| scenario.expected_faxes_in(window)).sum();
+        let pilot_runs = if faxes < LARGE_RUN_FAXES { PILOT_RUNS } else { 1 };
+        Self {
+            criteria,
+            excerpt,
+            outage,
+            pilot_runs,
+            first_seed: FIRST_SCREENING_SEED + SEEDS_PER_TIME * time,
         }
     }
 
@@ -79,22 +104,21 @@ impl ScreeningCase {
         (count, limit): (Option<u32>, u32),
         (source, stage): (SearchRuns<'_>, &str),
     ) -> Result<Screening, SearchError> {
-        let (Self { criteria, excerpt, outage }, probes) = (self, self.criteria.checked_probes());
+        let (Self { criteria, excerpt, outage, .. }, probes) =
+            (self, self.criteria.checked_probes());
         Outage::new(&scenario, parts.to_vec(), outage.from, Some(outage.length()))
             .add_to(&mut scenario);
         scenario.restrict_traffic_to(excerpt);
         scenario.study.metrics = Some(probes.iter().map(|probe| probe.metric.clone()).collect());
         let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
-            let scenario = Scenario {
-                seed: FIRST_SCREENING_SEED + u64::from(replication),
-                ..scenario.clone()
-            };
+            let scenario =
+                Scenario { seed: self.first_seed + u64::from(replication), ..scenario.clone() };
             simulation::measure_probes(&scenario, probes, Some(*outage), &mut (), &mut |_| {
                 should_continue()
             })
         };
         let case = CaseRuns {
-            key: hash_of(&[&SimulatedSite(&scenario), outage, &probes]),
+            key: hash_of(&[&SimulatedSite(&scenario), outage, &probes, &self.first_seed]),
             simulate: &simulate,
         };
         let mut source = |stage: &str, runs: &[CaseRun]| {
@@ -104,12 +128,24 @@ impl ScreeningCase {
         let mut evaluator = Evaluator::new(criteria, 1, Judge::new(RunLimit::fixed(limit), 1));
         evaluator.skip_inapplicable_checks(0, &scenario);
         evaluator.settle_each_target();
-        match count {
-            Some(count) if !probes.is_empty() => evaluator.extend(count, (&mut source, stage))?,
-            _ => _ = evaluator.decide((&mut source, stage))?,
+        if !probes.is_empty() {
+            // Without a failure there is only one time, and so one sample of each quiet hour.
+            let first = if parts.is_empty() {
+                evaluator.judge().first_checkpoint()
+            } else {
+                self.pilot_runs.max(MIN_RUNS)
+            };
+            evaluator.extend(count.unwrap_or(first), (&mut source, stage))?;
+            evaluator.skip_quiet_checks();
+        }
+        if count.is_none() {
+            evaluator.settle_plain_batches();
+            evaluator.decide((&mut source, stage))?;
+            evaluator.skip_quiet_checks();
         }
         Ok(Screening {
             results: evaluator.target_results(&|_| None),
+            worst_times: Vec::new(),
             runs: evaluator.runs(0).len() as u32,
         })
     }
@@ -119,11 +155,26 @@ impl ScreeningCase {
 #[derive(Clone, Default)]
 pub(super) struct Screening {
     pub(super) results: Vec<TargetResult>,
+    /// The index of the time of each result.
+    worst_times: Vec<usize>,
     pub(super) runs: u32,
 }
 
-/// The options of a candidate, a failure, and a fixed number of runs if there is one.
-type ScreeningKey = (Vec<String>, Option<String>, Option<u32>);
+impl Screening {
+    fn include(&mut self, time: usize, other: Self) {
+        self.worst_times.resize(other.results.len(), time);
+        for (target, (own, result)) in self.results.iter().zip(&other.results).enumerate() {
+            if result.rank() < own.rank() {
+                self.worst_times[target] = time;
+            }
+        }
+        self.runs = self.runs.max(other.runs);
+        keep_worse_results(&mut self.results, other.results);
+    }
+}
+
+/// The options of a candidate, and a failure.
+type ScreeningKey = (Vec<String>, Option<String>);
 
 pub(super) struct Runs<'a, 's> {
     /// Has the options of the user's site, and no list of policies.
@@ -150,15 +201,17 @@ impl<'a, 's> Runs<'a, 's> {
     ) -> Self {
         let (scenario, mut normal_cases, mut outage_cases) =
             (design.baseline(), Vec::new(), Vec::new());
-        for measurement in &design.measurements {
+        for (time, measurement) in (0..).zip(&design.measurements) {
             normal_cases.push(ScreeningCase::new(
                 &scenario,
                 measurement.normal_criteria(),
+                time,
                 measurement.outage,
             ));
             outage_cases.push(ScreeningCase::new(
                 &scenario,
                 &measurement.criteria,
+                time,
                 measurement.outage,
             ));
         }
@@ -179,48 +232,85 @@ impl<'a, 's> Runs<'a, 's> {
         }
     }
 
-    /// Judges the targets in `failure`, or only measures them in a fixed `count` of runs. There are no
-    /// results if the candidate need not survive that failure.
+    fn cases(&self, failure: Option<&str>) -> &[ScreeningCase] {
+        if failure.is_some() { &self.outage_cases } else { &self.normal_cases }
+    }
+
+    /// Judges the targets in `failure`. There are no results if the candidate need not survive it.
     pub(super) fn screen(
         &mut self,
         candidate: &Candidate,
         failure: Option<&str>,
-        count: Option<u32>,
     ) -> Result<Screening, SearchError> {
-        let key = (candidate.options(), failure.map(str::to_owned), count);
+        let key = (candidate.options(), failure.map(str::to_owned));
         if let Some(known) = self.screenings.get(&key) {
             return Ok(known.clone());
         }
-        let mut screening = Screening::default();
-        let (cases, parts) = match failure.map(|name| candidate.structure.failure(name)) {
-            None => (&self.normal_cases, Vec::new()),
-            Some(Some(failure)) => (&self.outage_cases, failure.parts.clone()),
-            Some(None) => return Ok(screening),
-        };
-        let mut screen_at = |time: usize, count: Option<u32>| {
-            cases[time].screen(
-                candidate.scenario(),
-                &parts,
-                (count, self.screening_limit),
-                (&mut *self.source, self.stage),
-            )
-        };
-        let mut pilots = Vec::new();
-        for (time, case) in cases.iter().enumerate().filter(|_| cases.len() > 1) {
-            let results = screen_at(time, Some(PILOT_RUNS))?.results;
-            pilots.push(Pilot { results, loads: case.criteria.loads.clone(), harm: [0.0; 2] });
+        let (mut screening, mut pilots) = (Screening::default(), Vec::new());
+        if failure.is_some_and(|name| candidate.structure.failure(name).is_none()) {
+            return Ok(screening);
+        }
+        let time_count = self.cases(failure).len();
+        for time in (0..time_count).filter(|_| time_count > 1) {
+            let case = &self.cases(failure)[time];
+            let (count, loads) = (case.pilot_runs, case.criteria.loads.clone());
+            let results = self.screen_at(candidate, failure, time, Some(count))?.results;
+            pilots.push(Pilot { results, loads, harm: [0.0; 2] });
         }
         let choice =
             if pilots.is_empty() { TimeChoice::of_all(1) } else { TimeChoice::new(&pilots) };
         let mut times = Vec::new();
         while let Some(time) = choice.next(&times, &screening.results) {
-            let Screening { results, runs } = screen_at(time, count)?;
-            screening.runs = screening.runs.max(runs);
-            keep_worse_results(&mut screening.results, results);
+            screening.include(time, self.screen_at(candidate, failure, time, None)?);
             times.push(time);
         }
         self.screenings.insert(key, screening.clone());
         Ok(screening)
+    }
+
+    /// Measures `target` in a fixed `count` of runs, at the time at which screening finds it worst.
+    pub(super) fn measure(
+        &mut self,
+        candidate: &Candidate,
+        failure: Option<&str>,
+        target: usize,
+        count: u32,
+    ) -> Result<TargetResult, SearchError> {
+        let time = self.screen(candidate, failure)?.worst_times[target];
+        Ok(self.screen_at(candidate, failure, time, Some(count))?.results.swap_remove(target))
+    }
+
+    /// Returns whether `next` serves `target` better than `current`, at the time at which that does worst.
+    /// Most changes have nothing to do with a given miss, and a few runs with the same traffic show that.
+    pub(super) fn may_improve(
+        &mut self,
+        [next, current]: [&Candidate; 2],
+        failure: Option<&str>,
+        target: usize,
+    ) -> Result<bool, SearchError> {
+        let Screening { results, worst_times, runs } = self.screen(current, failure)?;
+        let time = worst_times[target];
+        let is_gross = results[target].slack < GROSS_SLACK;
+        let count = Some(if is_gross { self.cases(failure)[time].pilot_runs } else { runs });
+        let before = self.screen_at(current, failure, time, count)?.results.swap_remove(target);
+        let after = self.screen_at(next, failure, time, count)?.results.swap_remove(target);
+        Ok(before.slack >= 0.0
+            || after.slack - before.slack > MIN_IMPROVEMENT * (1.0 - before.slack))
+    }
+
+    fn screen_at(
+        &mut self,
+        candidate: &Candidate,
+        failure: Option<&str>,
+        time: usize,
+        count: Option<u32>,
+    ) -> Result<Screening, SearchError> {
+        let (cases, parts) = match failure.and_then(|name| candidate.structure.failure(name)) {
+            Some(failure) => (&self.outage_cases, &failure.parts[..]),
+            None => (&self.normal_cases, &[][..]),
+        };
+        let source = (&mut *self.source as SearchRuns<'_>, self.stage);
+        cases[time].screen(candidate.scenario(), parts, (count, self.screening_limit), source)
     }
 
     /// Like [`Self::screen`], with the runs of confirmation.

@@ -5,7 +5,7 @@ use std::slice;
 
 use super::acceptance::{Goal, Tolerance};
 use super::actions::Action;
-use super::candidate::{Candidate, SizeGroup, sized_parts};
+use super::candidate::{Candidate, SizeGroup, Structure, sized_parts};
 use super::{Search, SearchError};
 use crate::call_logs::Direction;
 use crate::experiment::sizing;
@@ -24,7 +24,7 @@ const MIN_SAVING: f64 = 0.03;
 const MAX_SIZE: u32 = 10_000;
 
 /// Returns the load of the calls in a `direction`, or of all, in the busiest ten minutes of the first day of
-/// any of the `periods`.
+/// any of the `periods`. Faxes with a deadline are spread over half of the time that a period leaves them.
 pub(super) fn peak_erlangs(
     scenario: &Scenario,
     periods: &[Window],
@@ -40,13 +40,21 @@ pub(super) fn peak_erlangs(
             .map(|index| period.from + SLICE * index)
             .filter(|from| period.contains(*from))
         {
-            let loads = sources
-                .iter()
-                .map(|source| source.load_in(scenario, Window { from, until: from + SLICE }));
-            peak = peak.max(loads.map(|load| load.seconds + load.faxes * turnaround).sum());
+            let (until, mut erlangs) = (from + SLICE, 0.0);
+            for source in &sources {
+                let deadline = scenario
+                    .deadline(source.traffic)
+                    .filter(|_| source.direction == Direction::Outgoing);
+                let spare = deadline.unwrap_or_default().saturating_sub(period.length());
+                let length = SLICE.max(Span::from_nanos(spare.as_nanos() / 2));
+                let load =
+                    source.load_in(scenario, Window { from: until.earlier_by(length), until });
+                erlangs += (load.seconds + load.faxes * turnaround) / length.as_secs_f64();
+            }
+            peak = peak.max(erlangs);
         }
     }
-    peak / SLICE.as_secs_f64()
+    peak
 }
 
 /// Returns the fewest lines with at most this `blocking`, by Erlang B.
@@ -63,25 +71,26 @@ pub(super) fn erlang_size(scenario: &Scenario, outages: &[Window]) -> u32 {
     lines_for(peak_erlangs(scenario, outages, None) + voice, 0.01)
 }
 
-impl Search<'_, '_> {
-    /// Allows for retries, bursts and busy days.
-    pub(super) fn ample_size(&self) -> u32 {
-        (4 * self.erlang_size + 20).min(MAX_SIZE)
-    }
+/// Returns the sizes with which a structure may be tried. The first allows for retries, bursts and busy days.
+pub(super) fn ample_sizes(erlang_size: u32) -> [u32; 3] {
+    [4 * erlang_size + 20, 2 * erlang_size, erlang_size + erlang_size.div_ceil(3)]
+        .map(|size| size.min(MAX_SIZE))
+}
 
+impl Search<'_, '_> {
     /// Returns the cheapest design with the structure of `ample`, or with reservations or further parts
     /// that save more lines and channels than they cost.
     pub(super) fn cheapest(&mut self, mut ample: Candidate) -> Result<Candidate, SearchError> {
-        let mut best = self.size(&ample)?;
+        self.runs.stage = "sizing lines and channels";
+        let limiting = self.limiting_goals(&ample, self.goals(&ample.structure))?;
+        self.add_sizing_goals(&ample.structure, &limiting);
+        let mut best = self.size(&ample, f64::INFINITY)?;
         loop {
             self.best_so_far = best.clone();
             let (before, goals) = (ample.clone(), self.goals(&ample.structure));
-            let limiting = self.limiting_goals(&before)?;
             let sized_before = best.clone();
-            for structure in
-                [self.reservations(&before.structure), self.purchases(&before.structure, &limiting)]
-                    .concat()
-            {
+            let reservations = self.reservations(&before.structure).into_iter().rev();
+            for structure in reservations.chain(self.purchases(&before.structure, &limiting)) {
                 if structure.cost(&self.prices) - before.structure.cost(&self.prices)
                     >= best.cost(&self.prices)
                 {
@@ -90,18 +99,18 @@ impl Search<'_, '_> {
                 let mut added = structure.applied();
                 added.retain(|action| !before.structure.actions.contains(action));
                 let other = self.without_needless_purchases(
-                    Candidate::new(&structure, self.ample_size()),
+                    Candidate::new(&structure, self.ample_size),
                     &added,
                 )?;
                 let worthwhile = (1.0 - MIN_SAVING) * best.cost(&self.prices);
-                if self.least_cost(&other, &added, &sized_before) >= worthwhile
-                    || self.runs.first_shortfall(&other, &before, &goals)?.is_some()
-                    || self.grade(&other)? > self.grade(&before)?
-                {
+                if self.least_cost(&other, &added, &sized_before) >= worthwhile {
                     continue;
                 }
-                let sized = self.size(&other)?;
-                if sized.cost(&self.prices) < worthwhile {
+                let sized = self.size(&other, worthwhile)?;
+                if sized.cost(&self.prices) < worthwhile
+                    && self.runs.first_shortfall(&other, &before, &goals)?.is_none()
+                    && self.grade(&other)? <= self.grade(&before)?
+                {
                     (ample, best) = (other, sized);
                 }
             }
@@ -140,10 +149,14 @@ impl Search<'_, '_> {
         cost
     }
 
-    /// Returns the goals that need more lines or channels than the site has, the worst first.
-    pub(super) fn limiting_goals(&mut self, ample: &Candidate) -> Result<Vec<Goal>, SearchError> {
+    /// Returns those of `goals` that need more lines or channels than the site has, the worst first.
+    fn limiting_goals(
+        &mut self,
+        ample: &Candidate,
+        goals: Vec<Goal>,
+    ) -> Result<Vec<Goal>, SearchError> {
         let (least, mut misses) = (Candidate::new(&ample.structure, 0), Vec::new());
-        for goal in self.goals(&ample.structure) {
+        for goal in goals {
             if goal.needs_confirmation {
                 misses.push((f64::MAX, goal));
             } else if let Some(miss) = self.runs.first_clear_shortfall(
@@ -160,11 +173,49 @@ impl Search<'_, '_> {
         Ok(misses.into_iter().map(|(_, goal)| goal).collect())
     }
 
+    /// Expects the size to depend on the first of the `limiting` goals, and on the first in which a part of
+    /// each group fails.
+    fn add_sizing_goals(&mut self, structure: &Structure, limiting: &[Goal]) {
+        let (scenario, mut groups) = (&structure.loaded.scenario, structure.groups.clone());
+        for goal in limiting {
+            let (failure, count) =
+                (goal.failure.as_ref().and_then(|name| structure.failure(name)), groups.len());
+            for part in failure.iter().flat_map(|failure| &failure.parts) {
+                let name = part.owner(scenario).to_owned();
+                groups.retain(|group| !group.parts.contains(&name));
+            }
+            if groups.len() < count || *goal == limiting[0] {
+                self.sizing_goals.push(goal.clone());
+            }
+        }
+    }
+
+    /// Sizes `ample` for the few goals that have decided a size so far, and adds any other that the result
+    /// misses. A result that costs the `budget` or more is not tried in those others.
+    fn size(&mut self, ample: &Candidate, budget: f64) -> Result<Candidate, SearchError> {
+        'sizing: loop {
+            let goals = self.goals(&ample.structure).into_iter();
+            let (known, others): (Vec<_>, Vec<_>) =
+                goals.partition(|goal| self.sizing_goals.contains(goal));
+            let limiting = self.limiting_goals(ample, known)?;
+            let sized = self.size_for(ample, &limiting)?;
+            if sized.cost(&self.prices) >= budget {
+                return Ok(sized);
+            }
+            for goal in others {
+                if self.runs.shortfall(&sized, ample, &goal, Tolerance::Small)?.is_some() {
+                    self.sizing_goals.push(goal);
+                    continue 'sizing;
+                }
+            }
+            return Ok(sized);
+        }
+    }
+
     /// Gives all servers one size and all trunks another, since equal parts lose least in a failure.
     /// Then lowers each group that needs less. The dearer kind comes first.
-    fn size(&mut self, ample: &Candidate) -> Result<Candidate, SearchError> {
-        self.runs.stage = "sizing lines and channels";
-        let (goals, mut current) = (self.limiting_goals(ample)?, ample.clone());
+    fn size_for(&mut self, ample: &Candidate, goals: &[Goal]) -> Result<Candidate, SearchError> {
+        let mut current = ample.clone();
         let mut kinds = [Item::Line, Item::Channel].map(|item| {
             let mut groups = ample.structure.groups.clone();
             groups.retain(|group| group.item == item);
@@ -176,14 +227,14 @@ impl Search<'_, '_> {
         for groups in kinds.iter().filter(|groups| !groups.is_empty()) {
             let survivors =
                 groups.iter().map(|group| group.parts.len() as u32).sum::<u32>().div_ceil(2);
-            current = self.lowest(&current, groups, self.erlang_size / survivors, ample, &goals)?;
+            current = self.lowest(&current, groups, self.erlang_size / survivors, ample, goals)?;
         }
         for group in kinds.iter().filter(|groups| groups.len() > 1).flatten() {
             let (size, groups) = (current.size_of(group), slice::from_ref(group));
             if size > group.least
                 && self
                     .runs
-                    .first_shortfall(&current.resized(groups, group.below(size)), ample, &goals)?
+                    .first_shortfall(&current.resized(groups, group.below(size)), ample, goals)?
                     .is_none()
             {
                 current = self.lowest(
@@ -191,7 +242,7 @@ impl Search<'_, '_> {
                     groups,
                     group.below(size) - 1,
                     ample,
-                    &goals,
+                    goals,
                 )?;
             }
         }

@@ -5,10 +5,11 @@ use std::rc::Rc;
 use super::acceptance::{Goal, Tolerance};
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Structure};
-use super::{Search, SearchError, new_parts, reservations};
+use super::{Search, SearchError, new_parts, reservations, sizing};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::failover::DOMAIN_KIND;
+use crate::record::sizing::TargetVerdict;
 
 /// The most steps that are taken beyond the free actions.
 const MAX_STEPS: usize = 12;
@@ -23,6 +24,9 @@ impl Search<'_, '_> {
         self.runs.stage = "choosing settings and parts";
         let mut actions = actions::free_actions(&self.site.loaded.scenario);
         actions.extend(policy.map(Action::Policy));
+        if policy.is_none() {
+            self.choose_ample_size(&Structure::new(&self.site, actions.clone()))?;
+        }
         let mut current = self.ample(actions);
         for _ in 0..MAX_STEPS {
             match self.best_step(&current)? {
@@ -35,8 +39,38 @@ impl Search<'_, '_> {
         self.without_needless_purchases(current, &[])
     }
 
+    /// Lowers the ample size if it does harm. With more lines, a crash drops more calls of a batch.
+    fn choose_ample_size(&mut self, structure: &Rc<Structure>) -> Result<(), SearchError> {
+        for size in sizing::ample_sizes(self.erlang_size) {
+            let [current, smaller] =
+                [self.ample_size, size].map(|size| Candidate::new(structure, size));
+            if size < self.ample_size
+                && self.has_new_miss(&current)?
+                && self.grade(&smaller)? < self.grade(&current)?
+            {
+                self.ample_size = size;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether `candidate` fails a target in a case in which the unchanged site does not miss it.
+    fn has_new_miss(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
+        for goal in self.goals(&candidate.structure) {
+            for (_, result) in self.runs.unmet(candidate, &goal)? {
+                if self
+                    .original_result(&goal.miss(result))
+                    .is_some_and(|own| own.verdict != TargetVerdict::No)
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+
     pub(super) fn ample(&self, actions: Vec<Action>) -> Candidate {
-        Candidate::new(&Structure::new(&self.site, actions), self.ample_size())
+        Candidate::new(&Structure::new(&self.site, actions), self.ample_size)
     }
 
     /// Returns the goals in which `candidate` has an unmet target.
@@ -72,7 +106,7 @@ impl Search<'_, '_> {
             }) {
                 break;
             }
-            let next = Candidate::new(&step, self.ample_size());
+            let next = Candidate::new(&step, self.ample_size);
             let gain = self.gain(&next, current, &open)?;
             let goals = self.goals(structure);
             if gain > best.as_ref().map_or(0.0, |(gain, _)| *gain)
@@ -141,9 +175,18 @@ impl Search<'_, '_> {
     ) -> Result<f64, SearchError> {
         let mut gain = 0.0;
         for goal in goals {
-            let still_unmet = self.runs.unmet(next, goal)?;
-            for (target, _) in self.runs.unmet(current, goal)? {
-                let runs = self.runs.screen(next, goal.failure.as_deref(), None)?.runs;
+            let unmet = self.runs.unmet(current, goal)?;
+            // A load balancer that has a partner no longer fails.
+            if goal.failure.as_ref().is_some_and(|name| next.structure.failure(name).is_none()) {
+                gain += unmet.len() as f64;
+                continue;
+            }
+            for (target, _) in unmet {
+                if !self.runs.may_improve([next, current], goal.failure.as_deref(), target)? {
+                    continue;
+                }
+                let still_unmet = self.runs.unmet(next, goal)?;
+                let runs = self.runs.screen(next, goal.failure.as_deref())?.runs;
                 let [after, before] =
                     self.runs.paired_slacks([next, current], goal, target, runs)?;
                 if after - before > Tolerance::Small.at(after) {
@@ -203,9 +246,11 @@ impl Search<'_, '_> {
         for (action, _) in edits {
             let fewer =
                 self.ample(without(&current.as_ref().unwrap_or(&all).structure.actions, &action));
-            let goals = self.goals(&fewer.structure);
-            if self.runs.first_clear_shortfall(&fewer, &all, &goals, Tolerance::Large)?.is_none() {
-                current = Some(fewer);
+            let mut goals = self.goals(&fewer.structure);
+            goals.stable_sort_by_key(|goal| self.needed_for.get(&action) != Some(&goal.failure));
+            match self.runs.first_clear_shortfall(&fewer, &all, &goals, Tolerance::Large)? {
+                Some(miss) => _ = self.needed_for.insert(action, miss.failure),
+                None => current = Some(fewer),
             }
         }
         Ok(current.unwrap_or(all))
@@ -223,11 +268,18 @@ impl Search<'_, '_> {
                 continue;
             }
             let others = without(&current.structure.applied(), &action);
+            let mut missed = None;
             for form in [None].into_iter().chain(action.milder_forms().into_iter().map(Some)) {
                 let structure =
                     Structure::new(&self.site, others.iter().cloned().chain(form).collect());
-                let (simpler, goals) = (sized.with_structure(&structure), self.goals(&structure));
-                if self.first_new_shortfall(&simpler, sized, &goals)?.is_none() {
+                let (simpler, mut goals) =
+                    (sized.with_structure(&structure), self.goals(&structure));
+                goals.stable_sort_by_key(|goal| {
+                    (missed.as_ref() != Some(&goal.failure), !self.sizing_goals.contains(goal))
+                });
+                missed =
+                    self.first_new_shortfall(&simpler, sized, &goals)?.map(|miss| miss.failure);
+                if missed.is_none() {
                     current = simpler;
                     break;
                 }

@@ -1,13 +1,16 @@
 //! Proposals for generated sites: they pass, also with other traffic, and no much cheaper design does.
 
 use std::fmt::Write as _;
+use std::fs;
 
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::proposal::propose;
+use super::worst_moment::check_site;
 use crate::cli::TestDir;
+use crate::support::generated_sites::GeneratedSite;
 
 /// Calls take at most 90 s, so the faxes that a crash holds up stay within the default targets.
 fn traffic(random: &mut ChaCha8Rng) -> String {
@@ -156,4 +159,59 @@ fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
         println!("site {seed}: {rivals} cheaper designs fail, {}", proposal["set"]);
         assert!(rivals > 0);
     }
+}
+
+const LINES: [i64; 4] = [4, 8, 16, 32];
+const CHANNELS: [i64; 3] = [23, 46, 92];
+
+/// Asserts that each part of the `proposed` file has its size in the `original` one, or a listed size.
+fn assert_can_be_ordered(original: &str, proposed: &str) {
+    let [old, new] =
+        [original, proposed].map(|text| toml::from_str::<serde_json::Value>(text).unwrap());
+    for (section, key, listed) in
+        [("servers", "lines", &LINES[..]), ("trunks", "channels", &CHANNELS)]
+    {
+        for (name, part) in new[section].as_object().into_iter().flatten() {
+            let is_listed = listed.contains(&part[key].as_i64().unwrap());
+            assert!(is_listed || part[key] == old[section][name][key], "{name}\n{proposed}");
+        }
+    }
+    for part in new["assume-redundant"].as_array().into_iter().flatten() {
+        let name = part.as_str().unwrap();
+        let is_disk = matches!(name.split_once('.'), Some((_, "disk" | "storage")));
+        assert!(is_disk || new["lans"][name].is_object(), "{name}\n{proposed}");
+    }
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
+    let (mut feasible, mut passed) = (0, 0);
+    for seed in 2_001..2_200 {
+        let mut site = GeneratedSite::new(seed);
+        let redundant = TestDir::new(&site.redundant_design(LINES[3], CHANNELS[2]));
+        let code = redundant.faxsim("failover office.toml").code;
+        assert!(matches!(code, 0 | 1 | 5), "site {seed}");
+        if code != 0 {
+            continue;
+        }
+        let mut text = format!("{}[design.sizes]\nlines = {LINES:?}\n", site.text);
+        text.extend(text.contains("trunks.").then(|| format!("channels = {CHANNELS:?}\n")));
+        let dir = TestDir::new(&text);
+        dir.faxsim("failover office.toml --propose better.toml");
+        site.text = fs::read_to_string(dir.path("better.toml")).unwrap();
+        assert_can_be_ordered(&text, &site.text);
+        if dir.faxsim("failover better.toml").code == 0 {
+            let (_, refutations) = check_site(&site, seed);
+            assert!(refutations.is_empty(), "{}", refutations.join("\n"));
+            passed += 1;
+        } else {
+            println!("site {seed} gets no design:\n{text}");
+        }
+        feasible += 1;
+        if feasible == 20 {
+            break;
+        }
+    }
+    assert!(feasible == 20 && passed >= 18, "{passed} of {feasible}");
 }

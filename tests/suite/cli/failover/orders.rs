@@ -1,5 +1,7 @@
 //! Proposals can be ordered: their sizes are for sale, their parts have a place, and settings come first.
 
+use std::fs;
+
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
@@ -7,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::proposal::propose;
 use crate::cli::TestDir;
+use crate::support::repository;
 use crate::support::size::quick_or_full;
 
 /// Lenient targets, which a few runs decide.
@@ -197,4 +200,25 @@ fn search_says_early_if_no_structure_passes() {
             "{output:?}"
         );
     }
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn three_offices_get_a_design_on_a_short_page() {
+    let dir = TestDir::new(
+        &fs::read_to_string(repository().join("scenarios/three-offices.toml")).unwrap(),
+    );
+    dir.faxsim("failover office.toml --propose better.toml --report page");
+    assert_eq!(dir.faxsim("failover better.toml").code, 0);
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    let body = page.split_once("<body").unwrap().1.split_once("class=\"further\"").unwrap().0;
+    let (mut words, mut open_pictures) = (0, 0);
+    for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
+        open_pictures += i32::from(tag.starts_with("svg")) - i32::from(tag == "/svg");
+        if open_pictures == 0 {
+            words +=
+                text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count();
+        }
+    }
+    assert!((100..=500).contains(&words), "{words} words");
 }
