@@ -280,6 +280,8 @@ pub(crate) struct Impact {
     pub(crate) targets: Vec<TargetResult>,
     /// The start of an outage at which a target is missed, if none is missed in `outage`.
     pub(crate) missed_only_at: Option<Time>,
+    /// Whether a fraction of a fax that chance explains only breaks ties. Earlier releases ranked by it.
+    pub(crate) ranks_by_clear_counts: bool,
     /// If this is the worst of several outage times, the impact at each that was judged.
     pub(crate) by_time: Vec<Self>,
 }
@@ -342,12 +344,19 @@ impl Impact {
 
     /// Orders impacts from the mildest to the worst.
     pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
-        let key = |Self { faxes, service_stop, peak_backlog, .. }: &Self| {
+        let key = |Self { faxes, service_stop, peak_backlog, ranks_by_clear_counts, .. }: &Self| {
             let counts = [faxes.missed, faxes.unfinished, faxes.late, faxes.duplicated];
-            (counts.map(|count| count.value), *service_stop, peak_backlog.value)
+            let clear = counts
+                .map(|count| if *ranks_by_clear_counts { clear_value(count) } else { count.value });
+            (clear, counts.map(|count| count.value), *service_stop, peak_backlog.value)
         };
         key(self).partial_cmp(&key(other)).expect("means of counts are numbers")
     }
+}
+
+/// Returns the mean of a count, or 0 if it is less than one fax and not significant.
+fn clear_value(count: MeanEstimate) -> f64 {
+    if count.value.abs() >= 1.0 || is_above_zero(&count) { count.value } else { 0.0 }
 }
 
 /// Returns whether the whole confidence interval of `mean` is above zero.

@@ -221,6 +221,7 @@ impl Measurement {
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets: Vec::new(),
             missed_only_at: None,
+            ranks_by_clear_counts: false,
             by_time: Vec::new(),
         };
         self.check_stop(&mut impact, runs, baseline.unwrap_or(runs));

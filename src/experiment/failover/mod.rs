@@ -278,6 +278,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         }
         let down: Vec<_> = scenario.active_faults().map(|fault| fault.part).collect();
         impact.moved_numbers = moved_numbers(&scenario, &down);
+        impact.ranks_by_clear_counts = self.design.has_auxiliary_runs;
         Ok(impact)
     }
 

@@ -245,6 +245,19 @@ fn closing_times_and_the_traffic_around_an_outage_count() {
     }
 }
 
+/// At closing time, a failure of `town` leaves a fax unfinished in a few runs. At a batch, it always makes some late.
+#[test]
+fn a_rare_unfinished_fax_does_not_outrank_late_ones() {
+    let path = repository().join("tests/fixtures/verdicts/auction.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    let command = format!(
+        "failover office.toml --json --part town --part quay --replications 20 {NO_REMEDIES}"
+    );
+    let failures = &dir.faxsim(&command).json()["failures"];
+    let [first, second] = [0, 1].map(|row| failures[row]["late"].as_f64().unwrap());
+    assert!(first > second && second >= 1.0, "{failures}");
+}
+
 fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
     let first = std::env::var("FAXSIM_FIRST_SITE").map_or(FIRST_SITE, |seed| seed.parse().unwrap());
     let (mut met, mut refutations) = (0, Vec::new());
