@@ -166,16 +166,16 @@ impl GeneratedSite {
         for (section, parts) in &mut site {
             let Some(parts) = parts.as_table_mut() else { continue };
             for (name, mut part) in parts.clone() {
-                let size = match section.as_str() {
+                let capacity = match section.as_str() {
                     "servers" => Some(("lines", lines)),
                     "trunks" => Some(("channels", channels)),
                     _ => None,
                 };
-                if let Some((key, size)) = size {
-                    part[key] = size.into();
+                if let Some((key, capacity)) = capacity {
+                    part[key] = capacity.into();
                     part.as_table_mut()
                         .unwrap()
-                        .insert("incoming-only".to_owned(), (size / 4).into());
+                        .insert("incoming-only".to_owned(), (capacity / 4).into());
                     parts[&name] = part.clone();
                 }
                 match section.as_str() {
