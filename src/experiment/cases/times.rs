@@ -2,6 +2,7 @@
 //!
 //! - each fixed time at which faxes are due, unless another repeats it, and a minute later, when the servers
 //!   have accepted them;
+//! - just before their calls end, if those are long;
 //! - the time from which an outage holds up a burst until just before another;
 //! - the time from which it lasts until a burst's time limit;
 //! - the busiest hour of all faxes, and of each direction, route, source and trunk;
@@ -26,6 +27,8 @@ const HOUR: Span = Span::from_secs(3_600);
 
 /// The time after a burst in which the servers usually accept it.
 const ACCEPTANCE: Span = Span::from_secs(60);
+/// A shorter call is repeated at much the same time, wherever it drops.
+const LONG_CALL: Span = Span::from_secs(300);
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
@@ -84,8 +87,15 @@ pub(crate) fn outage_starts(
         outages.push(outage_from(burst.window.from));
     }
     starts.extend(peaks.further_outages(&outages, length));
+    let call_times = peaks.call_times();
     for (source, burst) in [peaks.largest_bursts(), further].concat() {
         starts.push(burst.window.until.earlier_by(Span::from_nanos(1)) + ACCEPTANCE);
+        // A call that drops at its end is repeated latest, and then meets other faxes.
+        let own =
+            call_times.iter().find(|(other, seconds)| *other == source && seconds.is_finite());
+        let call = own.map_or(Span::ZERO, |&(_, seconds)| Span::from_secs(seconds.round() as u64));
+        starts
+            .extend((call >= LONG_CALL).then(|| (burst.window.from + call).earlier_by(ACCEPTANCE)));
         if let Some(duration) = duration {
             starts.extend(start_before_burst(scenario, burst.window.from, duration));
             starts.extend(starts_before_limits(

@@ -164,7 +164,7 @@ impl<'s> Peaks<'s> {
     }
 
     /// Returns each source that makes calls, with their mean seconds for each of its faxes.
-    fn call_times(&self) -> Vec<(usize, f64)> {
+    pub(crate) fn call_times(&self) -> Vec<(usize, f64)> {
         let (scenario, run) = (self.scenario, self.scenario.measured_window());
         let (calls, mut times) = (CallSource::all(scenario), Vec::new());
         for (source, traffic) in scenario.traffic.iter().enumerate() {

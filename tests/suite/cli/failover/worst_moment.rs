@@ -230,6 +230,7 @@ fn closing_times_and_the_traffic_around_an_outage_count() {
         ("hourly-batch", "h"),
         ("repeating-batches", "wan"),
         ("long-faxes-first", "main"),
+        ("long-calls-dropped", "main"),
     ] {
         let path = repository().join(format!("tests/fixtures/verdicts/{name}.toml"));
         let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
