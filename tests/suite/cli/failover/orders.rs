@@ -212,10 +212,14 @@ fn three_offices_get_a_design_on_a_short_page() {
     assert_eq!(dir.faxsim("failover better.toml").code, 0);
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     let body = page.split_once("<body").unwrap().1.split_once("class=\"further\"").unwrap().0;
-    let (mut words, mut open_pictures) = (0, 0);
+    let (mut words, mut skipped_depth) = (0, 0);
     for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
-        open_pictures += i32::from(tag.starts_with("svg")) - i32::from(tag == "/svg");
-        if open_pictures == 0 {
+        match tag.split(' ').next() {
+            Some("svg" | "details") => skipped_depth += 1,
+            Some("/svg" | "/details") => skipped_depth -= 1,
+            _ => {}
+        }
+        if skipped_depth == 0 {
             words +=
                 text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count();
         }
