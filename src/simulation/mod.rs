@@ -620,7 +620,7 @@ impl Core<'_, '_> {
         client_outages::count_held_faxes(self);
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
         for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
-            self.charge_backlog(id);
+            self.charge_final_backlog(id);
         }
         let in_flight: Vec<_> = self
             .faxes

@@ -103,6 +103,15 @@ impl Core<'_, '_> {
         }
     }
 
+    /// Charges a fax that is unfinished at the end of a run. One that only waits for its reader has left
+    /// the queue, so the present backlog has not delayed it.
+    pub(crate) fn charge_final_backlog(&mut self, id: JobId) {
+        let job = self.faxes.get(id);
+        if job.direction == Direction::Outgoing || job.stored_at.is_none() {
+            self.charge_backlog(id);
+        }
+    }
+
     /// Returns the failed part that removes the largest fraction of the capacity available to
     /// `server`, and that fraction.
     fn largest_capacity_loss(&self, server: ServerId) -> Option<(Part, f64)> {

@@ -86,7 +86,7 @@ impl Aftermath {
         let is_recovering = run.service.unrecovered_since(end).is_some();
         for id in in_flight(run).map(|job| job.id).collect::<Vec<_>>() {
             let account = run.faxes.get(id).time_account;
-            run.charge_backlog(id);
+            run.charge_final_backlog(id);
             let job = run.faxes.get_mut(id);
             let (spent, _) = job.time_account.totals_at(end);
             let is_delayed = is_recovering && spent.on(Cause::Down) > Span::ZERO
