@@ -12,8 +12,8 @@ use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::window::Window;
-use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::scenario::{Arrivals, Scenario};
 use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
@@ -26,6 +26,9 @@ const STEP: Span = Span::from_secs(15);
 const SEEDS: [u64; 4] = [3_000_001, 3_000_002, 3_000_003, 3_000_004];
 /// A peak must exceed the work at the other candidates by this many standard deviations of a Poisson count.
 const MIN_DEVIATIONS: f64 = 3.0;
+/// Scheduled faxes vary far less. Their peak must exceed the others by this many faxes and this share.
+const MIN_EXCESS: f64 = 2.0;
+const MIN_EXCESS_SHARE: f64 = 0.05;
 
 /// The runs that find the peaks of work. Their output has the seconds of each since the start.
 pub(crate) struct WorkPeaks(Scenario);
@@ -57,6 +60,11 @@ impl WorkPeaks {
         let scenario = Scenario { seed, ..self.0.clone() };
         let mut observer = HeldFaxes {
             holders: BTreeMap::new(),
+            is_random: scenario
+                .traffic
+                .iter()
+                .map(|traffic| !matches!(traffic.arrivals, Arrivals::At { .. }))
+                .collect(),
             series: vec![WorkSeries::default(); scenario.sites().len() + 1],
             deliveries: vec![Vec::new(); scenario.traffic.len()],
         };
@@ -132,40 +140,60 @@ fn overlaps_any(window: Window, others: &[Window]) -> bool {
 /// Returns the first time in `run` at which the lower of two `series` is highest.
 fn common_peak(series: [&WorkSeries; 2], run: Window) -> Option<Time> {
     let times = series.iter().flat_map(|series| &series.0).map(|&(time, _)| time);
-    let level = |time: Time| series[0].level_at(time).min(series[1].level_at(time));
+    let level = |time: Time| series[0].level_at(time).all.min(series[1].level_at(time).all);
     times.filter(|&time| run.contains(time)).max_by_key(|&time| (level(time), Reverse(time)))
 }
 
 /// Returns whether the mean of two `series` is clearly higher at `peak` than at all `known` times.
 fn is_higher(series: [&WorkSeries; 2], peak: Time, known: &[Time]) -> bool {
-    let level = |time: Time| f64::from(series[0].level_at(time) + series[1].level_at(time)) / 2.0;
-    known.iter().all(|&time| level(peak) - level(time) > MIN_DEVIATIONS * level(peak).sqrt())
+    let level =
+        |time: Time| f64::from(series[0].level_at(time).all + series[1].level_at(time).all) / 2.0;
+    let random = f64::from(series[0].level_at(peak).random + series[1].level_at(peak).random) / 2.0;
+    let margin = (MIN_DEVIATIONS * random.sqrt())
+        .max(MIN_EXCESS)
+        .max(MIN_EXCESS_SHARE * (level(peak) - random));
+    known.iter().all(|&time| level(peak) - level(time) > margin)
 }
 
-/// A number of faxes at each multiple of [`STEP`] before which it has changed.
+/// A number of faxes.
+#[derive(Clone, Copy, Default)]
+struct WorkLevel {
+    all: u32,
+    /// Those that arrive at random times.
+    random: u32,
+}
+
+/// The level at each multiple of [`STEP`] before which it has changed.
 #[derive(Clone, Default)]
-struct WorkSeries(Vec<(Time, u32)>);
+struct WorkSeries(Vec<(Time, WorkLevel)>);
 
 impl WorkSeries {
-    fn change(&mut self, now: Time, difference: i32) {
+    fn change(&mut self, now: Time, difference: i32, is_random: bool) {
         let sample = Time::ZERO + STEP * (now.as_nanos() / STEP.as_nanos() + 1);
-        let level = self.0.last().map_or(0, |&(_, level)| level).saturating_add_signed(difference);
+        let mut level = self.0.last().map(|&(_, level)| level).unwrap_or_default();
+        level.all = level.all.saturating_add_signed(difference);
+        if is_random {
+            level.random = level.random.saturating_add_signed(difference);
+        }
         self.0.pop_if(|(time, _)| *time == sample);
         self.0.push((sample, level));
     }
 
-    fn level_at(&self, time: Time) -> u32 {
+    fn level_at(&self, time: Time) -> WorkLevel {
         self.0[..self.0.partition_point(|&(sample, _)| sample <= time)]
             .last()
-            .map_or(0, |&(_, level)| level)
+            .map(|&(_, level)| level)
+            .unwrap_or_default()
     }
 }
 
 /// Counts the unfinished faxes that each server has accepted, and last those of the whole site.
 #[derive(Clone)]
 struct HeldFaxes {
-    /// The index of the server of each unfinished fax, once it has one.
-    holders: BTreeMap<JobId, Option<usize>>,
+    /// The index of the server of each unfinished fax, once it has one, and whether its source is random.
+    holders: BTreeMap<JobId, (Option<usize>, bool)>,
+    /// Whether the faxes of each source arrive at random times.
+    is_random: Vec<bool>,
     series: Vec<WorkSeries>,
     /// The faxes of each source that have arrived.
     deliveries: Vec<Vec<Delivery>>,
@@ -175,19 +203,20 @@ impl Observer for HeldFaxes {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         let site = self.series.len() - 1;
         match *event {
-            TraceEvent::Offered { job, counted: true, .. } => {
-                self.holders.insert(job, None);
-                self.series[site].change(now, 1);
+            TraceEvent::Offered { job, source, counted: true, .. } => {
+                let is_random = self.is_random[source as usize];
+                self.holders.insert(job, (None, is_random));
+                self.series[site].change(now, 1, is_random);
             }
             TraceEvent::Accepted { server, job } => {
-                if let Some(holder @ None) = self.holders.get_mut(&job) {
-                    self.series[*holder.insert(server.index())].change(now, 1);
+                if let Some((holder @ None, is_random)) = self.holders.get_mut(&job) {
+                    self.series[*holder.insert(server.index())].change(now, 1, *is_random);
                 }
             }
             TraceEvent::Settled(job) if job.outcome.is_some() => {
-                let Some(holder) = self.holders.remove(&job.job) else { return };
+                let Some((holder, is_random)) = self.holders.remove(&job.job) else { return };
                 for index in holder.into_iter().chain([site]) {
-                    self.series[index].change(now, -1);
+                    self.series[index].change(now, -1, is_random);
                 }
             }
             _ => {}

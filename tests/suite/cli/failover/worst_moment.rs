@@ -8,6 +8,8 @@ use faxsim::ids::JobId;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Direction, Observer, Outcome, Settlement, TraceEvent};
 use faxsim::units::Time;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
 
 use crate::cli::TestDir;
 use crate::support::generated_sites::{GeneratedSite, Promise};
@@ -257,6 +259,34 @@ fn a_rare_unfinished_fax_does_not_outrank_late_ones() {
     let failures = &dir.faxsim(&command).json()["failures"];
     let [first, second] = [0, 1].map(|row| failures[row]["late"].as_f64().unwrap());
     assert!(first > second && second >= 1.0, "{failures}");
+}
+
+/// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
+#[test]
+fn a_disk_fails_when_it_holds_most_of_a_batch() {
+    for seed in 0..quick_or_full(3, 20) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let [faxes, pages, lines] = [30..=90, 2..=5, 2..=4].map(|range| random.random_range(range));
+        let dir = TestDir::new(&format!(
+            "policy = 'conventional'\nfailover = true\nhealth-check = 'service'\nlength = '8 h'\n\
+             servers.fax = {{ count = 2, lines = {lines}, disk = '20 GiB' }}\nclients.pc.server = 'fax1'\n\
+             documents.note = {{ pages = ['itu1'], count = {pages} }}\n\
+             traffic = [{{ rate = '4 /h' }}, {{ at = '1 h', batch = {faxes}, deadline = '3 h' }}]\n"
+        ));
+        let mut most = 0.0_f64;
+        for second in (3_600..4_100).step_by(30) {
+            let fault = format!("faults=[{{part='fax1.disk',at='{second}s',repair-after='1h'}}]");
+            let run = dir.faxsim(&format!("run office.toml --json --seed 99 --set {fault}")).json();
+            most = most.max(run["metrics"]["undelivered"].as_f64().unwrap());
+        }
+        let findings = dir
+            .faxsim(&format!(
+                "failover office.toml --json --part fax1.disk --replications 5 {NO_REMEDIES}"
+            ))
+            .json();
+        let reported = findings["failures"][0]["missed"].as_f64().unwrap();
+        assert!(most > 10.0 && reported >= 0.9 * most - 2.0, "site {seed}: {reported} for {most}");
+    }
 }
 
 fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
