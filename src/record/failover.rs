@@ -332,6 +332,15 @@ impl Impact {
         results.reduce(|worst, result| if result.rank() < worst.rank() { result } else { worst })
     }
 
+    /// Returns the start of the outage that has the [worst target](Self::worst_target), unless it is that
+    /// of the counts or [`Self::missed_only_at`].
+    pub(crate) fn other_time_of_worst_target(&self) -> Option<Time> {
+        let worst =
+            self.worst_target().filter(|result| result.is_in_outage && result.slack < 1.0)?;
+        let start = self.by_time.iter().find(|other| other.targets.contains(worst))?.outage.from;
+        (start != self.missed_only_at.unwrap_or(self.outage.from)).then_some(start)
+    }
+
     /// Replaces the result of each target with that at an `other` time, if that one is worse.
     pub(crate) fn include_targets(&mut self, other: Self) {
         let is_missed = |impact: &Self| impact.verdict() == Some(TargetVerdict::No);

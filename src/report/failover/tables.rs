@@ -149,7 +149,10 @@ fn impact_row(
     if findings.outages.len() > 1 {
         row.push(clock(findings).format_instant(impact.outage.from));
     }
-    row.push(worst_target(impact));
+    row.push(match impact.other_time_of_worst_target() {
+        Some(at) => format!("{} at {}", worst_target(impact), clock(findings).format_instant(at)),
+        None => worst_target(impact),
+    });
     row
 }
 
