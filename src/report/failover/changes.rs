@@ -5,6 +5,7 @@ use crate::record::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format;
+use crate::report::headline::pluralise;
 
 pub(super) fn names(names: &[String]) -> String {
     list(names.to_vec(), MAX_LISTED)
@@ -75,6 +76,29 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             format!("Make {} redundant, for example {example}.", names(parts))
         }
     }
+}
+
+/// Returns what to order for a new part, without its wiring. Other changes have no shorter form.
+pub(in crate::report) fn describe_order(change: &Change) -> Option<String> {
+    let ChangeKind::NewPart(NewPart { item, domains, lans, numbers, size, standby_for, .. }) =
+        &change.kind
+    else {
+        return None;
+    };
+    let place = if domains.is_empty() { clause(" on", lans) } else { clause(" in", domains) };
+    let size = u64::from(*size);
+    Some(match item {
+        Item::Server => {
+            let role = if standby_for.is_some() { "standby " } else { "" };
+            format!("Add a {role}server{place} with {}.", pluralise(size, "line", "lines"))
+        }
+        Item::Trunk => format!(
+            "Add a trunk from another carrier{place} with {}{}.",
+            pluralise(size, "channel", "channels"),
+            clause(". It must deliver the calls for", numbers)
+        ),
+        _ => format!("Add a bridge{} between {}.", clause(" in", domains), names(lans)),
+    })
 }
 
 fn disks_of(servers: &[String]) -> String {

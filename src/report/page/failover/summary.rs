@@ -29,7 +29,10 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
     };
     let remarks = proposal::remarks(findings, proposal);
     let details = html! {
-        @if !proposal.changes.is_empty() { ol { @for change in &proposal.changes { li { (changes::describe_reason(change)) } } } }
+        @if !proposal.changes.is_empty() { ol { @for change in &proposal.changes { li {
+            @if let ChangeKind::NewPart(_) = change.kind { (changes::describe(change)) " " }
+            (changes::describe_reason(change))
+        } } } }
         @if !remarks.is_empty() { p { (prose(&remarks.join(" "))) } }
         @if let Some(note) = proposal::policy_note(proposal) { p { (prose(&note)) } }
         @if let Some(cost) = proposal::describe_cost(proposal) {
@@ -43,7 +46,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
             (targets::picture(findings.main(), proposal.changed_outcome()))
             @if !proposal.changes.is_empty() { (price_list(proposal)) }
         }
-        @if !details.0.is_empty() { (collapsible("Reasons and remaining risks", "", &details)) }
+        @if !details.0.is_empty() { (collapsible("Details, reasons and remaining risks", "", &details)) }
     } }
 }
 
@@ -58,7 +61,7 @@ fn price_list(proposal: &Proposal) -> Markup {
         (false, false) => "Total",
     };
     html! { div.order {
-        ol.changes { @for change in &proposal.changes { li { div { span { (changes::describe(change)) } " " b { (price(change)) } } } } }
+        ol.changes { @for change in &proposal.changes { li { div { span { (changes::describe_order(change).unwrap_or_else(|| changes::describe(change))) } " " b { (price(change)) } } } } }
         p.total { span { (label) } " " b { (proposal::amount(proposal.cost())) } }
     } }
 }
