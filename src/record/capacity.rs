@@ -195,6 +195,7 @@ pub(crate) struct CapacityPlan {
     pub(crate) busy_day_factor: Option<f64>,
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
+    pub(crate) changes: Vec<BottleneckChange>,
     pub(crate) batch_advice: Option<BatchAdvice>,
 }
 
@@ -323,8 +324,8 @@ pub(crate) enum Bottleneck {
     DroppedCallers(Component),
     /// Clients or callers stay with a server that runs without this part.
     NoServiceCheck(Component),
-    /// The errors of the named trunk, with the `--set` options for T.38 redundancy if that helps.
-    TrunkErrors(String, Option<Vec<String>>),
+    /// The errors of the named trunk.
+    TrunkErrors(String),
     /// The time limit of the named trunk.
     CallTimeLimit(String),
     /// The named trunk's limit on new outgoing calls, with the keys that set it.
@@ -333,6 +334,16 @@ pub(crate) enum Bottleneck {
     Destinations,
     /// A delay that is unrelated to capacity.
     Delay(Cause),
+}
+
+/// The change that addresses a bottleneck, from the list that proposals use.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct BottleneckChange {
+    pub(crate) bottleneck: Bottleneck,
+    pub(crate) description: String,
+    pub(crate) set: Vec<String>,
+    /// Whether `[design]` permits it.
+    pub(crate) is_permitted: bool,
 }
 
 /// The change that is required when more capacity does not help.

@@ -1,7 +1,7 @@
 //! The result of a search among designs, as plain data. A design gives one value to each of several
 //! scenario keys, such as the number of servers and the lines of each.
 
-use super::capacity::{Assessment, Bottleneck, SituationKind};
+use super::capacity::{Assessment, Bottleneck, BottleneckChange, SituationKind};
 use super::sizing::TargetVerdict;
 use crate::units::{Span, Time};
 
@@ -89,6 +89,7 @@ pub(crate) struct DesignPlan {
     pub(crate) days_differ: bool,
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
+    pub(crate) changes: Vec<BottleneckChange>,
     pub(crate) batch_advice: Option<super::batch_advice::BatchAdvice>,
 }
 

@@ -17,6 +17,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
+use crate::experiment::failover::proposal::add_changes;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
@@ -167,6 +168,7 @@ impl WhatIfSession {
         let can_suffice = |slider: usize| matches!(&sliders[slider], SliderResult::Known(plan) if is_sufficient(plan));
         let (slider, planners) = self.planners.iter().find(|it| can_suffice(it.0)).unwrap_or(first);
         let (planner, mut answer, is_final) = planners.worst();
+        add_changes(&mut answer, loaded);
         let trunk = site.resources[*slider].distinct_trunk(&loaded.scenario);
         answer.trunks.extend(trunk.map(|name| SizedTrunk { name: name.to_owned(), floor: 0 }));
         let worst_start = answer.situations[0].kind.outage().map(|outage| outage.at);

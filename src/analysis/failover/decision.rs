@@ -10,7 +10,7 @@ use crate::experiment::capacity::{CapacityRequest, Situation, missing_targets, p
 use crate::experiment::cases::{Outage, RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
 use crate::experiment::failover::FailureQuery;
-use crate::experiment::failover::proposal::{SearchError, SearchRun, propose};
+use crate::experiment::failover::proposal::{SearchError, SearchRun, add_changes, propose};
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
 use crate::record::decision::{CapacityCheck, Decision};
@@ -126,7 +126,8 @@ impl FailoverRequest {
         );
         let Ok(request) = request else { return Ok(None) };
         let request = CapacityRequest { wants_curves: false, wants_headroom: false, ..request };
-        let plan = plan_capacity(&request, &mut store)?;
+        let mut plan = plan_capacity(&request, &mut store)?;
+        add_changes(&mut plan, &loaded);
         let assessment = &plan.situations[0].at_current_capacity;
         // Near a limit, other runs may decide otherwise. The verdict of the analysis stands.
         let own = assessment

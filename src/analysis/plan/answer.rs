@@ -3,6 +3,7 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
+use crate::experiment::failover::proposal::{add_changes, change_for};
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::designs::DesignPlan;
@@ -10,6 +11,7 @@ use crate::record::revision::REVISION;
 use crate::report::capacity::{self, days, verdict};
 use crate::report::format::with_patent_name;
 use crate::report::{batch_advice, json, sizing};
+use crate::scenario::LoadedScenario;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Answer {
@@ -74,6 +76,22 @@ impl Answer {
             Self::Capacity(plan) => &mut plan.caveats,
             Self::Designs(plan) => &mut plan.caveats,
             Self::KeySearch(search) => &mut search.warnings,
+        }
+    }
+
+    /// Looks up the change to `site` for each bottleneck.
+    pub(super) fn add_changes(&mut self, site: &LoadedScenario) {
+        match self {
+            Self::Capacity(plan) => add_changes(plan, site),
+            Self::Designs(plan) => {
+                let causes = plan.situations.iter().filter_map(|(.., cause)| cause.as_ref());
+                plan.changes = causes.filter_map(|cause| change_for(site, cause)).collect();
+            }
+            Self::KeySearch(search) => {
+                if let Some(page) = &mut search.page {
+                    page.add_changes(site);
+                }
+            }
         }
     }
 

@@ -158,6 +158,7 @@ impl Analysis {
         let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
         let is_along_key = axes.len() == 1 && request.also.is_empty() && !has_prices;
         let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
+        plan.answer.add_changes(loaded);
         if plan.revision == REVISION {
             plan.answer.set_batch_advice(search.batch_advice(&plan)?);
             let warnings = search.purchase_warnings(&plan)?;

@@ -16,6 +16,7 @@ use crate::experiment::capacity::outage_notes;
 use crate::experiment::capacity::plan_capacity;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::evaluation::{Judge, RunLimit};
+use crate::experiment::failover::proposal::change_for;
 use crate::experiment::formula::comparison;
 use crate::experiment::offered::PilotRuns;
 use crate::experiment::sizing::Search;
@@ -273,13 +274,10 @@ impl PlanSearch<'_> {
             .iter()
             .find_map(|(.., bottleneck)| bottleneck.as_ref())
             .filter(|_| search.answer().is_none());
-        add_notes(
-            reported_index,
-            &Vec::from_iter(
-                bottleneck
-                    .map(|cause| format::capitalise(&verdict::describe_bottleneck(cause)) + "."),
-            ),
-        );
+        if let Some(cause) = bottleneck {
+            let text = verdict::describe_bottleneck(cause, change_for(self.site, cause).as_slice());
+            add_notes(reported_index, &[format::capitalise(&text) + "."]);
+        }
         // The index just before the undecided range is the largest one known to be insufficient.
         if let Some(insufficient_index) =
             search.last_miss().or(search.answer().is_none().then_some(reported_index))

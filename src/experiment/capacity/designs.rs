@@ -112,6 +112,7 @@ impl DesignRequest<'_> {
             end: scenario.measured_window().until,
             days_differ: scenario.has_day_variation(),
             caveats,
+            changes: Vec::new(),
             batch_advice: None,
         })
     }

@@ -296,10 +296,9 @@ fn to_bottleneck(
         }
         Obstacle::Disk(server) => Bottleneck::Disk(scenario.server_name(server).to_owned()),
         Obstacle::SecondCopy => Bottleneck::SecondCopy,
-        Obstacle::TrunkErrors(trunk) => Bottleneck::TrunkErrors(
-            scenario.trunks[trunk.index()].name.clone(),
-            scenario.redundancy_options(trunk),
-        ),
+        Obstacle::TrunkErrors(trunk) => {
+            Bottleneck::TrunkErrors(scenario.trunks[trunk.index()].name.clone())
+        }
         Obstacle::CallTimeLimit(trunk) => {
             Bottleneck::CallTimeLimit(scenario.trunks[trunk.index()].name.clone())
         }

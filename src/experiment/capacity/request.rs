@@ -139,6 +139,7 @@ impl CapacityRequest {
             costs: None,
             busy_day_factor: baseline.busy_day_factor(),
             caveats,
+            changes: Vec::new(),
             batch_advice: None,
         }
     }

@@ -104,12 +104,16 @@ impl Evidence<'_> {
         self.is_minor && self.allowed_failures().is_some_and(|failures| failures < most)
     }
 
-    /// Returns whether the check is quiet, and exceeds its limit by no more than chance explains.
+    /// Returns whether the check is minor with ample slack, or quiet and beyond its limit by no more than
+    /// chance explains.
     pub(super) fn is_only_noise(&self) -> bool {
         let Some(allowed) = self.allowed_failures() else {
             return self.is_minor && self.estimate.value().is_none();
         };
-        self.is_quiet() && !self.is_exact && -self.slack() * allowed <= 1.0 + 2.0 * allowed.sqrt()
+        self.is_minor && self.slack() >= AMPLE_SLACK
+            || self.is_quiet()
+                && !self.is_exact
+                && -self.slack() * allowed <= 1.0 + 2.0 * allowed.sqrt()
     }
 
     /// Returns whether nothing has failed among so many calls or faxes that even a sample with one

@@ -106,7 +106,8 @@ fn describe_failure(plan: &DesignPlan, name: &str) -> Vec<String> {
     }
     let missed = plan.situations.iter().filter(|(_, it, _)| it.verdict == TargetVerdict::No);
     let reasons = missed.map(|(kind, _, bottleneck)| {
-        let reason = bottleneck.as_ref().map(verdict::describe_bottleneck);
+        let reason =
+            bottleneck.as_ref().map(|cause| verdict::describe_bottleneck(cause, &plan.changes));
         let reason = reason.unwrap_or_else(|| "a target is missed".to_owned());
         format!("{}, {reason}.", capitalise(&describe_condition(clock(plan), kind)))
     });

@@ -9,13 +9,14 @@ use super::{
 };
 use crate::ids::parts::Part;
 use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, JointCapacity, Remedy,
-    RequiredCapacity, SituationKind, SituationResult, TargetResult,
+    Assessment, BlindSpot, Bottleneck, BottleneckChange, CapacityPlan, Counter, JointCapacity,
+    Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
 };
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::batch_advice;
+use crate::report::failover::set_options;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
 
@@ -255,16 +256,21 @@ fn format_needed(needed: &RequiredCapacity) -> Option<String> {
     })
 }
 
-/// Describes the bottleneck that keeps a target from being met, and what to change.
-pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
+/// Describes the bottleneck that keeps a target from being met, and any of the `changes` that addresses it.
+pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck, changes: &[BottleneckChange]) -> String {
+    let cause = describe_cause(bottleneck);
+    let Some(change) = changes.iter().find(|change| change.bottleneck == *bottleneck) else {
+        return cause;
+    };
+    let limit = if change.is_permitted { "" } else { ", which `[design]` does not permit" };
+    format!("{cause}; try {} (`{}`{limit})", change.description, set_options(&change.set))
+}
+
+fn describe_cause(bottleneck: &Bottleneck) -> String {
     match bottleneck {
         Bottleneck::SinglePoint(part) => {
             format!("{} is a single point of failure", component_name(part))
         }
-        Bottleneck::Outage(part @ Component { part: Part::Trunk(_), .. }) => format!(
-            "nothing takes the place of {} while it is down; give its servers a second trunk",
-            component_name(part)
-        ),
         Bottleneck::Outage(part @ Component { part: Part::Lan(_), .. }) => format!(
             "clients are cut off while {} is down; those without a `lan` are on their server\u{2019}s",
             component_name(part)
@@ -272,23 +278,26 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck) -> String {
         Bottleneck::Outage(part) => {
             format!("nothing takes the place of {} while it is down", component_name(part))
         }
-        Bottleneck::DroppedCallers(part) => format!("calls in progress drop when {} fails, and their callers do not try again (`redials`)", component_name(part)),
-Bottleneck::NoServiceCheck(part) => format!("faxes still go to the same server while {} is down; set `health-check = \"service\"` and `failover = true`", component_name(part)),
-Bottleneck::QueueCutOff(part) => format!(
+        Bottleneck::DroppedCallers(part) => format!(
+            "calls in progress drop when {} fails, and their callers do not try again (`redials`)",
+            component_name(part)
+        ),
+        Bottleneck::NoServiceCheck(part) => format!("faxes still go to the same server while {} is down", component_name(part)),
+        Bottleneck::QueueCutOff(part) => format!(
             "the shared queue is cut off while {} is down; give the queue another `lan`",
             component_name(part)
         ),
         Bottleneck::SlowTakeover(part, keys) => format!(
-            "it takes too long to replace {}; shorten `{}`",
+            "it takes too long to replace {} (`{}`)",
             component_name(part),
-            keys.join("` or `")
+            keys.join("`, `")
         ),
         Bottleneck::NoOverflow(part) => format!(
-            "calls that cannot get through {} go nowhere else; set `overflow = true`",
+            "calls that cannot get through {} go nowhere else",
             component_name(part)
         ),
         Bottleneck::NoFailover => {
-            "calls and faxes still go to the failed server; set `failover = true`".to_owned()
+            "calls and faxes still go to the failed server".to_owned()
         }
         Bottleneck::NumberWithoutTrunk => {
             "callers dial a number that no trunk delivers; add it to the `numbers` of a trunk".to_owned()
@@ -305,16 +314,12 @@ Bottleneck::QueueCutOff(part) => format!(
         }
         Bottleneck::Disk(server) => format!("the disk of {server} is too small (`disk`)"),
         Bottleneck::SecondCopy => {
-            "faxes wait for a server that can keep their second copy (`copies`); add one, or set `accept-one-copy = true`".to_owned()
+            "faxes wait for a server that can keep their second copy (`copies`)".to_owned()
         }
         Bottleneck::SingleCopy => {
-            "faxes exist only on the failed server; keep a second copy (the policy `hardened` with `copies = 2` and `accept-one-copy = true`)".to_owned()
+            "faxes exist only on the failed server".to_owned()
         }
-        Bottleneck::TrunkErrors(trunk, None) => format!("errors on trunk {trunk} drop calls"),
-        Bottleneck::TrunkErrors(trunk, Some(options)) => format!(
-            "packet loss on trunk {trunk} drops calls; use T.38 with redundancy (`--set {}`)",
-            options.join(" --set ")
-        ),
+        Bottleneck::TrunkErrors(trunk) => format!("noise or packet loss on trunk {trunk} drops calls"),
         Bottleneck::CallTimeLimit(trunk) => {
             format!("trunk {trunk} cuts calls at its time limit (`max-call-time`)")
         }
@@ -342,15 +347,12 @@ fn describe_remedy(
         with_short_delays,
     }: &Remedy,
 ) -> String {
-    let mut description = describe_bottleneck(bottleneck);
+    let mut description = describe_bottleneck(bottleneck, &plan.changes);
     if let Some(JointCapacity { lines, channels }) = together.or(*with_short_delays) {
         let mut then = "";
         if let Some(next) = next.as_ref().filter(|_| together.is_none()) {
-            description = format!(
-                "{description}, and {} to {}",
-                describe_bottleneck(next).replace("` or `", "` and `"),
-                Remedy::SHORT_DELAY
-            );
+            description =
+                format!("{description}, and {}", describe_bottleneck(next, &plan.changes));
             then = "then ";
         }
         return format!(
@@ -364,7 +366,12 @@ fn describe_remedy(
     else {
         return next.as_ref().map_or_else(
             || description.clone(),
-            |next| format!("{description}; even without that limit, {}", describe_bottleneck(next)),
+            |next| {
+                format!(
+                    "{description}; even without that limit, {}",
+                    describe_bottleneck(next, &plan.changes)
+                )
+            },
         );
     };
     match bottleneck {

@@ -290,7 +290,7 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
         Bottleneck::Disk(server) => ("disk", Some(server.clone())),
         Bottleneck::SecondCopy => ("second_copy", None),
         Bottleneck::SingleCopy => ("single_copy", None),
-        Bottleneck::TrunkErrors(trunk, _) => ("trunk_errors", Some(trunk.clone())),
+        Bottleneck::TrunkErrors(trunk) => ("trunk_errors", Some(trunk.clone())),
         Bottleneck::CallTimeLimit(trunk) => ("call_time_limit", Some(trunk.clone())),
         Bottleneck::CallRate(trunk, _) => ("call_rate_limit", Some(trunk.clone())),
         Bottleneck::Destinations => ("destinations", None),

@@ -19,17 +19,19 @@ const FLAWLESS_SLACK: f64 = 0.9;
 pub(super) const GROSS_SLACK: f64 = -3.0;
 
 /// A case in which the targets must hold.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Goal {
     /// `None` for the site without a failure.
     pub(super) failure: Option<String>,
+    /// The index of the only outage time that is screened. `None` for the worst of all.
+    pub(super) time: Option<usize>,
     /// Whether the runs of confirmation decide, because they have contradicted the screening.
     pub(super) needs_confirmation: bool,
 }
 
 impl Goal {
     pub(super) const fn screened(failure: Option<String>) -> Self {
-        Self { failure, needs_confirmation: false }
+        Self { failure, time: None, needs_confirmation: false }
     }
 
     pub(super) fn miss(&self, result: TargetResult) -> Miss {
@@ -67,18 +69,18 @@ impl Runs<'_, '_> {
         candidate: &Candidate,
         goal: &Goal,
     ) -> Result<Vec<(usize, TargetResult)>, SearchError> {
-        let (failure, mut unmet) = (goal.failure.as_deref(), Vec::new());
+        let mut unmet = Vec::new();
         let results = if goal.needs_confirmation {
-            self.confirm(candidate, failure)?
+            self.confirm(candidate, goal.failure.as_deref())?
         } else {
-            self.screen(candidate, failure)?.results
+            self.screen(candidate, goal)?.results
         };
         for (target, mut result) in
             results.into_iter().enumerate().filter(|(_, result)| !is_met(result))
         {
             if result.verdict == TargetVerdict::Undecided {
                 if !goal.needs_confirmation {
-                    result = self.measure(candidate, failure, target, self.screening_limit)?;
+                    result = self.measure(candidate, goal, target, self.screening_limit)?;
                 }
                 // With a given number of runs, an inconclusive target need not be close to its limit.
                 let is_final = goal.needs_confirmation && self.replications.is_none();
@@ -110,13 +112,12 @@ impl Runs<'_, '_> {
             }
             return Ok(None);
         }
-        let failure = goal.failure.as_deref();
-        let own = self.screen(candidate, failure)?;
+        let own = self.screen(candidate, goal)?;
         let mut open: Vec<_> =
             own.results.into_iter().enumerate().filter(|(_, result)| !is_met(result)).collect();
         open.stable_sort_by_key(|(target, result)| (result.verdict.rank(), *target));
         for (target, result) in open {
-            let best = self.screen(reference, failure)?.results.into_iter().nth(target);
+            let best = self.screen(reference, goal)?.results.into_iter().nth(target);
             let Some(best) = best.filter(|best| !is_met(best) || result.slack >= best.slack / 2.0)
             else {
                 return Ok(Some(goal.miss(result)));
@@ -183,7 +184,7 @@ impl Runs<'_, '_> {
     ) -> Result<[f64; 2], SearchError> {
         let mut slacks = [0.0; 2];
         for (slack, candidate) in slacks.iter_mut().zip(candidates) {
-            *slack = self.measure(candidate, goal.failure.as_deref(), target, runs)?.slack;
+            *slack = self.measure(candidate, goal, target, runs)?.slack;
         }
         Ok(slacks)
     }

@@ -243,6 +243,14 @@ impl Candidate {
         group.parts.iter().map(|part| self.sizes[part]).max().unwrap_or(group.least)
     }
 
+    /// Returns the largest size of any part of `groups`, which may be of another structure, above its least.
+    pub(super) fn largest_added(&self, groups: &[SizeGroup]) -> Option<u32> {
+        let sizes = groups
+            .iter()
+            .filter_map(|group| Some((*self.sizes.get(&group.parts[0])?, group.least)));
+        sizes.filter(|(size, least)| size > least).map(|(size, _)| size).max()
+    }
+
     pub(super) fn scenario(&self) -> Scenario {
         let mut scenario = self.structure.loaded.scenario.clone();
         for server in &mut scenario.servers {

@@ -8,10 +8,11 @@
 //!    that misses becomes a goal of its own, and the search is repeated, mostly from saved runs.
 //!
 //! `acceptance` judges a `candidate`, and `changes` describes the result. `remedies` picks from the same
-//! actions those that may help in one failure.
+//! actions those that may help in one failure, and `bottlenecks` those for a plan.
 
 mod acceptance;
 mod actions;
+mod bottlenecks;
 mod candidate;
 mod changes;
 mod new_parts;
@@ -23,6 +24,7 @@ mod structure;
 
 use self::acceptance::{Goal, Tolerance};
 use self::actions::Action;
+pub(crate) use self::bottlenecks::{add_changes, change_for};
 use self::candidate::{Candidate, Site, Structure};
 pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
@@ -132,6 +134,14 @@ fn price_list(options: &DesignOptions) -> PriceList {
     })
 }
 
+/// The goals in which a candidate is tried.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Coverage {
+    /// Those that have decided a size or a purchase. They can only rule a candidate out.
+    Known,
+    All,
+}
+
 struct Search<'a, 's> {
     site: Site,
     /// Those of the unchanged site.
@@ -143,8 +153,8 @@ struct Search<'a, 's> {
     ample_size: u32,
     /// The goals that have decided a size, or are likely to.
     sizing_goals: Vec<Goal>,
-    /// The failure that last showed a purchase to be needed. It is the first to try again.
-    needed_for: CompactMap<Action, Option<String>>,
+    /// The goal that last showed a purchase to be needed. It is the first to try again.
+    needed_for: CompactMap<Action, Goal>,
     runs: Runs<'a, 's>,
     /// The goals in which confirmation has rejected a design.
     rejections: Vec<Goal>,
@@ -295,7 +305,7 @@ impl Search<'_, '_> {
         for goal in
             self.goals(&design.structure).into_iter().filter(|goal| !goal.needs_confirmation)
         {
-            let results = self.runs.screen(design, goal.failure.as_deref())?.results;
+            let results = self.runs.screen(design, &goal)?.results;
             let slacks = results.iter().filter(|result| result.applies).map(|result| result.slack);
             order.push((slacks.fold(f64::MAX, f64::min), goal));
         }
@@ -312,7 +322,7 @@ impl Search<'_, '_> {
                 None => vec![None],
             };
             for failure in failures {
-                let goal = Goal { failure, needs_confirmation: true };
+                let goal = Goal { failure, time: None, needs_confirmation: true };
                 for (target, _) in self.runs.unmet(design, &goal)? {
                     if !self.rejections.contains(&goal)
                         && self
@@ -350,6 +360,16 @@ impl Search<'_, '_> {
                 || goal.failure.is_none()
         });
         goals.into_iter().map(|(_, goal)| goal).chain(rejections).collect()
+    }
+
+    /// Returns those of the [goals](Self::goals) that have decided a size, each at the times at which it did.
+    fn known_goals(&self, structure: &Structure) -> Vec<Goal> {
+        let mut known = Vec::new();
+        for goal in self.goals(structure) {
+            let is_same = |other: &&Goal| Goal { time: None, ..(*other).clone() } == goal;
+            known.extend(self.sizing_goals.iter().filter(is_same).cloned());
+        }
+        known
     }
 
     fn original_impact(&self, failure: Option<&str>) -> Option<&Impact> {

@@ -11,7 +11,7 @@ use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::proposal::{Delay, Item};
 use crate::scenario::{LoadedScenario, Scenario};
 
-const HARDENED: Action = Action::Policy("hardened");
+pub(super) const HARDENED: Action = Action::Policy("hardened");
 
 /// A change to the design.
 #[derive(Clone, Debug)]
@@ -98,7 +98,12 @@ impl RemedyList {
     }
 
     /// Returns `None` unless all `main` actions apply. Those of `support` are added where they do.
-    fn remedy(&self, site: &LoadedScenario, main: &[Action], support: &[Action]) -> Option<Remedy> {
+    pub(super) fn remedy(
+        &self,
+        site: &LoadedScenario,
+        main: &[Action],
+        support: &[Action],
+    ) -> Option<Remedy> {
         let (mut all, mut known) = ([main, support].concat(), self.edits.borrow_mut());
         all.stable_sort();
         let edits = known.entry(all.clone()).or_insert_with(|| actions::apply(site, &all).1);
@@ -125,6 +130,7 @@ fn label(action: &Action, scenario: &Scenario) -> Option<String> {
         Action::ServiceCheck => "a health check of the service".to_owned(),
         Action::Policy(name) => format!("the policy {name}"),
         Action::SecondCopy => "a second copy".to_owned(),
+        Action::AcceptOneCopy => "accepting faxes with one copy".to_owned(),
         Action::Overflow(name) => format!("overflow in {name}"),
         Action::T38Redundancy(name) => format!("T.38 redundancy on {name}"),
         Action::RetryOnNextTrunk => "retries over the next trunk".to_owned(),
@@ -173,7 +179,7 @@ fn can_help(setting: &Action, scenario: &Scenario, failure: &Failure) -> bool {
 }
 
 /// Returns the purchases that replace failed parts without sharing their failure, the nearest first.
-fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Action>> {
+pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Action>> {
     let scenario = &site.scenario;
     let mut down = failure.names.clone();
     down.extend(failure.parts.iter().map(|part| part.owner(scenario).to_owned()));

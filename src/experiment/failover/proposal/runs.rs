@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use super::SearchError;
-use super::acceptance::GROSS_SLACK;
+use super::acceptance::{GROSS_SLACK, Goal};
 use super::candidate::Candidate;
 use crate::experiment::cases::{Outage, WorkPeaks};
 use crate::experiment::criteria::Criteria;
@@ -19,6 +19,7 @@ use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::failover::PolicyFindings;
+use crate::record::proposal::Miss;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
@@ -173,8 +174,8 @@ impl Screening {
     }
 }
 
-/// The options of a candidate, and a failure.
-type ScreeningKey = (Vec<String>, Option<String>);
+/// The options of a candidate, and a goal.
+type ScreeningKey = (Vec<String>, Goal);
 
 pub(super) struct Runs<'a, 's> {
     /// Has the options of the user's site, and no list of policies.
@@ -236,13 +237,13 @@ impl<'a, 's> Runs<'a, 's> {
         if failure.is_some() { &self.outage_cases } else { &self.normal_cases }
     }
 
-    /// Judges the targets in `failure`. There are no results if the candidate need not survive it.
+    /// Judges the targets in `goal`. There are no results if the candidate need not survive its failure.
     pub(super) fn screen(
         &mut self,
         candidate: &Candidate,
-        failure: Option<&str>,
+        goal: &Goal,
     ) -> Result<Screening, SearchError> {
-        let key = (candidate.options(), failure.map(str::to_owned));
+        let (key, failure) = ((candidate.options(), goal.clone()), goal.failure.as_deref());
         if let Some(known) = self.screenings.get(&key) {
             return Ok(known.clone());
         }
@@ -251,14 +252,17 @@ impl<'a, 's> Runs<'a, 's> {
             return Ok(screening);
         }
         let time_count = self.cases(failure).len();
-        for time in (0..time_count).filter(|_| time_count > 1) {
+        for time in (0..time_count).filter(|_| time_count > 1 && goal.time.is_none()) {
             let case = &self.cases(failure)[time];
             let (count, loads) = (case.pilot_runs, case.criteria.loads.clone());
             let results = self.screen_at(candidate, failure, time, Some(count))?.results;
             pilots.push(Pilot { results, loads, harm: [0.0; 2] });
         }
-        let choice =
-            if pilots.is_empty() { TimeChoice::of_all(1) } else { TimeChoice::new(&pilots) };
+        let choice = if pilots.is_empty() {
+            TimeChoice::only(goal.time.unwrap_or(0))
+        } else {
+            TimeChoice::new(&pilots)
+        };
         let mut times = Vec::new();
         while let Some(time) = choice.next(&times, &screening.results) {
             screening.include(time, self.screen_at(candidate, failure, time, None)?);
@@ -268,16 +272,35 @@ impl<'a, 's> Runs<'a, 's> {
         Ok(screening)
     }
 
+    /// Limits `goal` to the time at which `candidate` has this `miss`. A similar candidate is likely to miss
+    /// then too, which a fraction of the runs can show.
+    pub(super) fn narrow(
+        &mut self,
+        goal: &Goal,
+        candidate: &Candidate,
+        miss: &Miss,
+    ) -> Result<Goal, SearchError> {
+        if goal.needs_confirmation || self.outage_cases.len() == 1 {
+            return Ok(goal.clone());
+        }
+        let Screening { results, worst_times, .. } = self.screen(candidate, goal)?;
+        let target = results.iter().position(|result| result.target == miss.result.target);
+        Ok(Goal { time: target.map(|target| worst_times[target]), ..goal.clone() })
+    }
+
     /// Measures `target` in a fixed `count` of runs, at the time at which screening finds it worst.
     pub(super) fn measure(
         &mut self,
         candidate: &Candidate,
-        failure: Option<&str>,
+        goal: &Goal,
         target: usize,
         count: u32,
     ) -> Result<TargetResult, SearchError> {
-        let time = self.screen(candidate, failure)?.worst_times[target];
-        Ok(self.screen_at(candidate, failure, time, Some(count))?.results.swap_remove(target))
+        let time = self.screen(candidate, goal)?.worst_times[target];
+        Ok(self
+            .screen_at(candidate, goal.failure.as_deref(), time, Some(count))?
+            .results
+            .swap_remove(target))
     }
 
     /// Returns whether `next` serves `target` better than `current`, at the time at which that does worst.
@@ -285,11 +308,11 @@ impl<'a, 's> Runs<'a, 's> {
     pub(super) fn may_improve(
         &mut self,
         [next, current]: [&Candidate; 2],
-        failure: Option<&str>,
+        goal: &Goal,
         target: usize,
     ) -> Result<bool, SearchError> {
-        let Screening { results, worst_times, runs } = self.screen(current, failure)?;
-        let time = worst_times[target];
+        let Screening { results, worst_times, runs } = self.screen(current, goal)?;
+        let (failure, time) = (goal.failure.as_deref(), worst_times[target]);
         let is_gross = results[target].slack < GROSS_SLACK;
         let count = Some(if is_gross { self.cases(failure)[time].pilot_runs } else { runs });
         let before = self.screen_at(current, failure, time, count)?.results.swap_remove(target);

@@ -1,12 +1,13 @@
 //! Finds the fewest lines and channels for a structure. A size that screening cannot decide counts as
 //! too small: it takes the most runs, and saves little.
 
+use std::rc::Rc;
 use std::slice;
 
 use super::acceptance::{Goal, Tolerance};
 use super::actions::Action;
 use super::candidate::{Candidate, SizeGroup, Structure, sized_parts};
-use super::{Search, SearchError};
+use super::{Coverage, Search, SearchError};
 use crate::call_logs::Direction;
 use crate::experiment::sizing;
 use crate::ordering::StableSort as _;
@@ -84,7 +85,7 @@ impl Search<'_, '_> {
         self.runs.stage = "sizing lines and channels";
         let limiting = self.limiting_goals(&ample, self.goals(&ample.structure))?;
         self.add_sizing_goals(&ample.structure, &limiting);
-        let mut best = self.size(&ample, f64::INFINITY)?;
+        let mut best = self.size(&ample, f64::INFINITY, Coverage::All)?;
         loop {
             self.best_so_far = best.clone();
             let (before, goals) = (ample.clone(), self.goals(&ample.structure));
@@ -96,18 +97,10 @@ impl Search<'_, '_> {
                 {
                     break;
                 }
-                let mut added = structure.applied();
-                added.retain(|action| !before.structure.actions.contains(action));
-                let other = self.without_needless_purchases(
-                    Candidate::new(&structure, self.ample_size),
-                    &added,
-                )?;
-                let worthwhile = (1.0 - MIN_SAVING) * best.cost(&self.prices);
-                if self.least_cost(&other, &added, &sized_before) >= worthwhile {
-                    continue;
-                }
-                let sized = self.size(&other, worthwhile)?;
-                if sized.cost(&self.prices) < worthwhile
+                let budget = (1.0 - MIN_SAVING) * best.cost(&self.prices);
+                if self.alternative(&structure, &sized_before, budget, Coverage::Known)?.is_some()
+                    && let Some([other, sized]) =
+                        self.alternative(&structure, &sized_before, budget, Coverage::All)?
                     && self.runs.first_shortfall(&other, &before, &goals)?.is_none()
                     && self.grade(&other)? <= self.grade(&before)?
                 {
@@ -118,6 +111,29 @@ impl Search<'_, '_> {
                 return Ok(best);
             }
         }
+    }
+
+    /// Returns `structure`, which extends that of `before`, without the purchases that it makes needless:
+    /// with ample sizes, and with the least. Returns `None` if it costs the `budget` or more.
+    fn alternative(
+        &mut self,
+        structure: &Rc<Structure>,
+        before: &Candidate,
+        budget: f64,
+        coverage: Coverage,
+    ) -> Result<Option<[Candidate; 2]>, SearchError> {
+        let mut added = structure.applied();
+        added.retain(|action| !before.structure.actions.contains(action));
+        let ample = self.without_needless_purchases(
+            Candidate::new(structure, self.ample_size),
+            &added,
+            coverage,
+        )?;
+        if self.least_cost(&ample, &added, before) >= budget {
+            return Ok(None);
+        }
+        let sized = self.size(&ample, budget, coverage)?;
+        Ok((sized.cost(&self.prices) < budget).then_some([ample, sized]))
     }
 
     /// Returns a bound on the cost of the structure of `other`, which is that of `sized` with the `added`
@@ -149,7 +165,8 @@ impl Search<'_, '_> {
         cost
     }
 
-    /// Returns those of `goals` that need more lines or channels than the site has, the worst first.
+    /// Returns those of `goals` that need more lines or channels than the site has, each at its worst time,
+    /// and the worst first.
     fn limiting_goals(
         &mut self,
         ample: &Candidate,
@@ -166,7 +183,7 @@ impl Search<'_, '_> {
                 Tolerance::Small,
             )? && !self.is_chance(&miss)
             {
-                misses.push((miss.result.slack, goal));
+                misses.push((miss.result.slack, self.runs.narrow(&goal, &least, &miss)?));
             }
         }
         misses.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
@@ -192,20 +209,28 @@ impl Search<'_, '_> {
 
     /// Sizes `ample` for the few goals that have decided a size so far, and adds any other that the result
     /// misses. A result that costs the `budget` or more is not tried in those others.
-    fn size(&mut self, ample: &Candidate, budget: f64) -> Result<Candidate, SearchError> {
+    fn size(
+        &mut self,
+        ample: &Candidate,
+        budget: f64,
+        coverage: Coverage,
+    ) -> Result<Candidate, SearchError> {
         'sizing: loop {
-            let goals = self.goals(&ample.structure).into_iter();
-            let (known, others): (Vec<_>, Vec<_>) =
-                goals.partition(|goal| self.sizing_goals.contains(goal));
-            let limiting = self.limiting_goals(ample, known)?;
+            let limiting = self.limiting_goals(ample, self.known_goals(&ample.structure))?;
             let sized = self.size_for(ample, &limiting)?;
-            if sized.cost(&self.prices) >= budget {
+            if sized.cost(&self.prices) >= budget || coverage == Coverage::Known {
                 return Ok(sized);
             }
-            for goal in others {
-                if self.runs.shortfall(&sized, ample, &goal, Tolerance::Small)?.is_some() {
-                    self.sizing_goals.push(goal);
-                    continue 'sizing;
+            for goal in self.goals(&ample.structure) {
+                if !self.sizing_goals.contains(&goal)
+                    && let Some(miss) =
+                        self.runs.shortfall(&sized, ample, &goal, Tolerance::Small)?
+                {
+                    let goal = self.runs.narrow(&goal, &sized, &miss)?;
+                    if !self.sizing_goals.contains(&goal) {
+                        self.sizing_goals.push(goal);
+                        continue 'sizing;
+                    }
                 }
             }
             return Ok(sized);
@@ -261,6 +286,10 @@ impl Search<'_, '_> {
     ) -> Result<Candidate, SearchError> {
         let mut size = groups.iter().map(|group| group.least).min().unwrap_or(1);
         let most = groups.iter().map(|group| enough.size_of(group)).max().unwrap_or(size);
+        // An alternative mostly needs the sizes of the best design.
+        if let Some(known) = self.best_so_far.largest_added(groups) {
+            guess = known;
+        }
         for goal in goals {
             let mut is_enough = |size| -> Result<bool, SearchError> {
                 Ok(self

@@ -1,11 +1,12 @@
 //! Chooses settings, wiring and new parts, with ample lines and channels.
 
 use std::rc::Rc;
+use std::slice;
 
 use super::acceptance::{Goal, Tolerance};
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Structure};
-use super::{Search, SearchError, new_parts, reservations, sizing};
+use super::{Coverage, Search, SearchError, new_parts, reservations, sizing};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::failover::DOMAIN_KIND;
@@ -36,7 +37,7 @@ impl Search<'_, '_> {
         }
         let assumptions = self.assumptions(&current)?;
         let current = self.ample([current.structure.actions.clone(), assumptions].concat());
-        self.without_needless_purchases(current, &[])
+        self.without_needless_purchases(current, &[], Coverage::All)
     }
 
     /// Lowers the ample size if it does harm. With more lines, a crash drops more calls of a batch.
@@ -182,11 +183,11 @@ impl Search<'_, '_> {
                 continue;
             }
             for (target, _) in unmet {
-                if !self.runs.may_improve([next, current], goal.failure.as_deref(), target)? {
+                if !self.runs.may_improve([next, current], goal, target)? {
                     continue;
                 }
                 let still_unmet = self.runs.unmet(next, goal)?;
-                let runs = self.runs.screen(next, goal.failure.as_deref())?.runs;
+                let runs = self.runs.screen(next, goal)?.runs;
                 let [after, before] =
                     self.runs.paired_slacks([next, current], goal, target, runs)?;
                 if after - before > Tolerance::Small.at(after) {
@@ -236,6 +237,7 @@ impl Search<'_, '_> {
         &mut self,
         all: Candidate,
         kept: &[Action],
+        coverage: Coverage,
     ) -> Result<Candidate, SearchError> {
         let (mut edits, mut current) = (all.structure.edits.clone(), None::<Candidate>);
         edits.retain(|(action, _)| {
@@ -243,15 +245,26 @@ impl Search<'_, '_> {
         });
         edits
             .stable_sort_by(|(_, a), (_, b)| b.cost(&self.prices).total_cmp(&a.cost(&self.prices)));
-        for (action, _) in edits {
+        'purchases: for (action, _) in edits {
             let fewer =
                 self.ample(without(&current.as_ref().unwrap_or(&all).structure.actions, &action));
-            let mut goals = self.goals(&fewer.structure);
-            goals.stable_sort_by_key(|goal| self.needed_for.get(&action) != Some(&goal.failure));
-            match self.runs.first_clear_shortfall(&fewer, &all, &goals, Tolerance::Large)? {
-                Some(miss) => _ = self.needed_for.insert(action, miss.failure),
-                None => current = Some(fewer),
+            let mut goals = Vec::from_iter(self.needed_for.get(&action).cloned());
+            goals.extend(self.known_goals(&fewer.structure));
+            if coverage == Coverage::All {
+                goals.extend(self.goals(&fewer.structure));
             }
+            for goal in &goals {
+                if let Some(miss) = self.runs.first_clear_shortfall(
+                    &fewer,
+                    &all,
+                    slice::from_ref(goal),
+                    Tolerance::Large,
+                )? {
+                    self.needed_for.insert(action, self.runs.narrow(goal, &fewer, &miss)?);
+                    continue 'purchases;
+                }
+            }
+            current = Some(fewer);
         }
         Ok(current.unwrap_or(all))
     }
@@ -272,11 +285,9 @@ impl Search<'_, '_> {
             for form in [None].into_iter().chain(action.milder_forms().into_iter().map(Some)) {
                 let structure =
                     Structure::new(&self.site, others.iter().cloned().chain(form).collect());
-                let (simpler, mut goals) =
-                    (sized.with_structure(&structure), self.goals(&structure));
-                goals.stable_sort_by_key(|goal| {
-                    (missed.as_ref() != Some(&goal.failure), !self.sizing_goals.contains(goal))
-                });
+                let simpler = sized.with_structure(&structure);
+                let mut goals = [self.known_goals(&structure), self.goals(&structure)].concat();
+                goals.stable_sort_by_key(|goal| missed.as_ref() != Some(&goal.failure));
                 missed =
                     self.first_new_shortfall(&simpler, sized, &goals)?.map(|miss| miss.failure);
                 if missed.is_none() {

@@ -420,7 +420,7 @@ fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
     };
     for set in ["", "--set west.lines=30"] {
         let text = plan(set);
-        assert!(text.contains("shorten `health-check-delay`"), "{set}: {text}");
+        assert!(text.contains("lb.health-check-delay=5 s"), "{set}: {text}");
     }
     let text = plan("--set west.lines=30 --set lb.health-check-delay=1s");
     assert!(!text.contains("missed"), "{text}");

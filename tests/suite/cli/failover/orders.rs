@@ -117,6 +117,34 @@ fn advice_of_plan_to_keep_lines_for_callers_works() {
 }
 
 #[test]
+fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
+    let dir = site(
+        "servers.fax = { count = 2, lines = 12 }\nclients.pc = { server = 'fax2', number = 'main' }\n\
+         load-balancers.main = { servers = ['fax'], health-check-delay = '30 min' }\n",
+    );
+    let plan = |set: &str| {
+        dir.run([
+            "plan",
+            "office.toml",
+            "--replications",
+            "20",
+            "--also",
+            "fax1 down for 1 h",
+            "--set",
+            set,
+        ])
+        .stdout
+    };
+    let text = plan("design.keep=[]");
+    let advice = text.split_once("`--set \"").expect(&text).1.split('"').next().unwrap();
+    assert!(text.contains("is missed") && !text.contains("not permit"), "{text}");
+    assert!(!plan(advice).contains("is missed"), "{advice}");
+    let (proposal, _) = propose(&dir, "--part fax1 --replications 20");
+    assert_eq!(proposal["set"][0].as_str().unwrap().split('=').next(), advice.split('=').next());
+    assert!(plan("design.keep=['main']").contains("`[design]` does not permit"));
+}
+
+#[test]
 fn new_trunk_has_another_carrier_in_proposal_and_remedy() {
     let dir = site(
         "servers.fax.lines = 10\ntrunks.sip.channels = 10\nfailure-domains.carrier.parts = ['sip']\n",

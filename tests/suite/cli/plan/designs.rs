@@ -294,7 +294,7 @@ fn exit_code_tells_whether_a_design_was_found() {
         plan(&dir, &outage, &format!("{choose} --set failover=false --set office.number=fax1"));
     assert_eq!(missed.code, 1);
     assert_contains(&missed.stdout, "None of these designs meets the targets");
-    assert_contains(&missed.stdout, "set `failover = true`");
+    assert_contains(&missed.stdout, "`--set failover=true`");
     // Two runs are too few, unless chance cannot change them.
     for (chance, code) in [(0.0, 0), (0.001, 5)] {
         let options = format!("{choose} --replications 2 --set remote.fails-in-page={chance}");

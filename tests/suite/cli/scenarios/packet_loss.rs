@@ -80,7 +80,7 @@ fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
         let dir = TestDir::new(&SITE.replace("lines = 40", &format!("lines = {lines}")));
         let plan = ["plan", "office.toml", "--target", "outgoing.within(15 min) > 95 %"];
         let output = all_output(&dir, &plan);
-        let remedy = "--set sip.transport=t38 --set sip.redundancy=3";
+        let remedy = "--set trunks.sip.transport=t38 --set trunks.sip.redundancy=3";
         assert!(
             output.contains("packet loss on trunk sip drops calls") && output.contains(remedy),
             "{output}"
