@@ -70,7 +70,7 @@ impl ExcerptPlan {
     /// Covers every check that an excerpt can measure. Returns `None` if that leaves a target without
     /// any. The scenario must have no random faults.
     pub(super) fn for_all_targets(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
-        if scenario.has_random_surges() || !scenario.allows_excerpts() {
+        if scenario.has_random_surges() || !scenario.has_separable_faxes() {
             return None;
         }
         let (mut windows, mut checks) = (Vec::new(), Vec::new());
@@ -103,7 +103,10 @@ fn windows_for(scenario: &Scenario, criteria: &Criteria, check: usize) -> Option
     let is_busy_hour = metrics::without_busy_hour(&probe.metric) != probe.metric;
     let measured = match probe.window {
         Some(window) => vec![window],
-        None if is_busy_hour && probe.metric.starts_with("calls.") => {
+        None if is_busy_hour
+            && scenario.allows_excerpts()
+            && probe.metric.starts_with("calls.") =>
+        {
             scenario.busy_hours_of_calls(probe.metric.starts_with("calls.incoming."))
         }
         None => return None,

@@ -450,7 +450,7 @@ impl<'a> FailoverDesign<'a> {
         };
         let scenario = self.scenario(case).expect("only valid cases are run");
         let values =
-            if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.allows_excerpts() {
+            if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.has_separable_faxes() {
                 runs.run_alone(&scenario, &self.criteria(case).probes)?
             } else if is_auxiliary && !is_pilot {
                 let from = self.lead_in(unfailed, &mut runs)?;

@@ -79,7 +79,7 @@ impl Replication<'_> {
         let (Measurement { criteria, outage, .. }, judged) =
             (self.measurement, self.measurement.judged_period());
         // The number of events is the only metric that covers the whole run, whatever its window.
-        if !scenario.allows_excerpts()
+        if !scenario.has_separable_faxes()
             || criteria.probes.iter().any(|probe| probe.metric == "events")
         {
             return Vec::new();
@@ -331,11 +331,12 @@ mod tests {
         let [rate, lines, channels] = [5..90, 1..6, 3..12].map(|range| random.random_range(range));
         let storage = ["1 GiB", "1 GiB", "1 MiB"].choose(random).unwrap();
         let batch = [1, 15].choose(random).unwrap();
+        let deferral = ["", ", send-at = '04:00'", ", hours = '02:30-10:00'"][rate as usize % 3];
         format!(
             "rules = '{policy}'\nlength = '12 h'\nfailover = {}\nlans.lan.rate = '100 Mbit/s'\n{feature}\n\
              servers.fax = {{ count = 2, lines = {lines}, storage = '{storage}' }}\ntrunks.sip.channels = {channels}\n\
              traffic = [{{ rate = '{rate} /h' }}, {{ from = 'remote', rate = '{rate} /h' }}, \
-             {{ at = ['1 h', '9 h'], batch = {batch}, deadline = '2 h' }}]\n",
+             {{ at = ['1 h', '9 h'], batch = {batch}, deadline = '2 h'{deferral} }}]\n",
             random.random_bool(0.5)
         )
     }

@@ -22,18 +22,24 @@ fn typical_batch(batch: &Distribution) -> f64 {
     values.iter().map(|(size, weight)| size * size * weight).sum::<f64>() / faxes
 }
 
+fn is_deferred(traffic: &Traffic) -> bool {
+    traffic.send_at.is_some() || traffic.hours.is_some()
+}
+
 impl Scenario {
-    /// Returns whether faxes can be left out without changing the others. Each must arrive
-    /// independently of what the servers do, be one job, and be due on arrival.
+    /// Returns whether the faxes of all sources can be left out.
     pub(crate) fn allows_excerpts(&self) -> bool {
+        self.has_separable_faxes()
+            && !self.traffic.iter().any(|traffic| traffic.active && is_deferred(traffic))
+    }
+
+    /// Returns whether faxes can be left out without changing the others. Each must arrive
+    /// independently of what the servers do, and be one job.
+    pub(crate) fn has_separable_faxes(&self) -> bool {
         let is_separable = |traffic: &Traffic| match &traffic.arrivals {
             Arrivals::Poisson { mix, .. }
             | Arrivals::Renewal { mix, .. }
-            | Arrivals::At { mix, .. } => {
-                !matches!(mix.route, Route::ToAll(..))
-                    && traffic.send_at.is_none()
-                    && traffic.hours.is_none()
-            }
+            | Arrivals::At { mix, .. } => !matches!(mix.route, Route::ToAll(..)),
             Arrivals::Sources { .. } | Arrivals::Log(_) => false,
         };
         self.traffic.iter().filter(|traffic| traffic.active).all(is_separable)
@@ -86,10 +92,11 @@ impl Scenario {
         &self.settings.extensions.excerpt
     }
 
-    /// Returns whether a fax that arrives at `now` is part of the run.
-    pub(crate) fn offers_traffic_at(&self, now: Time) -> bool {
+    /// Returns whether a fax of `source` that arrives at `now` is part of the run. A deferred one may
+    /// become due in any later window.
+    pub(crate) fn offers_traffic_at(&self, source: usize, now: Time) -> bool {
         let windows = self.excerpt();
-        windows.is_empty() || {
+        windows.is_empty() || is_deferred(&self.traffic[source]) || {
             let next = windows.partition_point(|window| window.until <= now);
             windows.get(next).is_some_and(|window| window.contains(now))
         }

@@ -185,7 +185,7 @@ impl Core<'_, '_> {
             return self.replay_row(flow_index, row);
         };
         let (endpoints, document_type) = sample_mix(mix, &mut flow.stream);
-        if !self.context.scenario.offers_traffic_at(self.context.now) {
+        if !self.context.scenario.offers_traffic_at(flow_index as usize, self.context.now) {
             return self.faxes.skip_id();
         }
         match endpoints {
