@@ -353,11 +353,15 @@ impl Impact {
 
     /// Orders impacts from the mildest to the worst.
     pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
-        let key = |Self { faxes, service_stop, peak_backlog, ranks_by_clear_counts, .. }: &Self| {
+        let key = |impact: &Self| {
+            let Self { faxes, service_stop, peak_backlog, ranks_by_clear_counts, .. } = impact;
+            let is_missed = *ranks_by_clear_counts
+                && impact.missed_only_at.is_none()
+                && impact.verdict() == Some(TargetVerdict::No);
             let counts = [faxes.missed, faxes.unfinished, faxes.late, faxes.duplicated];
             let clear = counts
                 .map(|count| if *ranks_by_clear_counts { clear_value(count) } else { count.value });
-            (clear, counts.map(|count| count.value), *service_stop, peak_backlog.value)
+            (clear, is_missed, counts.map(|count| count.value), *service_stop, peak_backlog.value)
         };
         key(self).partial_cmp(&key(other)).expect("means of counts are numbers")
     }

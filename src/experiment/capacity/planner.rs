@@ -290,7 +290,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         search.record(position_of(&tried, current), verdict);
         let start = position_of(&tried, self.first_guess(situation, result));
         let mut evaluate = |mut position: usize, pass: Pass, search: &Search| {
-            let progress = describe_progress(search, pass, &tried, request.resource.noun());
+            let mut progress = describe_progress(search, pass, &tried, request.resource.noun());
+            if request.situations.len() > 1 {
+                progress.insert_str(0, "in one of several situations, ");
+            }
             if pass == Pass::Locate && !self.is_offered(index, tried[position]) {
                 // A saved search may have started elsewhere. The nearest of its runs points the same way.
                 let saved = (0..tried.len()).filter(|&saved| self.is_offered(index, tried[saved]));

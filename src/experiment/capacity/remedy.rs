@@ -57,7 +57,7 @@ pub(super) fn find_bottleneck<E>(
         let mut shortages = vec![Bottleneck::Lines(None)];
         shortages.extend((!scenario.trunks.is_empty()).then_some(Bottleneck::Channels(None)));
         for shortage in &shortages {
-            relieve(shortage, &mut scenario);
+            relieve(shortage, situation, &mut scenario);
         }
         let relieved = situation.with_only(case, scenario);
         let mut test = Trial::new(&relieved, trial.evaluator.judge(), &|_| {});
@@ -67,7 +67,7 @@ pub(super) fn find_bottleneck<E>(
     }
     // Lines, channels and disks may all be short at once.
     for _ in 0..3 {
-        if !suspect.as_ref().is_some_and(|shortage| relieve(shortage, &mut scenario)) {
+        if !suspect.as_ref().is_some_and(|shortage| relieve(shortage, situation, &mut scenario)) {
             return Ok(suspect);
         }
         let relieved = situation.with_only(case, scenario.clone());
@@ -78,19 +78,29 @@ pub(super) fn find_bottleneck<E>(
         }
         suspect = likely_bottleneck(&test, target);
     }
-    Ok(suspect.filter(|other| !relieve(other, &mut scenario)))
+    Ok(suspect.filter(|other| !relieve(other, situation, &mut scenario)))
 }
 
 /// Gives `scenario` plenty of what `bottleneck` lacks. Returns `false` if that is no shortage.
-fn relieve(bottleneck: &Bottleneck, scenario: &mut Scenario) -> bool {
-    let enlarge =
-        |count: &mut u32| *count = (*count).max(UNLIMITED_LINES.min(*count * AMPLE_FACTOR));
+/// A shortage that names no part is one of the parts that work in the `situation`.
+fn relieve(bottleneck: &Bottleneck, situation: &Situation, scenario: &mut Scenario) -> bool {
+    let enlarge = |name: &Option<String>, part: Part, count: &mut u32| {
+        if name.is_some() || situation.can_work(part) {
+            *count = (*count).max(UNLIMITED_LINES.min(*count * AMPLE_FACTOR));
+        }
+    };
     let servers = scenario.servers.iter_mut().map(|server| &mut server.spec);
     match bottleneck {
-        Bottleneck::Lines(_) => servers.for_each(|server| enlarge(&mut server.lines)),
+        Bottleneck::Lines(name) => {
+            for (index, server) in servers.enumerate() {
+                enlarge(name, Part::Server(index.into()), &mut server.lines);
+            }
+        }
         Bottleneck::Disk(_) => servers.for_each(|server| server.storage = UNLIMITED_STORAGE),
-        Bottleneck::Channels(_) => {
-            scenario.trunks.iter_mut().for_each(|trunk| enlarge(&mut trunk.spec.channels));
+        Bottleneck::Channels(name) => {
+            for (index, trunk) in scenario.trunks.iter_mut().enumerate() {
+                enlarge(name, Part::Trunk(index.into()), &mut trunk.spec.channels);
+            }
         }
         _ => return false,
     }

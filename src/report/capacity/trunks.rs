@@ -42,7 +42,18 @@ pub(super) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
             format!("--choose {}", shell_quote(&range))
         });
         let options = options.collect::<Vec<_>>().join(" ");
-        notes.push(format!("{method} To size each on its own, add `{options}`."));
+        // Without a number that is enough, no range is known to contain an answer.
+        notes.push(
+            if plan
+                .situations
+                .iter()
+                .any(|other| other.remedy.is_some() || other.needed.is_out_of_reach())
+            {
+                method.to_owned()
+            } else {
+                format!("{method} To size each on its own, add `{options}`.")
+            },
+        );
     }
     notes
 }

@@ -261,6 +261,31 @@ fn a_rare_unfinished_fax_does_not_outrank_late_ones() {
     assert!(first > second && second >= 1.0, "{failures}");
 }
 
+#[test]
+fn plan_blames_the_working_servers_only_if_their_lines_help() {
+    let path = repository().join("tests/fixtures/verdicts/deferred-invoices.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    let outage = "town down at 19:30 for 1 h";
+    for lines in ["quay.lines=6", "quay.lines=60"] {
+        let plan = dir
+            .run([
+                "plan",
+                "office.toml",
+                "--json",
+                "--replications",
+                "10",
+                "--also",
+                outage,
+                "--set",
+                lines,
+            ])
+            .json();
+        let situation = &plan["situations"][1];
+        assert_eq!(situation["verdict"], "missed");
+        assert_ne!(situation["remedy"]["limit"].as_str().unwrap(), "lines", "{situation}");
+    }
+}
+
 /// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
 #[test]
 fn a_disk_fails_when_it_holds_most_of_a_batch() {
