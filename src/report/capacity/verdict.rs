@@ -262,7 +262,11 @@ pub(crate) fn describe_bottleneck(bottleneck: &Bottleneck, changes: &[Bottleneck
     let Some(change) = changes.iter().find(|change| change.bottleneck == *bottleneck) else {
         return cause;
     };
-    let limit = if change.is_permitted { "" } else { ", which `[design]` does not permit" };
+    let limit = if change.is_permitted {
+        ""
+    } else {
+        ", which a proposal uses only if `[design]` permits it"
+    };
     format!("{cause}; try {} (`{}`{limit})", change.description, set_options(&change.set))
 }
 

@@ -2,7 +2,7 @@
 
 use super::changes::names;
 use super::tables::{self, TextTable};
-use super::{describe_count, policy_clause};
+use super::{clock, describe_count, policy_clause};
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
 use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings};
@@ -29,13 +29,17 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
         [TargetVerdict::No, TargetVerdict::Undecided].map(|verdict| outcome.count(verdict));
     let (total, verdict) = (outcome.failure_count(), outcome.verdict());
     let other = if proposal.assumed_redundant().is_empty() { "" } else { "other " };
-    let scope = match (findings.has_chosen_parts, has_pairs(findings)) {
+    let mut scope = match (findings.has_chosen_parts, has_pairs(findings)) {
         _ if total == 0 => "while nothing fails".to_owned(),
         (true, false) => format!("in the {other}failures tried"),
         (true, true) => format!("in the {other}single failures tried"),
         (false, _) if other.is_empty() => "whenever one part fails".to_owned(),
         (false, _) => "whenever one part fails that is not made redundant".to_owned(),
     };
+    if proposal.has_chosen_time && total > 0 {
+        let start = clock(findings).format_instant(findings.outages[0].from);
+        scope = format!("{scope}, if the outage starts at {start}");
+    }
     let under = policy_clause(findings, outcome);
     let result = match verdict {
         Some(TargetVerdict::Yes) if proposal.changes.is_empty() => {

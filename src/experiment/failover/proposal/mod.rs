@@ -77,6 +77,7 @@ pub(crate) fn propose(
         outcome: None,
         kept: loaded.design.keep.clone().unwrap_or_default(),
         has_listed_sizes: loaded.design.sizes.is_some(),
+        has_chosen_time: request.at.is_some(),
         hardened_gain: None,
     };
     if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {

@@ -108,7 +108,12 @@ impl RemedyList {
         all.stable_sort();
         let edits = known.entry(all.clone()).or_insert_with(|| actions::apply(site, &all).1);
         let (mut own, mut further) = (Vec::new(), Vec::new());
-        for (action, _) in &*edits {
+        for (action, edit) in &*edits {
+            if let Action::Reserve(item, _) = action
+                && edit.set.iter().any(|option| !option.contains(".incoming-only="))
+            {
+                further.push(format!("more {}s", item.noun()));
+            }
             if main.contains(action) {
                 own.push(label(action, &site.scenario)?);
             } else if *action != HARDENED || main != [Action::SecondCopy] {
@@ -205,7 +210,11 @@ pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Act
         for new in order.iter().filter_map(Action::new_part) {
             is_suitable &= failure.parts.iter().any(|part| is_replaced(part, new.item))
                 && !new.domains.iter().chain(&new.lans).any(|name| down.contains(name));
-            distance += 2 * u32::from(new.domains != home) + u32::from(!down.contains(&new.model));
+            // A trunk that is reached over the network can also outlast the failure of its model's place.
+            let is_better_elsewhere =
+                new.item == Item::Trunk && !new.lans.is_empty() && !home.is_empty();
+            distance += 2 * u32::from((new.domains == home) == is_better_elsewhere)
+                + u32::from(!down.contains(&new.model));
         }
         ranked.extend(is_suitable.then_some((distance, order)));
     }

@@ -39,6 +39,24 @@ pub(super) fn alternatives(scenario: &Scenario) -> Vec<Vec<Action>> {
     vec![vec![channels.clone()], vec![lines.clone()], vec![lines, channels]]
 }
 
+/// Returns the `reservations` at three quarters and at half of their size. Callers also use the lines that a
+/// batch leaves idle, so Erlang's figure may be more than they need.
+pub(super) fn smaller(reservations: &[Action]) -> Vec<Vec<Action>> {
+    let mut sets = Vec::new();
+    for quarters in [3, 2] {
+        let mut set = reservations.to_vec();
+        for action in &mut set {
+            if let Action::Reserve(_, count) = action {
+                *count = (*count * quarters / 4).max(1);
+            }
+        }
+        if set != reservations && !sets.contains(&set) {
+            sets.push(set);
+        }
+    }
+    sets
+}
+
 /// Returns the lines or channels of `part` that only incoming calls can use, and only outgoing ones.
 pub(super) fn reserved(scenario: &Scenario, part: Part) -> [u32; 2] {
     match part {

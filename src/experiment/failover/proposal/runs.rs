@@ -174,8 +174,8 @@ impl Screening {
     }
 }
 
-/// The options of a candidate, and a goal.
-type ScreeningKey = (Vec<String>, Goal);
+/// The options of a candidate, a goal, and the limit on runs.
+type ScreeningKey = (Vec<String>, Goal, u32);
 
 pub(super) struct Runs<'a, 's> {
     /// Has the options of the user's site, and no list of policies.
@@ -243,7 +243,8 @@ impl<'a, 's> Runs<'a, 's> {
         candidate: &Candidate,
         goal: &Goal,
     ) -> Result<Screening, SearchError> {
-        let (key, failure) = ((candidate.options(), goal.clone()), goal.failure.as_deref());
+        let (key, failure) =
+            ((candidate.options(), goal.clone(), self.screening_limit), goal.failure.as_deref());
         if let Some(known) = self.screenings.get(&key) {
             return Ok(known.clone());
         }

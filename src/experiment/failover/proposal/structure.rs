@@ -7,6 +7,7 @@ use super::acceptance::{Goal, Tolerance};
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Structure};
 use super::{Coverage, Search, SearchError, new_parts, reservations, sizing};
+use crate::experiment::stopping::MIN_REPLICATIONS;
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::failover::DOMAIN_KIND;
@@ -14,6 +15,9 @@ use crate::record::sizing::TargetVerdict;
 
 /// The most steps that are taken beyond the free actions.
 const MAX_STEPS: usize = 12;
+
+/// Gross misses are cured first, with the runs of screening divided by this.
+const COARSE_DIVISOR: u32 = 8;
 
 impl Search<'_, '_> {
     /// Starts with all free actions, because many work only together. Then takes the cheapest step
@@ -29,10 +33,14 @@ impl Search<'_, '_> {
             self.choose_ample_size(&Structure::new(&self.site, actions.clone()))?;
         }
         let mut current = self.ample(actions);
-        for _ in 0..MAX_STEPS {
-            match self.best_step(&current)? {
-                Some(next) => current = next,
-                None => break,
+        let usual = self.runs.screening_limit;
+        for limit in [MIN_REPLICATIONS.max(usual / COARSE_DIVISOR), usual] {
+            self.runs.screening_limit = limit;
+            for _ in 0..MAX_STEPS {
+                match self.best_step(&current)? {
+                    Some(next) => current = next,
+                    None => break,
+                }
             }
         }
         let assumptions = self.assumptions(&current)?;
@@ -140,9 +148,19 @@ impl Search<'_, '_> {
 
     /// Returns `structure` with each other way of keeping lines and channels for callers.
     pub(super) fn reservations(&self, structure: &Structure) -> Vec<Rc<Structure>> {
-        let (mut others, mut changed) = (structure.actions.clone(), Vec::new());
-        others.retain(|action| !matches!(action, Action::Reserve(..)));
-        for actions in reservations::alternatives(&structure.loaded.scenario) {
+        let (mut present, others): (Vec<_>, Vec<_>) = structure
+            .actions
+            .iter()
+            .cloned()
+            .partition(|action| matches!(action, Action::Reserve(..)));
+        let (mut alternatives, mut changed) =
+            (reservations::alternatives(&structure.loaded.scenario), Vec::new());
+        // The largest size that can be bought may have no room for a full reservation.
+        if present.is_empty() && self.site.loaded.design.sizes.is_some() {
+            present = alternatives.last().cloned().unwrap_or_default();
+        }
+        alternatives.extend(reservations::smaller(&present));
+        for actions in alternatives {
             let reserving = Structure::new(&self.site, [&others[..], &actions].concat());
             let applied = reserving.applied();
             if reserving.actions != structure.actions

@@ -52,7 +52,7 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
 
 fn price_list(proposal: &Proposal) -> Markup {
     let price = |change: &Change| match change.kind {
-        ChangeKind::Redundant { .. } => "not priced".to_owned(),
+        ChangeKind::Redundant { .. } => "not included".to_owned(),
         _ => proposal::amount(change.cost),
     };
     let label = match (proposal.prices.given.is_empty(), proposal.has_assumed_prices()) {

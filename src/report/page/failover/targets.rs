@@ -19,7 +19,7 @@ pub(super) fn picture(now: &PolicyFindings, changed: Option<&PolicyFindings>) ->
             (bar("now", now, index))
             @if let Some(changed) = changed { (bar("changed", changed, index)) }
         }
-        figcaption.pale { "The worst failure for each target. Shorter is better; the line is the limit." }
+        figcaption.pale { "Bars show the misses in each target's worst failure; the line is the limit." }
     } }
 }
 

@@ -102,6 +102,21 @@ fn channels_are_kept_for_callers_before_any_is_bought() {
 }
 
 #[test]
+#[ignore = "takes half a minute"]
+fn a_smaller_reservation_saves_larger_boards_and_the_answer_names_its_time() {
+    let dir = TestDir::new(
+        &fs::read_to_string(repository().join("tests/fixtures/verdicts/small-boards.toml"))
+            .unwrap(),
+    );
+    let text = dir.faxsim("failover office.toml --at 06:00 --propose better.toml").stdout;
+    let file: Value =
+        toml::from_str(&fs::read_to_string(dir.path("better.toml")).unwrap()).unwrap();
+    assert_eq!(sizes(&file["servers"], "lines"), [4, 4], "{text}");
+    assert!(text.contains("if the outage starts at 06:00"), "{text}");
+    assert_eq!(dir.faxsim("failover better.toml --at 06:00").code, 0);
+}
+
+#[test]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
     let text = dir.faxsim(command).stdout;
@@ -137,11 +152,11 @@ fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
     };
     let text = plan("design.keep=[]");
     let advice = text.split_once("`--set \"").expect(&text).1.split('"').next().unwrap();
-    assert!(text.contains("is missed") && !text.contains("not permit"), "{text}");
+    assert!(text.contains("is missed") && !text.contains("[design]"), "{text}");
     assert!(!plan(advice).contains("is missed"), "{advice}");
     let (proposal, _) = propose(&dir, "--part fax1 --replications 20");
     assert_eq!(proposal["set"][0].as_str().unwrap().split('=').next(), advice.split('=').next());
-    assert!(plan("design.keep=['main']").contains("`[design]` does not permit"));
+    assert!(plan("design.keep=['main']").contains("only if `[design]` permits it"));
 }
 
 #[test]
