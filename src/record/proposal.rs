@@ -116,6 +116,9 @@ pub(crate) enum ChangeKind {
     T38Redundancy {
         trunk: String,
     },
+    LowerPriority {
+        source: String,
+    },
     RetryOnNextTrunk {
         servers: Vec<String>,
     },
@@ -184,6 +187,7 @@ impl ChangeKind {
             | Self::Delay { .. }
             | Self::Overflow { .. }
             | Self::T38Redundancy { .. }
+            | Self::LowerPriority { .. }
             | Self::RetryOnNextTrunk { .. }
             | Self::Reserved { .. }
             | Self::SecondCopy

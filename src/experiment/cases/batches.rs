@@ -96,6 +96,15 @@ fn batch_time(scenario: &Scenario, traffic: &Traffic) -> Option<Span> {
     scenario.deadline(traffic).or(traffic.lifetime(Outgoing)).filter(|_| has_batches)
 }
 
+/// Returns each source whose batches have a deadline but hold up ordinary faxes, with a priority that ends that.
+pub(crate) fn lower_priorities(scenario: &Scenario) -> impl Iterator<Item = (String, u8)> {
+    outgoing_sources(scenario)
+        .filter(|traffic| {
+            scenario.deadline(traffic).is_some() && batch_time(scenario, traffic).is_some()
+        })
+        .filter_map(|traffic| Some((traffic.name.clone(), yielding_priority(scenario, traffic)?)))
+}
+
 /// Returns a priority below those of all ordinary faxes, if `batch` does not have one.
 fn yielding_priority(scenario: &Scenario, batch: &Traffic) -> Option<u8> {
     let ordinary =

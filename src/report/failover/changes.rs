@@ -33,6 +33,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
             format!("Run {trunk} with T.38 and a redundancy{count}, against its packet loss.")
         }
+        ChangeKind::LowerPriority { source } => format!("Give {source} a lower priority, so that ordinary faxes go first."),
         ChangeKind::RetryOnNextTrunk { servers } => format!("Let {} retry a failed call over the next trunk.", names(servers)),
         ChangeKind::Reserved { item, parts, count } => {
             let each = if parts.len() > 1 { " each" } else { "" };

@@ -2,6 +2,7 @@
 //! both consist of these.
 
 use super::{new_parts, reservations};
+use crate::experiment::cases::lower_priorities;
 use crate::experiment::formula::traffic_directions;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
@@ -36,6 +37,8 @@ pub(super) enum Action {
     AllPeers,
     SecondCopy,
     AcceptOneCopy,
+    /// A source of batches, and the priority with which other faxes overtake them.
+    LowerPriority(String, u8),
     /// Keeps so many lines of each server, or channels of each trunk, for callers.
     Reserve(Item, u32),
     RetryOnNextTrunk,
@@ -96,6 +99,10 @@ pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
         actions.push(Action::Overflow(name.clone()));
         actions.push(Action::Delay(Delay::HealthCheck { hunt_group: name.clone() }, shortest));
     }
+    actions.extend(
+        lower_priorities(scenario)
+            .map(|(source, priority)| Action::LowerPriority(source, priority)),
+    );
     actions.extend(scenario.trunks.iter().flat_map(|trunk| trunk_settings(&trunk.name)));
     actions
 }
@@ -172,6 +179,7 @@ impl Action {
                 | Self::SharedNumber
                 | Self::AllPeers
                 | Self::AcceptOneCopy
+                | Self::LowerPriority(..)
                 | Self::RetryOnNextTrunk
                 | Self::ServiceCheck
                 | Self::Failover
@@ -203,6 +211,10 @@ impl Action {
             &Self::Reserve(item, count) => {
                 return reservations::reserve(site, item, count, earlier);
             }
+            Self::LowerPriority(source, priority) => (
+                ChangeKind::LowerPriority { source: source.clone() },
+                vec![format!("traffic.{source}.priority={priority}")],
+            ),
             Self::RetryOnNextTrunk => return retry_on_next_trunk(site),
             Self::SpreadClients => return spread_clients(site),
             Self::AllPeers => return complete_peers(site),

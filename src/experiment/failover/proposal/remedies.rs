@@ -140,6 +140,7 @@ fn label(action: &Action, scenario: &Scenario) -> Option<String> {
         Action::T38Redundancy(name) => format!("T.38 redundancy on {name}"),
         Action::RetryOnNextTrunk => "retries over the next trunk".to_owned(),
         Action::Reserve(item, _) => format!("{}s kept for callers", item.noun()),
+        Action::LowerPriority(source, _) => format!("a lower priority for {source}"),
         Action::PairBalancer(name, _) => format!("a partner for {name}"),
         Action::Delay(Delay::ClientFailover, _) => "a faster failover".to_owned(),
         Action::Delay(Delay::Rerouting, _) => "faster rerouting".to_owned(),
@@ -174,6 +175,7 @@ fn can_help(setting: &Action, scenario: &Scenario, failure: &Failure) -> bool {
         Action::ServiceCheck => failure.impairs_some_servers(scenario),
         Action::Overflow(_)
         | Action::Delay(Delay::HealthCheck { .. }, _)
+        | Action::LowerPriority(..)
         | Action::RetryOnNextTrunk => true,
         Action::Delay(Delay::Switchover { standby }, _) => hits_server && !is_down(standby),
         Action::Delay(Delay::Rerouting, _) => hits_network,

@@ -117,6 +117,24 @@ fn a_smaller_reservation_saves_larger_boards_and_the_answer_names_its_time() {
 }
 
 #[test]
+fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '4 h'\nservers.fax = { lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
+         trunks = { east.channels = 12, west.channels = 12 }\ndocuments.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         [[traffic]]\nrate = '40 /h'\n[[traffic]]\nname = 'mailing'\nat = '1 h'\nbatch = 120\ndeadline = '2 h'\n",
+    );
+    let (proposal, file) = propose(&dir, "--part east --replications 20");
+    assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)), "{file}");
+    assert!(file["traffic"][1]["priority"].as_u64() > Some(127), "{file}");
+    let (proposal, file) =
+        propose(&dir, "--part east --replications 20 --set design.keep=['traffic']");
+    assert!(
+        proposal["cost"].as_f64() > Some(0.0) && file["traffic"][1]["priority"].is_null(),
+        "{file}"
+    );
+}
+
+#[test]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
     let text = dir.faxsim(command).stdout;
