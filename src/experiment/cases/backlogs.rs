@@ -27,6 +27,18 @@ pub(super) struct Delivery {
     pub(super) delay: Span,
 }
 
+/// Returns the period in which the middle half of the largest batch among the `deliveries` of one source
+/// arrives. An outage then meets faxes in every state: queued, in a call and waiting for a retry.
+pub(super) fn middle_of_largest_batch(deliveries: &[Delivery]) -> Option<Window> {
+    let mut times: Vec<_> =
+        deliveries.iter().map(|fax| (fax.at.earlier_by(fax.delay), fax.at)).collect();
+    times.stable_sort();
+    let batch =
+        times.chunk_by(|fax, next| fax.0 == next.0).rev().max_by_key(|batch| batch.len())?;
+    let middle = Window { from: batch[batch.len() / 4].1, until: batch[batch.len() * 3 / 4].1 };
+    (batch.len() >= 2 * MIN_FAXES && middle.length() >= CALL_TIME).then_some(middle)
+}
+
 /// Delayed faxes of one source that arrive one after another.
 pub(super) struct Backlog(Vec<Delivery>);
 

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::backlogs::{Backlog, Delivery};
+use super::backlogs::{Backlog, Delivery, middle_of_largest_batch};
 use super::times::{TimeHints, outage_starts};
 use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
 use crate::ids::JobId;
@@ -74,7 +74,8 @@ impl WorkPeaks {
         Ok(observer)
     }
 
-    /// Adds to the `known` times those of each source's largest backlogs that both `runs` have.
+    /// Adds to the `known` times those of each source's largest backlogs that both `runs` have, and one
+    /// while its largest batch goes out.
     fn add_backlogs(&self, runs: [&HeldFaxes; 2], known: &mut Vec<Time>) {
         for source in 0..self.0.traffic.len() {
             let [mut backlogs, confirming] = runs.map(|run| Backlog::all(&run.deliveries[source]));
@@ -82,10 +83,20 @@ impl WorkPeaks {
             backlogs.retain(|backlog| overlaps_any(backlog.window(), &confirming));
             for backlog in Backlog::largest(&backlogs) {
                 for start in backlog.outage_starts() {
-                    let minute = Time::ZERO + Span::from_secs(start.as_secs_f64() as u64 / 60 * 60);
+                    let minute = whole_minute(start);
                     if !known.iter().any(|&time| (time..=time + MIN_SPACING).contains(&minute)) {
                         known.push(minute);
                     }
+                }
+            }
+            if let Some(middle) = middle_of_largest_batch(&runs[0].deliveries[source]) {
+                let minute =
+                    whole_minute(middle.from + Span::from_nanos(middle.length().as_nanos() / 2));
+                // A longer batch is a backlog, which has a time in every hour.
+                if !known.iter().any(|time| (middle.from..=minute).contains(time))
+                    && middle.length() < HOUR
+                {
+                    known.push(minute);
                 }
             }
         }
@@ -131,6 +142,10 @@ impl KeyedRun for WorkPeaks {
         known[count..].stable_sort();
         Ok(known[count..].iter().map(|time| Some(time.as_secs_f64())).collect())
     }
+}
+
+fn whole_minute(time: Time) -> Time {
+    Time::ZERO + Span::from_secs(time.as_secs_f64() as u64 / 60 * 60)
 }
 
 fn overlaps_any(window: Window, others: &[Window]) -> bool {

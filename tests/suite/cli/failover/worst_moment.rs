@@ -286,6 +286,25 @@ fn plan_blames_the_working_servers_only_if_their_lines_help() {
     }
 }
 
+/// Without their trunk, faxes use up their attempts within the hour only once the batch is well under way.
+#[test]
+fn a_trunk_fails_in_the_middle_of_a_batch() {
+    let path = repository().join("tests/fixtures/verdicts/narrow-trunks.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    let site = "office.toml --json --set hall.lines=12 --set hall.incoming-only=5 --set isdn.channels=6 \
+        --set office.lines=8 --set sip.channels=10 --set catchlist.priority=200 --set failover=true --set health-check=service";
+    let mut most = 0.0_f64;
+    for minute in (0..30).step_by(2) {
+        let fault = format!("faults=[{{part='isdn',at='05:{minute:02}',repair-after='1h'}}]");
+        let run = dir.faxsim(&format!("run {site} --seed 99 --set {fault}")).json();
+        most = most.max(run["metrics"]["undelivered"].as_f64().unwrap());
+    }
+    let findings =
+        dir.faxsim(&format!("failover {site} --part isdn --replications 5 {NO_REMEDIES}")).json();
+    let reported = findings["failures"][0]["missed"].as_f64().unwrap();
+    assert!(most > 10.0 && reported >= 0.9 * most - 2.0, "{reported} for {most}");
+}
+
 /// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
 #[test]
 fn a_disk_fails_when_it_holds_most_of_a_batch() {
