@@ -158,7 +158,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         let remark =
             if is_single_point_of_failure { "do not help" } else { "alone are not enough" };
         let (state, remark) = match assessment.verdict {
-            _ if needed.is_out_of_reach() => ("is missed", remark),
+            TargetVerdict::No if needed.is_out_of_reach() => ("is missed", remark),
             TargetVerdict::No => ("is missed", "alone may not be enough"),
             _ => ("may be missed", "alone may not be enough"),
         };
