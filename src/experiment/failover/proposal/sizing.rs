@@ -12,6 +12,7 @@ use crate::call_logs::Direction;
 use crate::experiment::sizing;
 use crate::ordering::StableSort as _;
 use crate::record::proposal::Item;
+use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::traffic_load::call_times::CallSource;
@@ -79,7 +80,7 @@ pub(super) fn ample_sizes(erlang_size: u32) -> [u32; 3] {
 }
 
 impl Search<'_, '_> {
-    /// Returns the cheapest design with the structure of `ample`, or with reservations or further parts
+    /// Returns the cheapest design with the structure of `ample`, or with reservations, shared trunks or parts
     /// that save more lines and channels than they cost.
     pub(super) fn cheapest(&mut self, mut ample: Candidate) -> Result<Candidate, SearchError> {
         self.runs.stage = "sizing lines and channels";
@@ -91,7 +92,8 @@ impl Search<'_, '_> {
             let (before, goals) = (ample.clone(), self.goals(&ample.structure));
             let sized_before = best.clone();
             let reservations = self.reservations(&before.structure).into_iter().rev();
-            for structure in reservations.chain(self.purchases(&before.structure, &limiting)) {
+            let free = reservations.chain(self.with_shared_trunks(&before.structure));
+            for structure in free.chain(self.purchases(&before.structure, &limiting)) {
                 if structure.cost(&self.prices) - before.structure.cost(&self.prices)
                     >= best.cost(&self.prices)
                 {
@@ -114,7 +116,7 @@ impl Search<'_, '_> {
     }
 
     /// Returns `structure`, which extends that of `before`, without the purchases that it makes needless:
-    /// with ample sizes, and with the least. Returns `None` if it costs the `budget` or more.
+    /// with ample sizes, and with the least. Returns `None` if it does worse, or costs the `budget` or more.
     fn alternative(
         &mut self,
         structure: &Rc<Structure>,
@@ -129,7 +131,10 @@ impl Search<'_, '_> {
             &added,
             coverage,
         )?;
-        if self.least_cost(&ample, &added, before) >= budget {
+        let known = self.known_goals(&ample.structure);
+        if self.least_cost(&ample, &added, before) >= budget
+            || self.runs.first_clear_shortfall(&ample, before, &known, Tolerance::Large)?.is_some()
+        {
             return Ok(None);
         }
         let sized = self.size(&ample, budget, coverage)?;
@@ -216,8 +221,7 @@ impl Search<'_, '_> {
         coverage: Coverage,
     ) -> Result<Candidate, SearchError> {
         'sizing: loop {
-            let limiting = self.limiting_goals(ample, self.known_goals(&ample.structure))?;
-            let sized = self.size_for(ample, &limiting)?;
+            let sized = self.size_for_known_goals(ample)?;
             if sized.cost(&self.prices) >= budget || coverage == Coverage::Known {
                 return Ok(sized);
             }
@@ -231,6 +235,27 @@ impl Search<'_, '_> {
                         self.sizing_goals.push(goal);
                         continue 'sizing;
                     }
+                }
+            }
+            return Ok(sized);
+        }
+    }
+
+    /// A goal that the least sizes meet can still limit larger ones, because more lines let a batch take the
+    /// channels of callers.
+    fn size_for_known_goals(&mut self, ample: &Candidate) -> Result<Candidate, SearchError> {
+        let known = self.known_goals(&ample.structure);
+        let mut limiting = self.limiting_goals(ample, known.clone())?;
+        'sizing: loop {
+            let sized = self.size_for(ample, &limiting)?;
+            for goal in &known {
+                if !limiting.contains(goal)
+                    && let Some(miss) =
+                        self.runs.shortfall(&sized, ample, goal, Tolerance::Small)?
+                    && miss.result.verdict == TargetVerdict::No
+                {
+                    limiting.push(goal.clone());
+                    continue 'sizing;
                 }
             }
             return Ok(sized);

@@ -146,6 +146,15 @@ impl Search<'_, '_> {
         actions.iter().all(is_added).then_some(extended)
     }
 
+    /// Returns `structure` with each trunk connected to all servers that can reach it, if that adds any.
+    pub(super) fn with_shared_trunks(&self, structure: &Structure) -> Option<Rc<Structure>> {
+        let trunks = self.site.loaded.scenario.trunks.iter();
+        let mut actions: Vec<_> =
+            trunks.map(|trunk| Action::SharedTrunk(trunk.name.clone())).collect();
+        actions.retain(|action| self.extended(structure, slice::from_ref(action)).is_some());
+        if actions.is_empty() { None } else { self.extended(structure, &actions) }
+    }
+
     /// Returns `structure` with each other way of keeping lines and channels for callers.
     pub(super) fn reservations(&self, structure: &Structure) -> Vec<Rc<Structure>> {
         let (mut present, others): (Vec<_>, Vec<_>) = structure

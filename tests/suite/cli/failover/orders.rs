@@ -134,6 +134,19 @@ fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
     );
 }
 
+/// Two servers with 8 lines that share trunks of 8 and 10 channels pass, and cost 3,310.
+#[test]
+#[ignore = "takes minutes"]
+fn narrow_trunks_get_a_design_although_more_lines_can_harm() {
+    let dir = TestDir::new(
+        &fs::read_to_string(repository().join("tests/fixtures/verdicts/narrow-trunks.toml"))
+            .unwrap(),
+    );
+    let (proposal, file) = propose(&dir, "");
+    assert_eq!(proposal["verdict"], "met", "{file}");
+    assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 3_310.0, "{proposal}");
+}
+
 #[test]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
