@@ -335,7 +335,9 @@ const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lin
 
 #[test]
 fn each_size_is_within_one_of_the_lowest_that_passes() {
-    let (dir, runs) = (TestDir::new(BRANCH), quick_or_full(10, 40));
+    // A shared trunk would leave no channels to size.
+    let site = format!("{BRANCH}design.keep = ['sip-hq.servers', 'sip-br.servers']\n");
+    let (dir, runs) = (TestDir::new(&site), quick_or_full(10, 40));
     let options =
         format!("--target calls.incoming.answered>90% --part hq,br --replications {runs}");
     let (proposal, _) = super::proposal::propose(&dir, &options);
