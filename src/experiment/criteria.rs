@@ -78,6 +78,9 @@ impl Targets {
     }
 }
 
+/// A fax that arrives at most this long before an outage may still be in progress.
+const LEAD_IN: Span = Span::from_secs(300);
+
 /// The part of a run in which targets are evaluated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Period {
@@ -179,6 +182,8 @@ pub(crate) struct Criteria {
     pub(crate) outage_windows: Vec<Window>,
     /// For each target, the most faxes an hour that it has in any of those windows.
     pub(crate) loads: Vec<f64>,
+    /// The same with the faxes that are likely to be in progress when the outage begins.
+    pub(crate) loads_with_lead_in: Vec<f64>,
     /// Whether runs with equally many calls count as repetitions, which need no minimum of calls.
     pub(crate) may_repeat: bool,
 }
@@ -196,6 +201,7 @@ impl Criteria {
             weight_of: metrics::weight_of,
             outage_windows: Vec::new(),
             loads: vec![0.0; targets.claims.len()],
+            loads_with_lead_in: vec![0.0; targets.claims.len()],
             may_repeat: scenario.is_scripted(),
         };
         criteria.add_period(scenario, targets, period);
@@ -246,6 +252,9 @@ impl Criteria {
         let load =
             scope.faxes_in(window) / (window.length().as_secs_f64() / HOUR.as_secs_f64()).max(1.0);
         self.loads[target] = self.loads[target].max(load);
+        let lead_in = Window { from: window.from.earlier_by(LEAD_IN), until: window.from };
+        let in_progress = if window.from <= outage.from { scope.faxes_in(lead_in) } else { 0.0 };
+        self.loads_with_lead_in[target] = self.loads_with_lead_in[target].max(load + in_progress);
         self.outage_windows.push(window);
         let unfinished_probe = (window.from < outage.from && !scope.has_faxes(outage)).then(|| {
             let offered = metrics::offered_metric(&metric);

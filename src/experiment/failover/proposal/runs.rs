@@ -255,7 +255,7 @@ impl<'a, 's> Runs<'a, 's> {
         let time_count = self.cases(failure).len();
         for time in (0..time_count).filter(|_| time_count > 1 && goal.time.is_none()) {
             let case = &self.cases(failure)[time];
-            let (count, loads) = (case.pilot_runs, case.criteria.loads.clone());
+            let (count, loads) = (case.pilot_runs, case.criteria.loads_with_lead_in.clone());
             let results = self.screen_at(candidate, failure, time, Some(count))?.results;
             pilots.push(Pilot { results, loads, harm: [0.0; 2] });
         }

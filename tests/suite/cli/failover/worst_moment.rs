@@ -305,6 +305,23 @@ fn a_trunk_fails_in_the_middle_of_a_batch() {
     assert!(most > 10.0 && reported >= 0.9 * most - 2.0, "{reported} for {most}");
 }
 
+/// The hours from 05:30 and 05:45 have as many callers, but only the second begins with calls that can drop.
+#[test]
+fn of_two_equal_hours_the_one_with_calls_in_progress_is_judged() {
+    let path = repository().join("tests/fixtures/verdicts/sudden-peak.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    let [reported, under_way] = ["", "--at 05:45"].map(|time| {
+        let command = format!(
+            "failover office.toml --json --part hall --replications 40 {NO_REMEDIES} {time}"
+        );
+        dir.faxsim(command.trim()).json()["failures"][0]["targets"][0]["mean"].as_f64().unwrap()
+    });
+    assert!(
+        under_way < 1.0 && 1.0 - reported >= (1.0 - under_way) / 2.0,
+        "{reported} for {under_way}"
+    );
+}
+
 /// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
 #[test]
 fn a_disk_fails_when_it_holds_most_of_a_batch() {
