@@ -1,4 +1,4 @@
-//! Picks the [actions](super::actions) that address a bottleneck of a plan.
+//! Picks the [actions] that address a bottleneck of a plan.
 
 use std::slice;
 

@@ -1,4 +1,4 @@
-//! Picks the [actions](super::actions) that may reduce the harm of one failure. Runs decide whether they do.
+//! Picks the [actions] that may reduce the harm of one failure. Runs decide whether they do.
 
 use std::cell::{OnceCell, RefCell};
 
