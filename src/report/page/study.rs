@@ -15,7 +15,7 @@ use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::{direction_hint, metric_heading};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 #[doc(hidden)]
 #[deprecated]
@@ -148,12 +148,10 @@ impl StudyPage<'_> {
     fn means_table(&self, ranking: &Ranking, metrics: &[usize]) -> Markup {
         let (study, group) = (self.study, &ranking.group);
         let members = shown_members(study, ranking);
-        let summaries = metrics.iter().flat_map(|&metric| study.table.for_metric(metric));
-        let is_exact = summaries.filter_map(|summary| summary.mean).all(MeanEstimate::is_exact);
         html! { @if !metrics.is_empty() { section {
             h2 { "Means" (study.condition(group)) }
             p {
-                @if is_exact { "Exact values for this traffic" } @else { "With 95 % confidence intervals in brackets" }
+                "With 95 % confidence intervals in brackets"
                 @if members.len() > 1 { ", and the difference from " (study.name(group, group.baseline)) }
                 "."
             }
