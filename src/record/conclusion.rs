@@ -95,6 +95,12 @@ pub(crate) struct FindingsTable<'a> {
 }
 
 impl<'a> FindingsTable<'a> {
+    /// Returns whether any mean could be different with other seeds.
+    pub(crate) fn has_sampling_error(self) -> bool {
+        let mut means = self.findings.iter().filter_map(|finding| finding.mean);
+        means.any(|mean| mean.interval.is_none_or(|interval| interval.low < interval.high))
+    }
+
     pub(crate) fn get(&self, index: FindingIndex) -> &'a Finding {
         // A study lists its findings by variation, metric and policy. A caller of the library may not.
         let [variation, policy, metric] = index;

@@ -82,7 +82,7 @@ pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> 
         text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }
-    if plan.rules.len() > 1 || pairs_variations {
+    if (plan.rules.len() > 1 || pairs_variations) && study.table.has_sampling_error() {
         text += &legend();
     }
     text + &correlated_batches_warning(plan, findings)

@@ -151,7 +151,8 @@ impl StudyPage<'_> {
         html! { @if !metrics.is_empty() { section {
             h2 { "Means" (study.condition(group)) }
             p {
-                "With 95 % confidence intervals in brackets"
+                @if study.table.has_sampling_error() { "With 95 % confidence intervals in brackets" }
+                @else { "The values, which are the same in every run" }
                 @if members.len() > 1 { ", and the difference from " (study.name(group, group.baseline)) }
                 "."
             }
@@ -228,7 +229,9 @@ impl StudyPage<'_> {
         html! {
             p {
                 "faxsim " (provenance.version) ", " (provenance.scenario) " (BLAKE3 " (provenance.blake3.get(..16).unwrap_or_default()) "…). "
-                "Differences have a joint confidence level of " (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all alternatives get the same random numbers."
+                @if self.study.table.has_sampling_error() {
+                    "Differences have a joint confidence level of " (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all alternatives get the same random numbers."
+                }
             }
             p { "Files: " a href=(SUMMARY_FILE) { (SUMMARY_FILE) } @for file in files { ", " a href=(file) { (file) } } }
         }
