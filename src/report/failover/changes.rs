@@ -49,7 +49,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             format!("Run {server} as an active server instead of a standby{}.", clause(", and add it to", hunt_groups))
         }
         ChangeKind::SharedNumber { hunt_groups, is_new: true, servers, clients } => format!(
-            "Let {} share one number (a new load balancer or hunt group, {}), and send the calls for {} there instead of to one server.",
+            "Let {} share one number (a hunt group at the carrier, {}, which is taken to be free and never to fail), and send the calls for {} there instead of to one server.",
             names(servers), hunt_groups[0], names(clients)
         ),
         ChangeKind::SharedNumber { hunt_groups, servers, clients, .. } => {

@@ -41,6 +41,8 @@ pub(super) enum Action {
     LowerPriority(String, u8),
     /// Keeps so many lines of each server, or channels of each trunk, for callers.
     Reserve(Item, u32),
+    /// The same for only these parts.
+    ReserveOn(Item, u32, Vec<String>),
     RetryOnNextTrunk,
     T38Redundancy(String),
     Delay(Delay, Span),
@@ -209,7 +211,10 @@ impl Action {
                 return new_parts::pair_balancer(site, name, lan.as_ref());
             }
             &Self::Reserve(item, count) => {
-                return reservations::reserve(site, item, count, earlier);
+                return reservations::reserve(site, (item, None), count, earlier);
+            }
+            Self::ReserveOn(item, count, parts) => {
+                return reservations::reserve(site, (*item, Some(parts)), *count, earlier);
             }
             Self::LowerPriority(source, priority) => (
                 ChangeKind::LowerPriority { source: source.clone() },

@@ -2,8 +2,8 @@
 //!
 //! 1. `structure` chooses among the `actions`, `reservations` and `new_parts`, with ample capacity. A structural miss
 //!    is gross, so a few runs show it.
-//! 2. `sizing` lowers lines and channels against the failures that limit them. The settings that the
-//!    sized design does not need are then dropped.
+//! 2. `sizing` lowers lines and channels against the failures that limit them, and `reservation_sizing`
+//!    further, by keeping the right number of each part for callers. The settings that the sized design does not need are then dropped.
 //! 3. The design is confirmed in every failure, with `runs` that the search has not used. A failure
 //!    that misses becomes a goal of its own, and the search is repeated, mostly from saved runs.
 //!
@@ -17,6 +17,7 @@ mod candidate;
 mod changes;
 mod new_parts;
 mod remedies;
+mod reservation_sizing;
 mod reservations;
 mod runs;
 mod sizing;

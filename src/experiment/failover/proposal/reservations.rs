@@ -14,7 +14,7 @@ use crate::scenario::{LoadedScenario, Scenario};
 const BLOCKING: f64 = 0.002;
 
 /// Returns the lines that callers need while a batch may be going out, or `None` if the two never meet.
-fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
+pub(super) fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
     let mut periods =
         Vec::from_iter(scenario.has_random_surges().then(|| scenario.measured_window()));
     for (source, burst) in Peaks::of(scenario).largest_bursts() {
@@ -68,10 +68,10 @@ pub(super) fn reserved(scenario: &Scenario, part: Part) -> [u32; 2] {
     }
 }
 
-/// A part that would have nothing left for outgoing calls grows, or is left out if it may not.
+/// Applies to any `chosen` parts, or else to all. One that would have nothing left for outgoing calls grows, or is left out if it may not.
 pub(super) fn reserve(
     site: &LoadedScenario,
-    item: Item,
+    (item, chosen): (Item, Option<&[String]>),
     count: u32,
     earlier: &[(Action, Edit)],
 ) -> Option<Edit> {
@@ -81,7 +81,13 @@ pub(super) fn reserve(
     for (part, _, size) in sized_parts(scenario).filter(|&(_, own, _)| own == item) {
         let (name, [incoming, outgoing]) = (part.owner(scenario), reserved(scenario, part));
         let lacks_numbers = matches!(part, Part::Trunk(trunk) if scenario.numbers_of_trunk(trunk).is_some_and(<[_]>::is_empty));
-        if incoming >= count || outgoing >= size || lacks_numbers || !site.permits(&option(name)) {
+        let is_chosen = chosen.is_none_or(|names| names.iter().any(|other| other == name));
+        if !is_chosen
+            || incoming >= count
+            || outgoing >= size
+            || lacks_numbers
+            || !site.permits(&option(name))
+        {
             continue;
         }
         let least = count + outgoing.max(1);

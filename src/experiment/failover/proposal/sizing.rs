@@ -20,7 +20,7 @@ use crate::statistics::erlang;
 use crate::units::Span;
 
 /// A smaller saving is within the precision of the sizes.
-const MIN_SAVING: f64 = 0.03;
+pub(super) const MIN_SAVING: f64 = 0.03;
 
 /// The most lines that a server can have.
 const MAX_SIZE: u32 = 10_000;
@@ -110,7 +110,7 @@ impl Search<'_, '_> {
                 }
             }
             if ample.structure.actions == before.structure.actions {
-                return Ok(best);
+                return self.with_sized_reservations(&best);
             }
         }
     }

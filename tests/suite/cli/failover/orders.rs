@@ -147,6 +147,16 @@ fn narrow_trunks_get_a_design_although_more_lines_can_harm() {
     assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 3_310.0, "{proposal}");
 }
 
+/// A design for 1,840 passes. It keeps 4 lines of one server for callers, 2 of the other, and 2 channels of one trunk.
+#[test]
+#[ignore = "takes minutes"]
+fn unequal_reservations_save_channels() {
+    let path = repository().join("tests/fixtures/verdicts/unequal-reservations.toml");
+    let (proposal, file) = propose(&TestDir::new(&fs::read_to_string(path).unwrap()), "");
+    assert_eq!(proposal["verdict"], "met", "{file}");
+    assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 1_840.0, "{proposal}");
+}
+
 #[test]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
