@@ -6,6 +6,7 @@
 pub mod busy_hour;
 pub(crate) mod capacity;
 pub(crate) mod cases;
+pub(crate) mod causes;
 pub(crate) mod criteria;
 pub mod design;
 mod error;

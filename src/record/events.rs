@@ -420,10 +420,8 @@ pub(crate) enum AnnotationKind {
     Call(JobId, CallFact),
     /// This trunk has dropped the call of the [`TraceEvent::CallOver`] that follows.
     DroppedByTrunk(TrunkId),
-    /// A caller has found all lines busy, and one of them was sending the fax of a peer.
-    BlockedByPeerFax,
-    /// The same for a fax that was taken over permanently, to which `own-lines` does not apply.
-    BlockedByAdoptedFax,
+    /// A call that is no fax takes a channel for this long. Reported during the warm-up too.
+    VoiceCall(TrunkId, Span),
     /// A fax has got through with errors in a page.
     Damaged(JobId),
     /// A fax is accepted without its second copy.

@@ -1,12 +1,18 @@
 //! The findings of one run, that is, the analysis of what went wrong in it: the harm done (faxes
-//! that were lost, duplicated, failed or late), its root causes, the outages, and where the time
+//! that were lost, duplicated, failed or late), the outages, and where the time
 //! went. The findings are computed once; the console, HTML and JSON outputs only format them.
+
+use std::cmp::Reverse;
 
 use super::Record;
 use super::causes::{Cause, FailureReason};
 use super::events::Direction;
 use super::lateness::LateLimits;
+use super::reruns::TestedCauses;
+use super::timeline::SecondsByCause;
+use super::window::Window;
 use crate::ids::parts::Part;
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 
 /// All findings of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,14 +31,8 @@ pub(crate) struct RunFindings {
     pub(crate) disks_filled_by: Option<Cause>,
     /// The parts that went down only with a failure domain, and its name.
     pub(crate) failed_domains: Vec<(Part, String)>,
-    /// The incoming calls that got a busy signal while a line was sending the fax of a peer.
-    pub(crate) blocked_by_peer_faxes: u64,
-    /// The other calls that got one while a line was sending a fax that was taken over permanently.
-    pub(crate) blocked_by_adopted_faxes: u64,
-    /// Whether `accept-one-copy` applies to the policy, and is not set.
-    pub(crate) requires_second_copy: bool,
-    /// The sentences on repetitions of the run with one change, if the user asked for them.
-    pub(crate) control_runs: Vec<String>,
+    /// What reruns have shown. A run makes none by itself.
+    pub(crate) causes: TestedCauses,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,
 }
@@ -78,17 +78,61 @@ impl FaxCounts {
 }
 
 /// A group of faxes that suffered the same harm for the same reason.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Harm {
     pub(crate) kind: HarmKind,
     pub(crate) direction: Direction,
     pub(crate) count: u64,
     pub(crate) reason: HarmReason,
-    /// The failed component that is the root cause, if any.
+    /// The failed component that these faxes met, if any.
     pub(crate) failed_component: Option<Component>,
     /// The lines or the trunk that were working but fully occupied, if they are the same for all
     /// faxes in the group.
     pub(crate) saturated_component: Option<Component>,
+    /// Whether reruns have chosen these two components instead.
+    pub(crate) is_tested: bool,
+    /// The number of faxes of each traffic source. Duplicates have none of the following.
+    pub(crate) sources: CompactMap<String, u64>,
+    /// The servers that got them first.
+    pub(crate) servers: CompactSet<String>,
+    /// From when the first fax was due until the last arrived or failed.
+    pub(crate) window: Option<Window>,
+    /// The total time of those that were late or expired.
+    pub(crate) seconds: SecondsByCause,
+}
+
+impl Harm {
+    /// Merges the `harms` that agree in kind, direction, reason and failed component, and sorts them.
+    pub(crate) fn merged(harms: Vec<Self>) -> Vec<Self> {
+        let mut groups: CompactMap<_, Self> = CompactMap::new();
+        for harm in harms {
+            let failed = harm.failed_component.as_ref().map(|component| component.part);
+            let key = (harm.kind, harm.direction as usize, harm.reason, failed);
+            match groups.get_mut(&key) {
+                Some(group) => group.include(harm),
+                None => drop(groups.insert(key, harm)),
+            }
+        }
+        let mut merged: Vec<_> = groups.into_values().collect();
+        merged.stable_sort_by_key(|harm| (harm.kind, Reverse(harm.count)));
+        merged
+    }
+
+    fn include(&mut self, other: Self) {
+        self.count += other.count;
+        self.is_tested &= other.is_tested;
+        if self.saturated_component != other.saturated_component {
+            self.saturated_component = None;
+        }
+        for (source, count) in other.sources {
+            *self.sources.entry(source).or_default() += count;
+        }
+        self.servers.extend(other.servers);
+        self.window = self.window.into_iter().chain(other.window).reduce(Window::spanning);
+        for (seconds, added) in self.seconds.iter_mut().zip(other.seconds) {
+            *seconds += added;
+        }
+    }
 }
 
 /// The kinds of harm, from most to least severe.
@@ -227,18 +271,8 @@ impl RunFindings {
         (total > 0.0 && seconds(largest) >= MIN_NOTABLE_FRACTION * total).then_some(largest)
     }
 
-    /// Returns whether a caller gave up after a busy signal.
-    pub(crate) fn has_lost_callers(&self) -> bool {
-        let mut reasons = self.harms.iter().map(|harm| harm.reason);
-        reasons.any(|reason| matches!(reason, HarmReason::Failure(FailureReason::CallerBusy)))
-    }
-
-    /// Returns the outages that delayed or harmed a fax.
-    pub(crate) fn harmful_outages(&self) -> impl Iterator<Item = &OutageFinding> {
-        self.outages.iter().filter(|outage| {
-            let is_cause = |harm: &Harm| harm.failed_component.as_ref() == Some(&outage.component);
-            outage.delayed != [0; 3] || self.harms.iter().any(is_cause)
-        })
+    pub(crate) fn has_failure(&self, reason: FailureReason) -> bool {
+        self.harms.iter().any(|harm| harm.reason == HarmReason::Failure(reason))
     }
 }
 

@@ -28,6 +28,8 @@ pub(crate) struct RunTimeline {
     pub(crate) faxes: Vec<[u32; 4]>,
     /// One entry per server, in the scenario's order.
     pub(crate) servers: Vec<ServerTimeline>,
+    /// For each trunk and interval, the mean number of channels in calls that are no faxes.
+    pub(crate) voice_channels: Vec<Vec<f64>>,
     /// Every call on a server's line; `None` if there are too many to show.
     pub(crate) calls: Option<Vec<LineOccupancy>>,
     /// Two histograms: first the delivery times of outbound faxes, then the times until inbound

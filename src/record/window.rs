@@ -10,6 +10,11 @@ pub(crate) struct Window {
 }
 
 impl Window {
+    /// Returns the shortest window that covers both.
+    pub(crate) fn spanning(self, other: Self) -> Self {
+        Self { from: self.from.min(other.from), until: self.until.max(other.until) }
+    }
+
     pub(crate) fn contains(self, instant: Time) -> bool {
         (self.from..self.until).contains(&instant)
     }

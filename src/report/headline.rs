@@ -1,20 +1,15 @@
 //! Summarises a run in sentences: first the harm done (faxes that were lost, duplicated, failed or
-//! late), then its causes. The sentences are based on the run's findings, which is the analysis
-//! that attributes harm and delay to causes.
+//! late), then the `observations` on it, then the `reruns` that tested its causes.
 
-use super::format::{self, short_span, span};
+use super::format::{self, span};
 use super::metric_labels::describe_late_limits;
-use super::takeovers;
+use super::{observations, reruns, takeovers};
 use crate::ids::parts::Part;
-use crate::record::causes::{Cause, FailureReason};
+use crate::record::Results;
+use crate::record::causes::Cause;
 use crate::record::events::Direction;
-use crate::record::findings::{
-    Component, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, PartState, RunFindings,
-    TimeBreakdown,
-};
+use crate::record::findings::{Component, FaxCounts, RunFindings, TimeBreakdown};
 use crate::record::lateness::LateLimits;
-use crate::record::{Record, Results};
-use crate::units::Span;
 
 /// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,9 +22,9 @@ pub(crate) struct Headline {
 
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
-    // Explain at most two groups of harmed faxes and one outage.
     let mut sentences = run_sentences(results);
-    sentences.extend(describe_causes(results, [2, 1]));
+    sentences
+        .extend(describe_findings(results, SentenceLimits { harms: 2, outages: 1, reruns: 3 }).0);
     sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     Headline { result: sentences.remove(0), cause: sentences.join(" ") }
 }
@@ -134,238 +129,27 @@ fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
     (!items.is_empty()).then(|| format::join_with_and(&items))
 }
 
-/// Returns one sentence for each of the `max_harms` largest harms and each of the `max_outages`
-/// most harmful outages. A `Harm` is a group of faxes that suffered in the same way for the same
-/// reason.
-pub(crate) fn describe_causes(
-    Results { record, run, .. }: &Results,
-    [max_harms, max_outages]: [usize; 2],
-) -> Vec<String> {
-    let findings = &run.findings;
-    let harms = findings.harms.iter().take(max_harms).map(|it| describe_harm(it, findings));
-    let outages = findings
-        .harmful_outages()
-        .take(max_outages)
-        .map(|it| describe_outage(it, record, findings));
-    harms.chain(describe_lent_lines(findings)).chain(outages).collect()
+/// The most sentences of each kind.
+#[derive(Clone, Copy)]
+pub(crate) struct SentenceLimits {
+    pub(crate) harms: usize,
+    pub(crate) outages: usize,
+    pub(crate) reruns: usize,
 }
 
-/// Names the price of load sharing, if callers have paid it.
-fn describe_lent_lines(findings: &RunFindings) -> Vec<String> {
-    let lent = if findings.control_runs.is_empty() {
-        "the faxes of other servers. `own-lines` keeps lines free for callers, but prolongs the \
-         backlog; `faxsim run --all` tries it"
-    } else {
-        "the faxes of other servers"
-    };
-    let causes = [
-        (findings.blocked_by_peer_faxes, lent),
-        (
-            findings.blocked_by_adopted_faxes,
-            "faxes that were taken over permanently from another server. These can take every \
-             line, despite `own-lines`",
-        ),
-    ];
-    let mut sentences = Vec::new();
-    for (count, cause) in causes {
-        if findings.has_lost_callers() && count > 0 {
-            let calls = pluralise(count, "incoming call", "incoming calls");
-            sentences.push(format!("{calls} got a busy signal while lines were sending {cause}."));
-        }
+/// Says what was observed, and then what was tested. Also returns the number of sentences left out.
+pub(crate) fn describe_findings(results: &Results, limits: SentenceLimits) -> (Vec<String>, usize) {
+    let (mut shown, mut omitted, findings) = (Vec::new(), 0, &results.run.findings);
+    for (sentences, limit) in [
+        (observations::harms(results), limits.harms),
+        (observations::outages(results), limits.outages),
+        (reruns::sentences(findings), limits.reruns),
+    ] {
+        omitted += sentences.len().saturating_sub(limit);
+        shown.extend(sentences.into_iter().take(limit));
     }
-    sentences
-}
-
-/// Returns the number of sentences that [`describe_causes`] yields without limits.
-pub(crate) fn cause_count(findings: &RunFindings) -> usize {
-    findings.harms.len() + findings.harmful_outages().count() + describe_lent_lines(findings).len()
-}
-
-/// Returns a phrase such as "server s1 was down". A component was "paused" or "drained" only if
-/// that holds for all its outages.
-fn describe_outage_state(component: &Component, findings: &RunFindings) -> String {
-    let outage = findings.outages.iter().find(|outage| outage.component == *component);
-    let state = match outage.map(|outage| outage.downtime.state) {
-        Some(PartState::Paused) => "paused",
-        Some(PartState::Drained) => "drained",
-        _ => "down",
-    };
-    describe_state(component, state)
-}
-
-/// Returns a sentence that states a harm and its reason.
-fn describe_harm(harm: &Harm, findings: &RunFindings) -> String {
-    let Harm { kind, direction, count, failed_component, .. } = harm;
-    let direction_name = direction.name();
-    let faxes =
-        pluralise(*count, &format!("{direction_name} fax"), &format!("{direction_name} faxes"));
-    let verb = if *count == 1 { "was" } else { "were" };
-    let statement = match kind {
-        HarmKind::Lost => format!("{faxes} {verb} lost"),
-        HarmKind::Duplicated => {
-            format!(
-                "{} of {direction_name} faxes {verb} delivered",
-                pluralise(*count, "duplicate", "duplicates")
-            )
-        }
-        HarmKind::Failed => format!("{faxes} {verb} undelivered"),
-        HarmKind::Late => format!("{faxes} {verb} late"),
-    };
-    let explanation = explain_harm(harm, findings);
-    let domain = failed_component.as_ref().and_then(|it| failed_domain(it, findings));
-    let domain = domain.map_or_else(String::new, |it| format!(", in the outage of {it}"));
-    format!("{statement}{explanation}{domain}.")
-}
-
-/// Returns the reason for a harm, as the end of the sentence that states it.
-fn explain_harm(harm: &Harm, findings: &RunFindings) -> String {
-    match (harm.reason, &harm.failed_component, &harm.saturated_component) {
-        (HarmReason::Protocol, None, _) => ", although no component had failed".to_owned(),
-        (HarmReason::Protocol, Some(component), _) => {
-            format!(" after the failure of {}", component_name(component))
-        }
-        (HarmReason::Delay(Cause::Down), Some(component), _) => {
-            format!(" because {}", describe_outage_state(component, findings))
-        }
-        (HarmReason::Delay(_), Some(component), _) => {
-            format!(" because {}", describe_state(component, "degraded"))
-        }
-        (HarmReason::Delay(cause), None, _) => {
-            format!(": the main delay was time {}", delay_phrase(cause))
-        }
-        (HarmReason::Failure(FailureReason::ServerDown), Some(component), _) => {
-            format!(": stuck on {}, which stayed down", component_name(component))
-        }
-        (
-            HarmReason::Failure(FailureReason::StorageFailed),
-            Some(component @ Component { part: Part::Storage(_), .. }),
-            _,
-        ) => {
-            format!(": {} failed", component_name(component))
-        }
-        (HarmReason::Failure(FailureReason::CallerDown), Some(component), _) => {
-            format!(": no call got through because {}", describe_outage_state(component, findings))
-        }
-        (HarmReason::Failure(FailureReason::TrunkErrors), Some(component), _) => {
-            format!(": errors on {} dropped the calls", component_name(component))
-        }
-        (HarmReason::Failure(FailureReason::CallTooLong), Some(component), _) => {
-            format!(
-                ": {} cut the calls at its time limit (`max-call-time`)",
-                component_name(component)
-            )
-        }
-        (HarmReason::Failure(FailureReason::Shortened), Some(component), _) => {
-            format!(
-                ": {} crashed in the call, and then stopped before the last page (`after-crash`)",
-                component_name(component)
-            )
-        }
-        (HarmReason::Failure(FailureReason::CallerBroken), Some(component), _) => {
-            format!(": the call was dropped when {} failed", component_name(component))
-        }
-        (
-            HarmReason::Failure(failure @ (FailureReason::CallerBusy | FailureReason::NoLine)),
-            Some(component),
-            _,
-        ) => {
-            format!(
-                ": {} while or after {}",
-                failure.description(),
-                describe_outage_state(component, findings)
-            )
-        }
-        (HarmReason::Failure(FailureReason::CallerNotStored), Some(component), _) => {
-            let outage = describe_outage_state(component, findings);
-            format!(": the server could not store the pages because {outage}")
-        }
-        (HarmReason::Failure(failure), Some(component), _) => {
-            format!(
-                ": {} because {}",
-                failure.description(),
-                describe_outage_state(component, findings)
-            )
-        }
-        (HarmReason::Failure(FailureReason::CallerBusy), None, Some(saturated)) => {
-            let resource = if matches!(saturated.part, Part::Trunk(_)) {
-                "channels of trunk"
-            } else {
-                "lines of"
-            };
-            format!(": all {resource} {} were busy on the caller's last attempt", saturated.owner)
-        }
-        (HarmReason::Failure(failure), None, _) => format!(": {}", failure.description()),
-    }
-}
-
-/// Returns the failure domain with which `component` went down. Its own failure may have been
-/// harmless.
-fn failed_domain<'f>(component: &Component, findings: &'f RunFindings) -> Option<&'f str> {
-    let mut domains = findings.failed_domains.iter();
-    domains.find(|(part, _)| *part == component.part).map(|(_, name)| name.as_str())
-}
-
-/// Describes when and for how long a component was out of service, and how that affected faxes.
-fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindings) -> String {
-    let OutageFinding {
-        component,
-        downtime,
-        delayed,
-        delay,
-        lacked_second_copy: faxes_without_copy,
-    } = outage;
-    let state = match downtime.state {
-        PartState::Down => "down",
-        PartState::Paused => "paused",
-        PartState::Drained => "drained",
-        PartState::Slow => "slow",
-    };
-    let duration = short_span(downtime.seconds);
-    let from = match record.start {
-        // Downtime during the warm-up is not measured, so the outage may have begun earlier.
-        _ if record.warm_up > Span::ZERO
-            && downtime.first_start <= record.warm_up.as_secs_f64() =>
-        {
-            "the end of the warm-up".to_owned()
-        }
-        Some(start) => format::time_in_run(start, downtime.first_start),
-        None if downtime.first_start > 0.0 => {
-            format!("{} into the run", short_span(downtime.first_start))
-        }
-        None => "the start".to_owned(),
-    };
-    let period = match (downtime.count, downtime.is_ongoing) {
-        (1, true) => format!("from {from} to the end"),
-        (1, false) => format!("for {duration} from {from}"),
-        (2, _) => format!("twice, for {duration} in total"),
-        (count, _) => format!("{} times, for {duration} in total", format_thousands(count)),
-    };
-    let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
-    text.extend(failed_domain(component, findings).map(|it| format!(", with the rest of {it}")));
-    // `delayed` counts the delayed faxes in each direction, and `delay` is their total in seconds.
-    let delayed_total: u64 = delayed.iter().sum();
-    if delayed_total > 0 {
-        let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
-        let items: Vec<_> = items
-            .map(|(direction, count)| format!("{} {}", format_thousands(*count), direction.name()))
-            .collect();
-        let faxes = if delayed_total == 1 { "fax" } else { "faxes" };
-        let mean = span(delay / delayed_total as f64);
-        let on_average = if delayed_total == 1 { "" } else { " on average" };
-        text = format!(
-            "{text}; this delayed {} {faxes}, by {mean}{on_average}",
-            format::join_with_and(&items)
-        );
-    }
-    if *faxes_without_copy > 0 {
-        let faxes = pluralise(*faxes_without_copy, "fax", "faxes");
-        text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
-        if findings.requires_second_copy {
-            text += ". With `--set settings.hardened.accept-one-copy=true`, servers accept such \
-                     faxes, at the risk of losing their only copy";
-        }
-    }
-    text + "."
+    shown.extend(reruns::status(findings).map(str::to_owned));
+    (shown, omitted)
 }
 
 /// Returns the name of a component as used in a sentence.
@@ -391,34 +175,31 @@ pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) ->
     }
 }
 
-/// Returns a phrase such as "trunk sip was down".
-fn describe_state(component: &Component, state: &str) -> String {
-    let is_plural = matches!(component.part, Part::Line(_) | Part::Hook(_));
-    format!("{} {} {state}", component_name(component), if is_plural { "were" } else { "was" })
-}
-
 /// Returns a heading that names the main cause of delay.
 pub(crate) fn main_delay_heading(findings: &RunFindings) -> String {
     let mut outages = findings.outages.iter().filter(|outage| outage.delay > 0.0);
     match (findings.main_delay(), outages.next(), outages.next()) {
         (None, ..) => "Most of the time was spent in calls".to_owned(),
         (Some(Cause::Down), Some(only), None) => {
-            format!("Faxes waited because {}", describe_outage_state(&only.component, findings))
+            format!(
+                "Faxes waited while or after {}",
+                observations::describe_outage_state(&only.component, findings)
+            )
         }
-        (Some(Cause::Down), ..) => "Faxes waited because of outages".to_owned(),
+        (Some(Cause::Down), ..) => "Faxes waited during or after outages".to_owned(),
         (Some(Cause::Pause), ..) => "Faxes waited between retries".to_owned(),
         (Some(cause), ..) => format!("Faxes waited for {}", cause.description()),
     }
 }
 
 /// Returns the phrase that follows a duration in the delay breakdown, such as "in calls".
-fn delay_phrase(cause: Cause) -> String {
+pub(super) fn delay_phrase(cause: Cause) -> String {
     match cause {
         Cause::Call => "in calls".to_owned(),
         Cause::Transfer => "on the LAN".to_owned(),
         Cause::Coding => "in rendering".to_owned(),
         Cause::Pause => "between retries".to_owned(),
-        Cause::Down => "lost to outages".to_owned(),
+        Cause::Down => "waiting during or after outages".to_owned(),
         _ => format!("waiting for {}", cause.description()),
     }
 }
@@ -426,8 +207,7 @@ fn delay_phrase(cause: Cause) -> String {
 /// Maximum number of delay causes to name per direction.
 const MAX_CAUSES: usize = 3;
 
-/// Describes where faxes spent their time, in one sentence per direction. If the disks filled up, a
-/// last sentence says what the stored faxes were waiting for.
+/// Describes where faxes spent their time, in one sentence per direction.
 pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
     let sentence = |TimeBreakdown { direction, mean, causes, .. }: &TimeBreakdown| {
         let total: f64 = causes.iter().map(|(_, seconds)| seconds).sum();
@@ -451,15 +231,13 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
             causes.join(", ")
         )
     };
-    let disk_cause = findings.disks_filled_by;
-    let disk_sentence = disk_cause
-        .map(|cause| format!("The disks were full of faxes waiting for {}.", cause.description()));
-    findings.times.iter().map(sentence).chain(disk_sentence).collect()
+    findings.times.iter().map(sentence).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::units::Span;
 
     #[test]
     fn summary_lists_harm_first_in_order_of_severity() {

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::format;
-use super::headline;
+use super::headline::{self, SentenceLimits};
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 use super::takeovers;
 pub(crate) use super::text_table::render_table;
@@ -63,23 +63,24 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     let (tables, max_causes) = match extent {
         Extent::Brief { width } => return render_brief(results, &metrics, width),
         Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
-        Extent::All => (render_tables(&results.record, &metrics), [usize::MAX; 2]),
+        Extent::All => (
+            render_tables(&results.record, &metrics),
+            SentenceLimits { harms: usize::MAX, outages: usize::MAX, reruns: usize::MAX },
+        ),
     };
     let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.run.findings);
-    let mut causes = headline::describe_causes(results, max_causes);
-    let omitted = headline::cause_count(findings) - causes.len();
+    let (mut causes, omitted) = headline::describe_findings(results, max_causes);
     if omitted > 0 {
         causes.push(format!(
             "{} (`--all` shows all).",
             headline::pluralise(
                 omitted as u64,
-                "minor cause is not shown",
-                "minor causes are not shown"
+                "more finding is not shown",
+                "more findings are not shown"
             )
         ));
     }
-    causes.extend_from_slice(&findings.control_runs);
     let max_takeovers = if extent == Extent::All { usize::MAX } else { takeovers::MAX_SENTENCES };
     causes.extend(takeovers::describe(results, max_takeovers));
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
@@ -90,17 +91,16 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     )
 }
 
-/// The maximum numbers of causes to explain, as `[fax problems, outages]`. A fax problem is a group
-/// of faxes that went wrong in the same way, such as being late, for the same reason.
-const MAX_CAUSES: [usize; 2] = [5, 3];
+const MAX_CAUSES: SentenceLimits = SentenceLimits { harms: 5, outages: 3, reruns: 6 };
+const MAX_BRIEF_CAUSES: SentenceLimits = SentenceLimits { harms: 2, outages: 1, reruns: 3 };
 
 fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> String {
-    let (bold, record, findings) = (Style::new().bold(), &results.record, &results.run.findings);
+    let (bold, record) = (Style::new().bold(), &results.record);
     let wrap = |text: &str| format::wrap(text.trim_end(), width).join("\n");
-    let causes = headline::describe_causes(results, [2, 1]);
-    let omitted = match headline::cause_count(findings) - causes.len() {
+    let (causes, omitted) = headline::describe_findings(results, MAX_BRIEF_CAUSES);
+    let omitted = match omitted {
         0 => String::new(),
-        count => headline::pluralise(count as u64, "minor cause, ", "minor causes, "),
+        count => headline::pluralise(count as u64, "more finding, ", "more findings, "),
     };
     let mut header = Vec::from_iter((!record.title.is_empty()).then(|| record.title.clone()));
     header.extend(describe_run(record).lines().map(str::to_owned));

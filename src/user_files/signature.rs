@@ -119,6 +119,7 @@ impl Signature {
     pub(crate) fn in_report(name: &str) -> Self {
         match name.rsplit_once('.').unwrap_or_default() {
             ("metrics", "csv") => Self::table("name,value,unit"),
+            ("causes", "csv") => Self::table("change,undelivered,late,duplicated,helps"),
             ("takeovers", "csv") => Self::table("asker,helper,cause,way,count"),
             ("jobs", "csv") => Self::Table {
                 header: "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials",

@@ -482,8 +482,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::DroppedByTrunk(_)
             | AnnotationKind::Damaged(_)
-            | AnnotationKind::BlockedByPeerFax
-            | AnnotationKind::BlockedByAdoptedFax
+            | AnnotationKind::VoiceCall(..)
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::NotSubmitted

@@ -4,25 +4,21 @@
 
 use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
-use super::trial::{PlanRuns, Situation, Trial};
-use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_STORAGE};
+use super::trial::{PlanRuns, RunSpec, Situation, Trial};
+use crate::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
 use crate::ids::parts::Part;
 use crate::record::capacity::{Bottleneck, Counter};
+use crate::record::causes::Cause;
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
+use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
 use crate::units::Span;
 
-/// A shortage is tested with this multiple of the resource.
-const AMPLE_FACTOR: u32 = 32;
-
-/// That test simulates about this many faxes, in at least `MIN_TEST_RUNS` runs.
+/// A test of a shortage simulates about this many faxes, in at least `MIN_TEST_RUNS` runs.
 const TEST_FAXES: f64 = 20_000.0;
 const MIN_TEST_RUNS: usize = 4;
-
-/// Relieving a bottleneck improves the value by more than this part of its distance from the limit.
-const MIN_RELIEF: f64 = 0.1;
 
 /// Returns the bottleneck that keeps the target with index `target` from being met, unless it is the
 /// resource being sized or the runs do not reveal one. Faxes also wait for lines, channels or disks
@@ -43,68 +39,129 @@ pub(super) fn find_bottleneck<E>(
     else {
         return Ok(first);
     };
-    let (mut scenario, runs) = (trial.scenario(case).clone(), trial.evaluator.runs(case));
-    let count =
-        runs.len().min(MIN_TEST_RUNS.max((TEST_FAXES / scenario.simulated_faxes()) as usize));
-    let claim = criteria.claim(check);
-    let shortfall = |runs: &[RunObservation]| {
-        let value = criteria.estimate(&criteria.checks[check], runs).value().unwrap_or(claim.limit);
-        if claim.is_upper_bound() { value - claim.limit } else { claim.limit - value }
+    let scenario = trial.scenario(case);
+    let mut tests =
+        TargetTests { trial, target, case, check, remaining: None, is_complete: true, source };
+    let needed = match first.as_ref().map(|first| (first, relief_for(first, situation))) {
+        // An outage delays faxes, but they may be late only because the site cannot catch up.
+        Some((Bottleneck::Outage(_), _)) => {
+            let both = [ReliefKind::Lines, ReliefKind::Channels]
+                .map(|kind| of_working_parts(kind, situation));
+            let both: Vec<_> = both.into_iter().flatten().collect();
+            let needed = needed_together(&both, 1.0, &mut |reliefs| tests.relief(reliefs))?;
+            if needed.is_empty() {
+                return Ok(first);
+            }
+            needed
+        }
+        Some((_, Some(suspect))) => {
+            let mut all = vec![suspect.clone()];
+            if tests.relief(&all)?.is_none_or(|removed| removed >= MIN_RELIEF) {
+                return Ok(first);
+            }
+            let others = CAPACITIES.into_iter().filter(|&kind| kind != suspect.kind);
+            all.extend(others.filter_map(|kind| of_working_parts(kind, situation)));
+            let needed = needed_together(&all, MIN_RELIEF, &mut |reliefs| tests.relief(reliefs))?;
+            if needed.contains(&suspect) {
+                return Ok(first);
+            }
+            if needed.is_empty() {
+                let other = tests.remaining.filter(|other| relief_for(other, situation).is_none());
+                return Ok(other.or(first.filter(|_| !tests.is_complete)));
+            }
+            needed
+        }
+        _ => return Ok(first),
     };
-    let (before, mut suspect) = (shortfall(&runs[..count]), first.clone());
-    // An outage delays faxes, but they may be late only because the site cannot catch up.
-    if let Some(Bottleneck::Outage(_)) = first {
-        let mut shortages = vec![Bottleneck::Lines(None)];
-        shortages.extend((!scenario.trunks.is_empty()).then_some(Bottleneck::Channels(None)));
-        for shortage in &shortages {
-            relieve(shortage, situation, &mut scenario);
-        }
-        let relieved = situation.with_only(case, scenario);
-        let mut test = Trial::new(&relieved, trial.evaluator.judge(), &|_| {});
-        test.extend_all(count as u32, source, "causes")?;
-        let is_met = before > 0.0 && shortfall(test.evaluator.runs(0)) < 0.0;
-        return Ok(if is_met { shortages.into_iter().find(is_other) } else { first });
-    }
-    // Lines, channels and disks may all be short at once.
-    for _ in 0..3 {
-        if !suspect.as_ref().is_some_and(|shortage| relieve(shortage, situation, &mut scenario)) {
-            return Ok(suspect);
-        }
-        let relieved = situation.with_only(case, scenario.clone());
-        let mut test = Trial::new(&relieved, trial.evaluator.judge(), &|_| {});
-        test.extend_all(count as u32, source, "causes")?;
-        if before - shortfall(test.evaluator.runs(0)) > MIN_RELIEF * before.max(0.0) {
-            return Ok(first);
-        }
-        suspect = likely_bottleneck(&test, target);
-    }
-    Ok(suspect.filter(|other| !relieve(other, situation, &mut scenario)))
+    Ok(needed.iter().map(|relief| shortage_of(relief, scenario)).find(is_other))
 }
 
-/// Gives `scenario` plenty of what `bottleneck` lacks. Returns `false` if that is no shortage.
-/// A shortage that names no part is one of the parts that work in the `situation`.
-fn relieve(bottleneck: &Bottleneck, situation: &Situation, scenario: &mut Scenario) -> bool {
-    let enlarge = |name: &Option<String>, part: Part, count: &mut u32| {
-        if name.is_some() || situation.can_work(part) {
-            *count = (*count).max(UNLIMITED_LINES.min(*count * AMPLE_FACTOR));
+/// Measures a target in its worst case and check, after changes to the site.
+struct TargetTests<'t, 'r, E> {
+    trial: &'t Trial<'t>,
+    target: usize,
+    case: usize,
+    check: usize,
+    /// The bottleneck that the latest runs suggest.
+    remaining: Option<Bottleneck>,
+    /// Whether the source had all runs. A folder of an earlier model has only its own.
+    is_complete: bool,
+    source: PlanRuns<'r, E>,
+}
+
+impl<E> TargetTests<'_, '_, E> {
+    /// Returns the fraction of the distance from the limit that `reliefs` remove, up to 1.
+    fn relief(&mut self, reliefs: &[Relief]) -> Result<Option<f64>, E> {
+        let (mut scenario, runs) =
+            (self.trial.scenario(self.case).clone(), self.trial.evaluator.runs(self.case));
+        let count =
+            runs.len().min(MIN_TEST_RUNS.max((TEST_FAXES / scenario.simulated_faxes()) as usize));
+        for relief in reliefs {
+            relief.apply_to(&mut scenario);
         }
-    };
-    let servers = scenario.servers.iter_mut().map(|server| &mut server.spec);
-    match bottleneck {
-        Bottleneck::Lines(name) => {
-            for (index, server) in servers.enumerate() {
-                enlarge(name, Part::Server(index.into()), &mut server.lines);
-            }
+        let relieved = self.trial.situation.with_only(self.case, scenario);
+        let mut test = Trial::new(&relieved, self.trial.evaluator.judge(), &|_| {});
+        let mut offered = |purpose: &str, runs: &[RunSpec<'_>]| {
+            self.is_complete &= runs.iter().all(|run| self.source.offers(run));
+            self.source.fetch(purpose, runs)
+        };
+        match test.extend_all(count as u32, &mut offered, "causes") {
+            Err(_) if !self.is_complete => return Ok(None),
+            result => result?,
         }
-        Bottleneck::Disk(_) => servers.for_each(|server| server.storage = UNLIMITED_STORAGE),
-        Bottleneck::Channels(name) => {
-            for (index, trunk) in scenario.trunks.iter_mut().enumerate() {
-                enlarge(name, Part::Trunk(index.into()), &mut trunk.spec.channels);
-            }
-        }
-        _ => return false,
+        self.remaining = likely_bottleneck(&test, self.target);
+        let [before, after] =
+            [&runs[..count], test.evaluator.runs(0)].map(|runs| self.shortfall(runs));
+        Ok(Some(if before > 0.0 {
+            (1.0 - after / before).min(1.0)
+        } else {
+            // These few runs meet the target, so they can only show that a change is of some use.
+            MIN_RELIEF * f64::from(after < before)
+        }))
     }
-    true
+
+    fn shortfall(&self, runs: &[RunObservation]) -> f64 {
+        let criteria = &self.trial.situation.criteria;
+        let claim = criteria.claim(self.check);
+        let value =
+            criteria.estimate(&criteria.checks[self.check], runs).value().unwrap_or(claim.limit);
+        if claim.is_upper_bound() { value - claim.limit } else { claim.limit - value }
+    }
+}
+
+/// Returns plenty of what `bottleneck` lacks, if that is a shortage.
+fn relief_for(bottleneck: &Bottleneck, situation: &Situation) -> Option<Relief> {
+    let kind = match bottleneck {
+        Bottleneck::Lines(None) => return of_working_parts(ReliefKind::Lines, situation),
+        Bottleneck::Channels(None) => return of_working_parts(ReliefKind::Channels, situation),
+        Bottleneck::Lines(_) => ReliefKind::Lines,
+        Bottleneck::Channels(_) => ReliefKind::Channels,
+        Bottleneck::Disk(_) => ReliefKind::Disk,
+        Bottleneck::CallRate(..) => ReliefKind::CallRate,
+        Bottleneck::Delay(Cause::Coding) => ReliefKind::Rendering,
+        _ => return None,
+    };
+    Relief::ample(kind, situation.scenario())
+}
+
+fn of_working_parts(kind: ReliefKind, situation: &Situation) -> Option<Relief> {
+    let mut relief = Relief::ample(kind, situation.scenario())?;
+    relief.parts.retain(|own| situation.can_work(own.part.server().map_or(own.part, Part::Server)));
+    (!relief.parts.is_empty()).then_some(relief)
+}
+
+fn shortage_of(relief: &Relief, scenario: &Scenario) -> Bottleneck {
+    match (relief.kind, relief.parts[0].part) {
+        (ReliefKind::Lines, _) => Bottleneck::Lines(None),
+        (ReliefKind::Channels, _) => Bottleneck::Channels(None),
+        (ReliefKind::Disk, _) => {
+            let smallest = scenario.sites().into_iter().min_by_key(|server| server.storage);
+            Bottleneck::Disk(smallest.expect("there is a server").name)
+        }
+        (ReliefKind::Rendering, _) => Bottleneck::Delay(Cause::Coding),
+        (_, Part::Trunk(trunk)) => to_bottleneck(Obstacle::CallRate(trunk), None, scenario),
+        _ => Bottleneck::Delay(Cause::Transfer),
+    }
 }
 
 /// Returns the bottleneck that the obstacles suggest, in the case with the worst result for `target`.

@@ -84,16 +84,22 @@ fn outgoing_sources(scenario: &Scenario) -> impl Iterator<Item = &Traffic> {
     scenario.active_traffic().filter(|traffic| traffic.directions().contains(&Outgoing))
 }
 
-/// Returns the time that the faxes of `traffic` may take, if it sends batches.
-fn batch_time(scenario: &Scenario, traffic: &Traffic) -> Option<Span> {
-    let is_large = |faxes: f64| faxes >= MIN_BATCH;
-    let has_batches = traffic.mix().is_some()
-        && (is_large(traffic.batch.mean())
+/// Returns whether many faxes of `traffic` become due at once.
+pub(crate) fn has_batches(scenario: &Scenario, traffic: &Traffic) -> bool {
+    traffic.mix().is_some()
+        && (traffic.batch.mean() >= MIN_BATCH
             || traffic
                 .bursts(scenario, scenario.measured_window())
                 .iter()
-                .any(|burst| is_large(burst.faxes)));
-    scenario.deadline(traffic).or(traffic.lifetime(Outgoing)).filter(|_| has_batches)
+                .any(|burst| burst.faxes >= MIN_BATCH))
+}
+
+/// Returns the time that the faxes of `traffic` may take, if it sends batches.
+fn batch_time(scenario: &Scenario, traffic: &Traffic) -> Option<Span> {
+    scenario
+        .deadline(traffic)
+        .or(traffic.lifetime(Outgoing))
+        .filter(|_| has_batches(scenario, traffic))
 }
 
 /// Returns each source whose batches have a deadline but hold up ordinary faxes, with a priority that ends that.

@@ -19,7 +19,7 @@ mod situations;
 pub(crate) mod times;
 mod work_peaks;
 
-pub(crate) use self::batches::{RelaxedBatches, lower_priorities};
+pub(crate) use self::batches::{RelaxedBatches, has_batches, lower_priorities};
 pub(crate) use self::default_targets::{capacity_targets, default_targets};
 pub(crate) use self::error::{CaseError, RunExtent};
 pub(crate) use self::moved_numbers::moved_numbers;

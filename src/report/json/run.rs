@@ -7,13 +7,15 @@ use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBreakdown};
+use crate::record::reruns::{Effect, Relief, Rerun};
 use crate::record::revision::REVISION;
 
 /// Renders the analysis of a run (fax counts, outages, and the causes of losses and delays), and
 /// every metric keyed by name.
 pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.run.findings);
-    let faxes = findings.faxes;
+    let (faxes, causes) = (findings.faxes, &findings.causes);
+    let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
     let metrics =
         results.values().into_iter().map(|it| (it.name, json!(it.value.map(round_portably))));
     let document = json!({
@@ -32,7 +34,12 @@ pub(crate) fn render(results: &Results) -> String {
             "late": faxes.late,
         },
         "late_after_s": findings.late_limits.late_after.as_secs_f64(),
-        "harms": findings.harms.iter().map(harm_json).collect::<Vec<_>>(),
+        "harms": harms.iter().map(harm_json).collect::<Vec<_>>(),
+        "causes": {
+            "status": causes.status.name(),
+            "runs": causes.runs,
+            "reruns": causes.reruns.iter().map(rerun_json).collect::<Vec<_>>(),
+        },
         "outages": findings.outages.iter().map(outage_json).collect::<Vec<_>>(),
         "times": findings.times.iter().map(time_breakdown_json).collect::<Vec<_>>(),
         "main_delay": findings.main_delay().map(Cause::name),
@@ -51,6 +58,35 @@ fn harm_json(harm: &Harm) -> Json {
         "reason": harm.reason.name(),
         "failed_part": harm.failed_component.as_ref().map(Component::path),
         "full_part": harm.saturated_component.as_ref().map(Component::path),
+        "tested": harm.is_tested,
+        "sources": harm.sources.iter().map(|(source, count)| (source.clone(), json!(count))).collect::<Map<_, _>>(),
+        "window_s": harm.window.map(|window| [window.from.as_secs_f64(), window.until.as_secs_f64()]),
+    })
+}
+
+fn rerun_json(rerun: &Rerun) -> Json {
+    json!({
+        "changes": rerun.reliefs.iter().map(relief_json).collect::<Vec<_>>(),
+        "effects": rerun.effects.iter().map(effect_json).collect::<Vec<_>>(),
+    })
+}
+
+fn relief_json(relief: &Relief) -> Json {
+    json!({
+        "kind": relief.kind.name(),
+        "names": relief.names,
+        "parts": relief.parts.iter().map(Component::path).collect::<Vec<_>>(),
+    })
+}
+
+fn effect_json(effect: &Effect) -> Json {
+    json!({
+        "harm": effect.class.outcome.name(),
+        "direction": effect.class.direction.name(),
+        "before": effect.before,
+        "after": effect.after,
+        "gain_with_other_seeds": effect.usual_gain.map(round_portably),
+        "verdict": effect.verdict.name(),
     })
 }
 

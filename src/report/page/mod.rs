@@ -10,6 +10,7 @@
 pub(crate) mod animation;
 pub mod campaign;
 pub(crate) mod capacity;
+pub(crate) mod causes;
 pub mod checks;
 mod delivery_times;
 pub(crate) mod designs;

@@ -7,7 +7,7 @@ use maud::{Markup, html};
 
 pub(crate) use super::delivery_times::DELIVERY_CDF_FILE;
 use super::{
-    animation, captioned_chart, collapsible, delivery_times, load_balance, numeric_table,
+    animation, captioned_chart, causes, collapsible, delivery_times, load_balance, numeric_table,
     page_header, prose, provenance, render_figure, render_page, render_warning, status_icon,
     timeline, what_if_link,
 };
@@ -22,7 +22,7 @@ use crate::report::chart::svg::{self, SvgChart};
 use crate::report::diagram::{Diagram, Wiring, utilisation};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::format;
-use crate::report::headline::{self, Headline, format_thousands};
+use crate::report::headline::{self, Headline, SentenceLimits, format_thousands};
 use crate::report::origin::Command;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
@@ -104,8 +104,12 @@ pub fn figures(run: RunData<'_>) -> Vec<Figure> {
 }
 
 /// Draws the whole site of `scenario`, which the first of the [`figures`] shows only in part.
-pub(crate) fn diagram(scenario: &Scenario, record: &Record) -> Diagram {
-    utilisation::draw(&Wiring::of_scenario(scenario), DIAGRAM_TITLE, record)
+pub(crate) fn diagram(scenario: &Scenario, record: &Record, timeline: &RunTimeline) -> Diagram {
+    let mut faxes = record.clone();
+    for (trunk, voice) in faxes.trunks.iter_mut().zip(&timeline.voice_channels) {
+        trunk.busy_mean = (trunk.busy_mean - sum(voice) / voice.len() as f64).max(0.0);
+    }
+    utilisation::draw(&Wiring::of_scenario(scenario), DIAGRAM_TITLE, &faxes)
 }
 
 fn alt_text(subject: &str, record: &Record) -> String {
@@ -268,7 +272,15 @@ impl RunReport<'_> {
             delivery_times::distribution_chart(&run_timeline.latencies).map(|(chart, heading)| {
                 (chart, heading, "Percentage of faxes delivered within a given time.".to_owned())
             });
-        overview.into_iter().chain(breakdown).chain(distribution).chain(self.load_chart()).collect()
+        let reruns = causes::chart(&results.run.findings)
+            .map(|chart| (chart.clone(), chart.title, causes::CAPTION.to_owned()));
+        overview
+            .into_iter()
+            .chain(reruns)
+            .chain(breakdown)
+            .chain(distribution)
+            .chain(self.load_chart())
+            .collect()
     }
 
     /// Returns the chart of load balance, if there are several servers.
@@ -310,7 +322,9 @@ impl RunReport<'_> {
         } = *self;
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::for_run(results);
-        let causes = headline::describe_causes(results, [MAX_LIST_ROWS; 2]);
+        let limits =
+            SentenceLimits { harms: MAX_LIST_ROWS, outages: MAX_LIST_ROWS, reruns: MAX_LIST_ROWS };
+        let (causes, _) = headline::describe_findings(results, limits);
         let (full_width, in_grid): (Vec<_>, Vec<_>) =
             charts.iter().partition(|(_, heading, _)| heading.is_empty());
         let has_undelivered = series.remarkable.iter().any(|job| job.outcome != "delivered");
@@ -336,7 +350,7 @@ impl RunReport<'_> {
             } } }
             section {
                 @if !causes.is_empty() {
-                    (collapsible("Problems and outages", "with their causes", &html! { ul { @for sentence in &causes { li { (prose(sentence)) } } } }))
+                    (collapsible("Problems and outages", "as observed and tested", &html! { ul { @for sentence in &causes { li { (prose(sentence)) } } } }))
                 }
                 @if !expectations.is_empty() {
                     (collapsible("Expectations", "checked against this run", &expectations_table(expectations)))

@@ -9,7 +9,7 @@
 //! - Shapes: `l` stroked, `f` filled, `n` non-scaling stroke, `g` grid line, `out` hatched, `hit`
 //!   tooltip area.
 //! - Text: `b` bold, `s` small, `w` shown only in wide charts.
-//! - Colours: `work` for a server's own faxes, `help` for a peer's, `rest` for faxes that are on
+//! - Colours: `work` for a server's own faxes, `help` for a peer's, `other` for voice, `rest` for faxes that are on
 //!   time or still in progress, `slow` for slow faxes and peaks, and `bad` for failures.
 
 use std::fmt::Write as _;
@@ -54,7 +54,7 @@ struct TimelineBuilder<'a> {
     /// The SVG markup drawn so far.
     body: String,
     /// Whether each optional legend entry is needed, indexed by the `LEGEND_*` constants.
-    legend_needed: [bool; 6],
+    legend_needed: [bool; 7],
 }
 
 const LEGEND_UNDELIVERED: usize = 0;
@@ -63,6 +63,7 @@ const LEGEND_PEER_CALLS: usize = 2;
 const LEGEND_OUTAGE: usize = 3;
 const LEGEND_PEAK: usize = 4;
 const LEGEND_SLOW: usize = 5;
+const LEGEND_VOICE: usize = 6;
 
 /// Draws the timeline. `paused_servers` names the servers whose only outages were pauses, in which
 /// a server freezes and later resumes.
@@ -74,7 +75,7 @@ pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused_servers: &[&
         paused_servers,
         y: 12,
         body: String::new(),
-        legend_needed: [false; 6],
+        legend_needed: [false; 7],
     };
     builder.draw_fax_columns(timeline);
     let servers = select_servers(run, timeline);
@@ -82,14 +83,19 @@ pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused_servers: &[&
         builder.draw_server(run, timeline, server);
     }
     builder.draw_other_servers(run, &servers);
-    for trunk in time_series.trunks.iter().take(MAX_ROWS) {
+    for (trunk, voice) in time_series.trunks.iter().zip(&timeline.voice_channels).take(MAX_ROWS) {
         let blocked = trunk.turned_away.iter().sum::<u32>();
         let notes = count_if_nonzero(blocked.into(), "blocked call", "blocked calls");
         let channels_note = pluralise(trunk.channels.into(), "channel", "channels");
         builder
             .draw_title(&trunk.name, &notes.into_iter().chain([channels_note]).collect::<Vec<_>>());
         let top = builder.y;
-        builder.draw_busy_area(&trunk.channels_busy, &[], &[], trunk.channels.into());
+        builder.draw_busy_area(
+            &trunk.channels_busy,
+            (voice, LEGEND_VOICE),
+            &[],
+            trunk.channels.into(),
+        );
         builder.draw_outages(&trunk.name, [top, AREA_HEIGHT], None);
         builder.draw_blocked_calls(&trunk.turned_away, blocked);
         let has_outage_label = time_series.outages.iter().any(|outage| outage.of == trunk.name);
@@ -294,7 +300,7 @@ impl TimelineBuilder<'_> {
             _ => {
                 self.draw_busy_area(
                     &time_series.servers[index].lines_busy,
-                    &activity.lines_for_peers,
+                    (&activity.lines_for_peers, LEGEND_PEER_CALLS),
                     &activity.peak_busy_lines,
                     server.lines.into(),
                 );
@@ -335,9 +341,15 @@ impl TimelineBuilder<'_> {
     }
 
     /// Draws an area chart of the busy lines, or a trunk's busy channels, out of a total of
-    /// `capacity`. For each time interval, `busy` is the mean number in use, `for_peers` is the
-    /// mean number in use for peers' faxes, and `peaks` is the maximum. The last two may be empty.
-    fn draw_busy_area(&mut self, busy: &[f64], for_peers: &[f64], peaks: &[u32], capacity: f64) {
+    /// `capacity`. For each time interval, `busy` is the mean number in use, `others` is the
+    /// part of it that has the given legend entry, and `peaks` is the maximum. The last two may be empty.
+    fn draw_busy_area(
+        &mut self,
+        busy: &[f64],
+        (others, legend): (&[f64], usize),
+        peaks: &[u32],
+        capacity: f64,
+    ) {
         self.draw_lane(self.y, AREA_HEIGHT);
         let to_y =
             |value: f64| f64::from(AREA_HEIGHT) * (1.0 - (value / capacity.max(1.0)).min(1.0));
@@ -354,12 +366,13 @@ impl TimelineBuilder<'_> {
             path
         };
         let closing_path = format!("H{}V{AREA_HEIGHT}z", busy.len());
-        let has_peer_calls = for_peers.iter().any(|value| *value > 0.0);
-        self.legend_needed[LEGEND_PEER_CALLS] |= has_peer_calls;
+        let has_others = others.iter().any(|value| *value > 0.0);
+        let colour = if legend == LEGEND_VOICE { "other" } else { "help" };
+        self.legend_needed[legend] |= has_others;
         self.legend_needed[LEGEND_PEAK] |= !peaks.is_empty();
         let markup = html! {
             path.f.work d={ "M0 " (AREA_HEIGHT) (step_path(&mut busy.iter().copied())) (closing_path) } {}
-            @if has_peer_calls { path.f.help d={ "M0 " (AREA_HEIGHT) (step_path(&mut for_peers.iter().copied())) (closing_path) } {} }
+            @if has_others { path.f.(colour) d={ "M0 " (AREA_HEIGHT) (step_path(&mut others.iter().copied())) (closing_path) } {} }
             @if !peaks.is_empty() {
                 path.l.slow.n d={ "M0 " (AREA_HEIGHT) (step_path(&mut peaks.iter().map(|&count| count.into()))) "H" (peaks.len()) } {}
             }
@@ -387,7 +400,7 @@ impl TimelineBuilder<'_> {
             others.iter().map(|&it| time_series.servers[it].lines_busy[interval]).sum()
         };
         let busy: Vec<f64> = (0..time_series.interval_count()).map(total_busy).collect();
-        self.draw_busy_area(&busy, &[], &[], lines.into());
+        self.draw_busy_area(&busy, (&[], LEGEND_PEER_CALLS), &[], lines.into());
         self.y += 26;
     }
 
@@ -509,6 +522,10 @@ impl TimelineBuilder<'_> {
             (
                 self.legend_needed[LEGEND_PEER_CALLS],
                 LegendEntry::swatch("help", "line busy with a peer's faxes"),
+            ),
+            (
+                self.legend_needed[LEGEND_VOICE],
+                LegendEntry::swatch("other", "channel busy with voice calls"),
             ),
             (self.legend_needed[LEGEND_PEAK], LegendEntry::new(peak_symbol, "peak busy lines")),
             (self.legend_needed[LEGEND_OUTAGE], LegendEntry::hatched("outage")),

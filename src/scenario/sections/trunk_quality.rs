@@ -241,8 +241,7 @@ impl Scenario {
                     options.join("` and `")
                 ));
             }
-            let limits = self.call_limits(trunk);
-            if limits.max_calls_per_second.or(limits.max_calls_per_minute).is_some() {
+            if self.limits_call_rate(trunk) {
                 caveats.push(format!(
                     "Trunk {} limits the rate of new calls. A call over that limit counts as one \
                      that found no channel, but more channels do not help it.",
@@ -268,8 +267,34 @@ impl Scenario {
             (spec.incoming_only, spec.outgoing_only) = (0, 0);
             spec.other_traffic.clear();
         }
-        for limits in self.settings.extensions.call_limits.values_mut() {
+        for trunk in self.trunk_ids() {
+            self.remove_call_rate_limit(trunk);
+        }
+    }
+
+    pub(crate) fn limits_call_rate(&self, trunk: TrunkId) -> bool {
+        let limits = self.call_limits(trunk);
+        limits.max_calls_per_second.or(limits.max_calls_per_minute).is_some()
+    }
+
+    pub(crate) fn remove_call_rate_limit(&mut self, trunk: TrunkId) {
+        if let Some(limits) =
+            self.settings.extensions.call_limits.get_mut(&self.trunks[trunk.index()].name)
+        {
             (limits.max_calls_per_second, limits.max_calls_per_minute) = (None, None);
+        }
+    }
+
+    /// Lets `trunk` neither drop nor lengthen any call.
+    pub(crate) fn remove_trunk_errors(&mut self, trunk: TrunkId) {
+        let (name, extensions) = (&self.trunks[trunk.index()].name, &mut self.settings.extensions);
+        if let Some(quality) = extensions.trunk_quality.get_mut(name) {
+            (quality.fails_before_page, quality.fails_in_page, quality.packet_loss) =
+                (0.0, 0.0, 0.0);
+            quality.extra_time_per_page = Span::ZERO;
+        }
+        if let Some(limits) = extensions.call_limits.get_mut(name) {
+            limits.max_call_time = None;
         }
     }
 

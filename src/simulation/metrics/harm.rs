@@ -2,18 +2,22 @@
 //! into the findings of a run, its report of what went wrong and why. A part is a component that
 //! can fail, such as a server, a disk or a trunk.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use crate::ids::ServerId;
 use crate::ids::parts::Part;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::Record;
-use crate::record::causes::{Cause, CauseTotals, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
+use crate::record::causes::{
+    Cause, CauseTotals, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY,
+};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::findings::{
-    Component, Downtime, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, RunFindings,
-    TimeBreakdown,
+    Downtime, FaxCounts, Harm, HarmKind, HarmReason, OutageFinding, RunFindings, TimeBreakdown,
 };
+use crate::record::reruns::TestedCauses;
+use crate::record::timeline::SecondsByCause;
+use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::units::Span;
 
@@ -23,7 +27,7 @@ type HarmKey = (HarmKind, usize, HarmReason, Option<Part>, Option<Part>);
 
 #[derive(Debug, Default)]
 pub(super) struct HarmCounts {
-    harms: BTreeMap<HarmKey, u64>,
+    harms: BTreeMap<HarmKey, HarmedFaxes>,
     delays: BTreeMap<Part, OutageDelays>,
     /// For each direction, the time until faxes were delivered or stored, by cause.
     delivery_times: [CauseTotals; 3],
@@ -32,6 +36,41 @@ pub(super) struct HarmCounts {
     unread: u64,
     /// The number of duplicate result reports that clients received.
     duplicate_results: u64,
+}
+
+/// See the fields of [`Harm`].
+#[derive(Debug, Default)]
+struct HarmedFaxes {
+    count: u64,
+    /// By the index of the traffic source and the client's server.
+    origins: BTreeMap<(u32, ServerId), u64>,
+    window: Option<Window>,
+    seconds: SecondsByCause,
+}
+
+impl HarmedFaxes {
+    #[inline(never)]
+    fn add(&mut self, job: &Settlement, breakdown: &LatencyBreakdown, reason: HarmReason) {
+        self.count += 1;
+        *self.origins.entry((job.flow, job.home)).or_default() += 1;
+        let is_late = matches!(reason, HarmReason::Delay(_));
+        let spent = breakdown
+            .spent_until_destination
+            .as_ref()
+            .filter(|_| is_late)
+            .unwrap_or(&breakdown.spent);
+        let until = job.arrived + spent.total();
+        let window = Window { from: breakdown.due.min(until), until };
+        self.window = Some(self.window.map_or(window, |known| known.spanning(window)));
+        if is_late || reason == HarmReason::Failure(FailureReason::Expired) {
+            for &cause in Cause::ALL {
+                let before_due =
+                    if cause == Cause::Later { window.from.since(job.arrived) } else { Span::ZERO };
+                self.seconds[cause as usize] +=
+                    spent.on(cause).saturating_sub(before_due).as_secs_f64();
+            }
+        }
+    }
 }
 
 /// The delays caused by the outages of one part.
@@ -81,7 +120,7 @@ impl HarmCounts {
         }
         if let Some((kind, reason)) = classify_harm(job, breakdown, late_after) {
             let key = (kind, direction, reason, breakdown.failed_part, breakdown.saturated_part);
-            *self.harms.entry(key).or_default() += 1;
+            self.harms.entry(key).or_default().add(job, breakdown, reason);
         }
         let outage_delay = breakdown.spent.on(Cause::Down);
         // A lost fax waits forever, so it has no meaningful delay.
@@ -107,7 +146,7 @@ impl HarmCounts {
         } else {
             let key =
                 (HarmKind::Duplicated, direction as usize, HarmReason::Protocol, failed_part, None);
-            *self.harms.entry(key).or_default() += 1;
+            self.harms.entry(key).or_default().count += 1;
         }
     }
 
@@ -118,7 +157,7 @@ impl HarmCounts {
         scenario: &Scenario,
     ) -> RunFindings {
         let component = |part: Part| scenario.component(part);
-        let harms = self.merged_harms(&component);
+        let harms = self.merged_harms(scenario);
         let count = |kind| harms.iter().filter(|it| it.kind == kind).map(|it| it.count).sum();
         let from_record = FaxCounts::from_record(record);
         let faxes = FaxCounts {
@@ -156,38 +195,37 @@ impl HarmCounts {
             disks_filled_by,
             failed_domains: failed_domains.collect(),
             caveats: scenario.caveats(),
-            control_runs: Vec::new(),
-            blocked_by_peer_faxes: 0,
-            blocked_by_adopted_faxes: 0,
-            requires_second_copy: scenario.requires_second_copy(),
+            causes: TestedCauses::default(),
         }
     }
 
-    /// Returns the harms, merging those that differ only in the saturated part. A merged harm names
-    /// no saturated part.
-    fn merged_harms(&self, component: &dyn Fn(Part) -> Component) -> Vec<Harm> {
-        let mut harms: Vec<Harm> = Vec::new();
-        for (&(kind, direction, reason, failed, saturated), &count) in &self.harms {
-            let (direction, failed) = (Direction::ALL[direction], failed.map(component));
-            let is_same = |it: &&mut Harm| {
-                (it.kind, it.direction, it.reason, &it.failed_component)
-                    == (kind, direction, reason, &failed)
-            };
-            if let Some(last) = harms.last_mut().filter(is_same) {
-                (last.count, last.saturated_component) = (last.count + count, None);
-            } else {
-                harms.push(Harm {
-                    kind,
-                    direction,
-                    count,
-                    reason,
-                    failed_component: failed,
-                    saturated_component: saturated.map(component),
-                });
+    fn merged_harms(&self, scenario: &Scenario) -> Vec<Harm> {
+        let mut harms = Vec::new();
+        for (&(kind, direction, reason, failed, saturated), faxes) in &self.harms {
+            let mut sources = CompactMap::new();
+            for (&(source, _), count) in &faxes.origins {
+                *sources.entry(scenario.traffic[source as usize].name.clone()).or_default() +=
+                    count;
             }
+            harms.push(Harm {
+                kind,
+                direction: Direction::ALL[direction],
+                count: faxes.count,
+                reason,
+                failed_component: failed.map(|part| scenario.component(part)),
+                saturated_component: saturated.map(|part| scenario.component(part)),
+                is_tested: false,
+                sources,
+                servers: faxes
+                    .origins
+                    .keys()
+                    .map(|&(_, server)| scenario.server_name(server).to_owned())
+                    .collect(),
+                window: faxes.window,
+                seconds: faxes.seconds,
+            });
         }
-        harms.stable_sort_by_key(|harm| (harm.kind, Reverse(harm.count)));
-        harms
+        Harm::merged(harms)
     }
 
     /// Returns, for each direction, the mean delivery time and its causes, largest first.

@@ -95,8 +95,6 @@ pub struct MetricsCollector {
     accepted_with_one_copy: u64,
     not_submitted: u64,
     faxes_in_doubt: BTreeSet<JobId>,
-    blocked_by_peer_faxes: u64,
-    blocked_by_adopted_faxes: u64,
     damaged: u64,
     /// The calls that each trunk has dropped.
     dropped_by_trunk: Vec<u64>,
@@ -170,8 +168,6 @@ impl MetricsCollector {
             accepted_with_one_copy: 0,
             not_submitted: 0,
             faxes_in_doubt: BTreeSet::new(),
-            blocked_by_peer_faxes: 0,
-            blocked_by_adopted_faxes: 0,
             damaged: 0,
             dropped_by_trunk: vec![0; scenario.trunks.len()],
             carried_by_trunk: vec![0; scenario.trunks.len()],
@@ -302,6 +298,7 @@ impl Observer for MetricsCollector {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::Backlog(_)
+            | AnnotationKind::VoiceCall(..)
             | AnnotationKind::Call(..)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::V34Call(_) => {}
@@ -310,8 +307,6 @@ impl Observer for MetricsCollector {
             }
             AnnotationKind::NotSubmitted => self.not_submitted += 1,
             AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
-            AnnotationKind::BlockedByPeerFax => self.blocked_by_peer_faxes += 1,
-            AnnotationKind::BlockedByAdoptedFax => self.blocked_by_adopted_faxes += 1,
             AnnotationKind::Damaged(_) => self.damaged += 1,
             AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
             AnnotationKind::Referred(_) => self.referred += 1,
@@ -646,8 +641,6 @@ impl MetricsCollector {
         run_metrics.findings.faxes.damaged = self.damaged;
         run_metrics.not_submitted = self.not_submitted;
 
-        run_metrics.findings.blocked_by_peer_faxes = self.blocked_by_peer_faxes;
-        run_metrics.findings.blocked_by_adopted_faxes = self.blocked_by_adopted_faxes;
         run_metrics.faxes_in_doubt = self.faxes_in_doubt.len() as u64;
         run_metrics.untriggered_faults = resources.untriggered_faults;
         let runs_without_fault = usize::from(resources.untriggered_faults > 0);

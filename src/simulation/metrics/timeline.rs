@@ -54,6 +54,7 @@ impl TimelineRecorder {
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
                 servers: vec![empty_server_timeline; site_count],
                 calls: Some(Vec::new()),
+                voice_channels: vec![vec![0.0; INTERVAL_COUNT]; scenario.trunks.len()],
                 ..RunTimeline::default()
             },
             busy_lines: vec![0; site_count],
@@ -92,20 +93,26 @@ impl TimelineRecorder {
         (((at - self.start_secs) / self.interval_secs).max(0.0) as usize).min(last)
     }
 
+    /// Returns the intervals that a period touches, each with the fraction of it that the period covers.
+    fn overlaps(&self, [from, until]: [f64; 2]) -> impl Iterator<Item = (usize, f64)> + use<> {
+        let Self { start_secs, interval_secs, .. } = *self;
+        (self.interval_index(from)..=self.interval_index(until)).map(move |interval| {
+            let start = start_secs + interval_secs * interval as f64;
+            (
+                interval,
+                ((until.min(start + interval_secs) - from.max(start)) / interval_secs).max(0.0),
+            )
+        })
+    }
+
     /// Adds a finished call to the timeline. Once there are more than [`MAX_CALLS`], the list of
     /// individual calls is dropped.
     fn record_call(&mut self, call: LineOccupancy) {
         let [from, until] = call.times.map(|at| at.max(self.start_secs));
         // `for_peer` marks a call between servers, or one for a fax taken over from a peer.
         if call.for_peer {
-            let server = call.server;
-            for interval in self.interval_index(from)..=self.interval_index(until) {
-                let interval_start = self.start_secs + self.interval_secs * interval as f64;
-                let interval_fraction = (until.min(interval_start + self.interval_secs)
-                    - from.max(interval_start))
-                    / self.interval_secs;
-                self.timeline.servers[server].lines_for_peers[interval] +=
-                    interval_fraction.max(0.0);
+            for (interval, fraction) in self.overlaps([from, until]) {
+                self.timeline.servers[call.server].lines_for_peers[interval] += fraction;
             }
         }
         if let Some(calls) = &mut self.timeline.calls {
@@ -194,6 +201,11 @@ impl Observer for TimelineRecorder {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        if let AnnotationKind::VoiceCall(trunk, length) = annotation.0 {
+            for (interval, fraction) in self.overlaps([now, now + length].map(Time::as_secs_f64)) {
+                self.timeline.voice_channels[trunk.index()][interval] += fraction;
+            }
+        }
         let AnnotationKind::Turnaround(turnaround) = annotation.0 else { return };
         // Like calls, turnarounds that begin in the warm-up are left out.
         if turnaround.started_at.as_secs_f64() < self.start_secs {

@@ -6,7 +6,6 @@ use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use super::load_balancing::HuntRoute;
 use crate::ids::parts::Part;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::PeersTried;
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
@@ -166,16 +165,6 @@ impl Core<'_, '_> {
         self.emit_dial(id, first_server, outcome);
         self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
         let (obstacle, failed) = self.obstacle_to_answer(id, route);
-        if matches!(obstacle, Obstacle::Lines(_) | Obstacle::Channels(_)) {
-            let has_failover = self.context.scenario.failover && failed.is_some();
-            let peers = if has_failover { self.peers_for_call(id, route) } else { Vec::new() };
-            let mut tried = route.last_resorts().iter().chain(&peers);
-            if tried.clone().any(|&server| self.has_lent_line(server)) {
-                self.annotate(id, AnnotationKind::BlockedByPeerFax);
-            } else if tried.any(|&server| self.is_sending_adopted_fax(server)) {
-                self.annotate(id, AnnotationKind::BlockedByAdoptedFax);
-            }
-        }
         let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
             Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
@@ -185,28 +174,6 @@ impl Core<'_, '_> {
         self.charge_time_to(id, Cause::Caller);
         self.faxes.set_failure_reason(id, failure_reason);
         self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
-    }
-
-    /// Returns whether `server` is sending a fax that it has offered to take from a peer.
-    fn has_lent_line(&self, server: ServerId) -> bool {
-        let is_for_peer = |call: &Call| {
-            call.kind == CallKind::Outgoing && self.faxes.get(call.job()).calls.is_from_peer(server)
-        };
-        let sharing = self.context.assumptions.load_sharing;
-        sharing.is_some_and(|sharing| matches!(sharing.peers, PeersTried::ByOffer(_)))
-            && !self.telephony.calls.ids_of_server_where(server, is_for_peer).is_empty()
-    }
-
-    /// Returns whether `server` is sending a fax that another server has left behind.
-    fn is_sending_adopted_fax(&self, server: ServerId) -> bool {
-        let is_adopted = |call: &Call| {
-            call.kind == CallKind::Outgoing && {
-                let fax = self.faxes.get(call.job());
-                fax.calls.is_adopted && fax.home != server
-            }
-        };
-        self.context.assumptions.copies > 1
-            && !self.telephony.calls.ids_of_server_where(server, is_adopted).is_empty()
     }
 
     fn annotate_unanswered_call(

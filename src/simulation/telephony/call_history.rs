@@ -16,8 +16,6 @@ pub(crate) struct CallHistory {
     /// The pages that were delivered when a server last reported a failed call.
     reported_pages: u32,
     pub(super) attempts: FaxAttempts,
-    /// The first server that has handed the fax over.
-    first_server: Option<ServerId>,
     /// Whether a peer has taken the fax over permanently.
     pub(crate) is_adopted: bool,
     /// The trunk of the last outgoing call that has failed on one.
@@ -76,7 +74,6 @@ impl CallHistory {
     /// Lets the helper `to` continue with the pages that `from` has not sent.
     pub(crate) fn hand_over(&mut self, from: ServerId, to: ServerId) {
         self.attempts.hand_over();
-        self.first_server.get_or_insert(from);
         if let Some(progress) = self.progress_of(from) {
             self.progress = Some(SendProgress { server: to, stops_after: None, ..progress });
         }
@@ -89,11 +86,6 @@ impl CallHistory {
             let pages_sent = if behaviour.resumes { self.reported_pages } else { 0 };
             self.progress = Some(SendProgress { server, pages_sent, stops_after: None });
         }
-    }
-
-    /// Returns whether `server` has the fax from a peer.
-    pub(super) fn is_from_peer(&self, server: ServerId) -> bool {
-        self.first_server.is_some_and(|first| first != server)
     }
 
     /// Returns the server whose call for the fax was the last to fail.

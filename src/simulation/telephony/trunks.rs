@@ -675,21 +675,24 @@ impl Telephony {
         }
     }
 
-    /// Handles the arrival of a background call, which is lost if no channel is idle.
-    pub(crate) fn on_background_call(&mut self, context: &mut Context<'_>, id: TrunkId) {
+    /// Handles the arrival of a background call, which is lost if no channel is idle. Returns its length.
+    pub(crate) fn on_background_call(
+        &mut self,
+        context: &mut Context<'_>,
+        id: TrunkId,
+    ) -> Option<Span> {
         self.schedule_background_call(context, id);
         let trunk = &mut self.trunks.trunks[id.index()];
         if !trunk.is_up || trunk.idle(ChannelUse::Background) == 0 {
-            return;
+            return None;
         }
         let mean = context.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
         let holding_secs = Distribution::Exponential { mean }.sample(&mut background.stream);
         let grant = ChannelGrant::new(id, ChannelUse::Background, 1);
         self.trunks.seize(context.now, grant);
-        context.queue.push(
-            context.now + Span::from_secs_f64(holding_secs),
-            SimEvent::BackgroundCallEnd { trunk: id },
-        );
+        let length = Span::from_secs_f64(holding_secs);
+        context.queue.push(context.now + length, SimEvent::BackgroundCallEnd { trunk: id });
+        Some(length)
     }
 }

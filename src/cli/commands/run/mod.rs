@@ -1,7 +1,6 @@
 //! `faxsim run`: simulates a scenario once, prints the result tables and optionally writes files to
 //! a folder.
 
-mod control_runs;
 mod notes;
 mod report;
 mod stories;
@@ -9,9 +8,11 @@ mod stories;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 
 use self::report::RESULT_FILES;
+use crate::analysis::AnalysisError;
+use crate::analysis::store::RunStore;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::call_file::CallLogWriter;
 use crate::cli::output::folder::StagedFolder;
@@ -19,8 +20,11 @@ use crate::cli::output::job_file::JobCsvWriter;
 use crate::cli::output::what_if::SliderArguments;
 use crate::cli::output::{screen, what_if};
 use crate::cli::runner::ErrorSlot;
+use crate::cli::study::console::Console;
 use crate::cli::study::output::report_location;
 use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
+use crate::experiment::causes;
+use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::tables::{self, Extent};
@@ -35,6 +39,17 @@ const EXAMPLES: &str = "  faxsim run office.toml
   faxsim run office.toml --report monday --open
   faxsim run office.toml --out monday";
 
+/// The budget for reruns.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum CauseBudget {
+    /// No reruns, only observations
+    None,
+    /// Reruns for about a second, and none with --node
+    Auto,
+    /// All reruns, however long they take
+    All,
+}
+
 /// Simulate a scenario once and show the results
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
@@ -43,10 +58,12 @@ pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub(in crate::cli) scenario: ScenarioArguments,
     /// Show every table, cause, server and LAN. By default, a terminal gets only the main tables, and a table of more
-    /// than ten servers or LANs has only the top three. If faxes were harmed, up to four more runs measure the
-    /// effect of the outages and of `own-lines`
+    /// than ten servers or LANs has only the top three.
     #[arg(long)]
     all: bool,
+    /// If faxes were harmed, test why: repeat the run without each fault, batch or shortage
+    #[arg(long, value_name = "BUDGET", default_value = "auto")]
+    causes: CauseBudget,
     /// Print the findings and all metrics as JSON instead of text
     #[arg(long)]
     json: bool,
@@ -78,7 +95,7 @@ impl Run {
         let mut results = if let Some(path) = self.report.as_ref().or(self.out.as_ref()) {
             self.run_into_folder(path, &loaded)?
         } else {
-            runner::run(scenario)?
+            self.with_causes(&loaded, runner::run(scenario)?)?
         };
         check_not_vacuous(&results.record)?;
         let text = if self.json {
@@ -86,10 +103,6 @@ impl Run {
             results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
         } else {
-            if self.all {
-                let findings = &mut results.run.findings;
-                findings.control_runs = control_runs::describe(&loaded, findings);
-            }
             let extent = match (self.all, screen::is_brief(self.all)) {
                 (true, _) => Extent::All,
                 (_, true) => {
@@ -110,6 +123,29 @@ impl Run {
         }
     }
 
+    fn with_causes(
+        &self,
+        loaded: &LoadedScenario,
+        mut results: Results,
+    ) -> Result<Results, Failure> {
+        let budget = match self.causes {
+            CauseBudget::None => return Ok(results),
+            CauseBudget::Auto if loaded.scenario.policy().program().is_some() => {
+                results.run.findings.causes.status = TestStatus::ExternalNodes;
+                return Ok(results);
+            }
+            CauseBudget::Auto => causes::DEFAULT_BUDGET,
+            CauseBudget::All => u64::MAX,
+        };
+        let store = RunStore::new(None, Box::<Console>::default());
+        let tested = causes::test(loaded, &results, budget, &mut &store);
+        results.run.findings.causes = tested.map_err(|error| match error {
+            AnalysisError::Cancelled(_) => Failure::interrupted(),
+            error => error.into(),
+        })?;
+        Ok(results)
+    }
+
     /// Runs the scenario and writes its output files to the folder `path`.
     fn run_into_folder(&self, path: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
         let scenario = &loaded.scenario;
@@ -126,6 +162,7 @@ impl Run {
         let (job_writer, (call_writer, timeline_recorder)) = observers;
         job_writer.finish()?;
         call_writer.finish()?;
+        let results = self.with_causes(loaded, results)?;
         let mut files: Vec<String> = RESULT_FILES.map(str::to_owned).into();
         let record = &results.record;
         check_not_vacuous(record)?;

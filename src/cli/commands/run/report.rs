@@ -40,7 +40,7 @@ pub(super) fn write(
     folder.write(run::OUTAGES_FILE, &|out| csv::outages(&series, out))?;
     folder.write(run::DISTRIBUTIONS_FILE, &|out| csv::delivery_times(&series, out))?;
     let run_data = RunData { record, course: &series };
-    let (mut figures, diagram) = (run::figures(run_data), run::diagram(scenario, record));
+    let (mut figures, diagram) = (run::figures(run_data), run::diagram(scenario, record, timeline));
     figures.retain(|figure| figure.name != run::DIAGRAM_NAME);
     folder.write(run::DELIVERY_CDF_FILE, &|out| run::write_delivery_cdf_csv(timeline, out))?;
     let expectation_results = evaluate_expectations(scenario, results);
@@ -57,6 +57,12 @@ pub(super) fn write(
         [run::TIME_SERIES_FILE, run::OUTAGES_FILE, run::DISTRIBUTIONS_FILE, run::DELIVERY_CDF_FILE]
             .map(str::to_owned)
             .into();
+    if !results.run.findings.causes.reruns.is_empty() {
+        folder.write(page::causes::FILE, &|out| {
+            page::causes::write_csv(&results.run.findings, out)
+        })?;
+        files.push(page::causes::FILE.to_owned());
+    }
     let chart_files = charts.iter().map(|(chart, ..)| (&*chart.name, chart.to_svg()));
     let figure_files = figures.iter().map(|figure| (&*figure.name, figure.svg.clone()));
     for (name, svg) in

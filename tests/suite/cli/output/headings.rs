@@ -12,11 +12,14 @@ use crate::support::repository;
 const HEADINGS: [(&str, [&str; 2]); 9] = [
     (
         "tests/scenarios/hardened/dead-unit.toml",
-        ["Faxes waited because the fax modem of server14 was down", "All delivered within 5 min"],
+        [
+            "Faxes waited while or after the fax modem of server14 was down",
+            "All delivered within 5 min",
+        ],
     ),
     (
         "tests/scenarios/hardened/half-the-lines.toml",
-        ["Faxes waited because lines of server14 were down", "All delivered within 5 min"],
+        ["Faxes waited while or after lines of server14 were down", "All delivered within 5 min"],
     ),
     (
         "tests/scenarios/hardened/bridge-broken.toml",

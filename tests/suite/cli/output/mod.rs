@@ -1,11 +1,13 @@
 //! Tests of what the commands print and write.
 
+mod causes;
 mod edited_files;
 mod headings;
 mod info_commands;
 mod labels;
 mod metrics;
 mod output_folders;
+mod planted_causes;
 mod presentation;
 mod recount;
 mod report_outlines;

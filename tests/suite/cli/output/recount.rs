@@ -150,7 +150,8 @@ impl JobRow {
 /// Simulates `scenario` and returns the JSON findings and the rows of `jobs.csv`.
 fn simulate(scenario: &str, seed: u64) -> (Value, Vec<JobRow>) {
     let dir = TestDir::new(scenario);
-    let findings = dir.faxsim(&format!("run office.toml --json --out out --seed {seed}")).json();
+    let findings =
+        dir.faxsim(&format!("run office.toml --json --causes none --out out --seed {seed}")).json();
     let mut reader = csv::Reader::from_reader(fs::File::open(dir.path("out/jobs.csv")).unwrap());
     (findings, reader.deserialize().collect::<Result<_, _>>().unwrap())
 }

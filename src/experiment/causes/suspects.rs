@@ -1,0 +1,178 @@
+//! Lists what a run makes plausible as a cause of its harm. A needless suspect costs only a rerun.
+
+use crate::experiment::cases::has_batches;
+use crate::ids::parts::Part;
+use crate::record::Results;
+use crate::record::causes::{Cause, FailureReason, MIN_NOTICEABLE_DELAY};
+use crate::record::failover::ACCEPT_ONE_COPY;
+use crate::record::findings::{Harm, HarmReason, RunFindings};
+use crate::record::reruns::{Relief, ReliefKind};
+use crate::scenario::{LoadedScenario, Scenario};
+use crate::units::Time;
+
+/// Rendering or a network that is busy for this fraction of a run may be full at its peak.
+const HIGH_UTILISATION: f64 = 0.2;
+
+/// A full disk is most often a symptom of another shortage, so it comes last.
+pub(crate) const CAPACITIES: [ReliefKind; 6] = [
+    ReliefKind::CallRate,
+    ReliefKind::Rendering,
+    ReliefKind::Network,
+    ReliefKind::Lines,
+    ReliefKind::Channels,
+    ReliefKind::Disk,
+];
+
+/// Returns whether less work or more capacity might have prevented `harm`.
+pub(super) const fn depends_on_load(harm: &Harm) -> bool {
+    !matches!(
+        harm.reason,
+        HarmReason::Protocol
+            | HarmReason::Delay(Cause::Call | Cause::Pause | Cause::Later)
+            | HarmReason::Failure(
+                FailureReason::Busy
+                    | FailureReason::NoAnswer
+                    | FailureReason::WrongNumber
+                    | FailureReason::Broken
+                    | FailureReason::CallerBroken
+                    | FailureReason::CallerDown
+                    | FailureReason::TrunkErrors
+                    | FailureReason::CallTooLong
+                    | FailureReason::Shortened
+                    | FailureReason::Unknown
+            )
+    )
+}
+
+/// Returns whether `relief` changes no more than when and where calls are made.
+pub(super) fn only_moves_calls(relief: &Relief) -> bool {
+    relief.kind.is_capacity()
+        || relief.kind == ReliefKind::Voice
+        || relief.names.iter().any(|option| option.contains(".own-lines="))
+}
+
+/// Returns the single changes to try, in the order of their kinds.
+pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
+    let (scenario, findings) = (&site.scenario, &results.run.findings);
+    let (mut suspects, is_loaded) =
+        (incidents(scenario, findings), findings.harms.iter().any(depends_on_load));
+    // Without its only source, a run has no faxes to harm.
+    if is_loaded && scenario.active_traffic().nth(1).is_some() {
+        for source in scenario.active_traffic().filter(|source| has_batches(scenario, source)) {
+            suspects.push(Relief::of_parts(ReliefKind::Batch, &[], scenario).named(&source.name));
+        }
+    }
+    for (index, trunk) in scenario.trunks.iter().enumerate() {
+        let part = [Part::Trunk(index.into())];
+        if is_loaded
+            && was_short(ReliefKind::Channels, results)
+            && trunk.background_stages(scenario.start).is_some()
+        {
+            suspects.push(Relief::of_parts(ReliefKind::Voice, &part, scenario));
+        }
+        if results.record.trunks[index].dropped > 0
+            || is_loaded && scenario.trunk_errors(index.into()).is_some()
+        {
+            suspects.push(Relief::of_parts(ReliefKind::TrunkErrors, &part, scenario));
+        }
+    }
+    for kind in CAPACITIES.into_iter().filter(|&kind| is_loaded && was_short(kind, results)) {
+        suspects.extend(Relief::ample(kind, scenario));
+    }
+    for names in advice(site, results) {
+        suspects.push(Relief { kind: ReliefKind::Setting, names, parts: Vec::new() });
+    }
+    suspects
+}
+
+/// Returns the faults, drains and disturbances that began before the last harm ended.
+fn incidents(scenario: &Scenario, findings: &RunFindings) -> Vec<Relief> {
+    let end = scenario.measured_window().until;
+    let ends = findings.harms.iter().map(|harm| harm.window.map_or(end, |window| window.until));
+    let (last, mut incidents) = (ends.max().unwrap_or(Time::ZERO), Vec::<Relief>::new());
+    for fault in scenario.active_faults() {
+        let has_struck = match fault.when.earliest() {
+            Some(start) => start <= last,
+            None => findings.outages.iter().any(|outage| outage.component.part == fault.part),
+        };
+        match incidents.iter_mut().find(|known| known.names[0] == fault.name) {
+            Some(known) => known.parts.push(scenario.component(fault.part)),
+            None if has_struck => incidents.push(
+                Relief::of_parts(ReliefKind::Fault, &[fault.part], scenario).named(&fault.name),
+            ),
+            None => {}
+        }
+    }
+    for drain in scenario.drains.iter().filter(|drain| drain.active && drain.at <= last) {
+        let server = [Part::Server(drain.server.id())];
+        incidents.push(Relief::of_parts(ReliefKind::Drain, &server, scenario).named(&drain.name));
+    }
+    for disturbance in &scenario.disturbances {
+        if disturbance.active && disturbance.at <= last {
+            incidents.push(
+                Relief::of_parts(ReliefKind::Disturbance, &[], scenario).named(&disturbance.name),
+            );
+        }
+    }
+    incidents
+}
+
+/// Returns whether a `kind` of capacity was ever used up, or harmed faxes waited for it.
+fn was_short(kind: ReliefKind, Results { record, run, .. }: &Results) -> bool {
+    let (findings, mut servers) = (&run.findings, record.servers.iter());
+    match kind {
+        ReliefKind::Lines => {
+            has_waited(findings, Cause::Line)
+                || findings.has_failure(FailureReason::NoLine)
+                || servers.any(|server| server.lines > 0 && server.lines_all_busy > 0.0)
+        }
+        ReliefKind::Channels | ReliefKind::CallRate => {
+            has_waited(findings, Cause::Channel)
+                || record.trunks.iter().any(|trunk| trunk.blocked > 0 || trunk.all_busy > 0.0)
+        }
+        ReliefKind::Disk => {
+            has_waited(findings, Cause::Storage)
+                || findings.has_failure(FailureReason::TooLarge)
+                || servers.any(|server| server.storage_max.get() > server.storage.get() / 2)
+        }
+        ReliefKind::Rendering => {
+            has_waited(findings, Cause::Coding)
+                || servers.any(|server| server.imaging_busy > HIGH_UTILISATION)
+        }
+        _ => {
+            has_waited(findings, Cause::Transfer)
+                || record.lans.iter().any(|lan| lan.load > HIGH_UTILISATION)
+                || record.bridges.iter().any(|bridge| bridge.utilisation > HIGH_UTILISATION)
+        }
+    }
+}
+
+fn has_waited(findings: &RunFindings, cause: Cause) -> bool {
+    findings.harms.iter().any(|harm| {
+        harm.seconds[cause as usize] >= MIN_NOTICEABLE_DELAY.as_secs_f64() * harm.count as f64
+    })
+}
+
+/// Returns the options of each setting that may help, the mildest first.
+fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<Vec<String>> {
+    let (servers, mut settings) = (&site.scenario.servers, Vec::new());
+    if site.scenario.requires_second_copy() && !run.findings.outages.is_empty() {
+        settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
+    }
+    if run.findings.has_failure(FailureReason::CallerBusy)
+        && record.servers.iter().any(|server| server.helped > 0)
+    {
+        let lines = servers.iter().map(|server| server.lines).max().unwrap_or(1);
+        for value in [1, lines.div_ceil(2), lines] {
+            let lower = servers.iter().filter(|server| server.own_lines < value);
+            let names: Vec<_> = lower.map(|server| server.name.clone()).collect();
+            let tables = site.tables_for("servers", &names);
+            settings.push(
+                tables.iter().map(|table| format!("servers.{table}.own-lines={value}")).collect(),
+            );
+        }
+    }
+    settings.dedup();
+    settings.retain(|set| !set.is_empty() && set.iter().all(|option| site.permits(option)));
+    settings
+}
