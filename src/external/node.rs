@@ -275,9 +275,15 @@ fn check_property(
     nodes: &[NodeState<'_, ExternalNode>],
 ) -> Result<(), String> {
     let mut described = Vec::with_capacity(nodes.len());
-    for &NodeState { id, node, is_up } in nodes {
+    for &NodeState { id, node, is_up, is_paused } in nodes {
         let spooler = node.spooler_info(settings, None);
-        described.push(NodeInfo { id: id.0, up: is_up, state: &node.state, spooler });
+        described.push(NodeInfo {
+            id: id.0,
+            up: is_up,
+            paused: is_paused,
+            state: &node.state,
+            spooler,
+        });
     }
     let query = PropertyQuery { name, settings: &settings.values, nodes: &described };
     let request = match kind {

@@ -404,6 +404,8 @@ pub struct Assumptions {
     pub server_order_matters: bool,
     /// The optional invariants that the exhaustive search and the fuzzer check.
     pub guarantees: Guarantees,
+    /// A probe call to a peer without a working trunk fails, instead of getting a busy signal.
+    pub(crate) probes_need_trunk: bool,
 }
 
 /// Invariants that are checked only for protocols that declare them.
@@ -482,6 +484,7 @@ impl Assumptions {
         load_sharing: None,
         server_order_matters: true,
         guarantees: Guarantees::NONE,
+        probes_need_trunk: false,
     };
 
     /// Whether a standby shares load with peers. Only a protocol that honours drains can leave an

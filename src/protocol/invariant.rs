@@ -14,11 +14,14 @@ pub struct NodeState<'a, P> {
     pub node: &'a P,
     /// Whether the server is running. A paused server counts as running.
     pub is_up: bool,
+    /// Whether the server is frozen, or has yet to handle the timers that ran out meanwhile.
+    pub is_paused: bool,
 }
 
-impl<'a, P> NodeState<'a, P> {
-    pub(crate) const fn new(id: ServerId, node: &'a P, is_up: bool) -> Self {
-        Self { id, node, is_up }
+impl<P> NodeState<'_, P> {
+    /// Returns the state of the same server with another view of its `node`.
+    pub(crate) const fn with_node<'n, Q>(&self, node: &'n Q) -> NodeState<'n, Q> {
+        NodeState { id: self.id, node, is_up: self.is_up, is_paused: self.is_paused }
     }
 }
 
@@ -84,7 +87,7 @@ impl<P: 'static> Invariant<P> {
         let converted = Invariant::new(self.name, move |wrappers| {
             let mut nodes = Vec::with_capacity(wrappers.len());
             for wrapper in wrappers {
-                nodes.push(NodeState::new(wrapper.id, inner(wrapper.node), wrapper.is_up));
+                nodes.push(wrapper.with_node(inner(wrapper.node)));
             }
             self.check(&nodes)
         });

@@ -164,6 +164,7 @@ impl Rules {
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
+            probes_need_trunk: matches!(self, Self::HardenedWith(settings) if settings.complete.has_strict_fencing()),
             load_sharing: Some(load_sharing),
             server_order_matters: copies > 1 || follows_list(load_sharing.peers),
             guarantees: Guarantees {

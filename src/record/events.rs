@@ -461,11 +461,11 @@ pub(crate) enum AnnotationKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CallFact {
     /// A server has asked its driver to dial.
-    DialRequested,
+    DialRequested(ServerId),
     /// This server holds a line for the fax.
     LineHeld(ServerId),
-    /// The recipient has every page.
-    Delivered,
+    /// The recipient has every page, from the call of this server if the fax is outgoing.
+    Delivered(Option<ServerId>),
     /// The client has got this result for the first time.
     Reported(crate::protocol::CallResult),
     /// The fax is gone, and its client has no result.

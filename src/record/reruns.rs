@@ -20,6 +20,8 @@ pub(crate) enum ReliefKind {
     Lines,
     Channels,
     Disk,
+    /// The remote fax machines: their lines, their hours, and how often they are busy or do not answer.
+    FarEnd,
     /// Advice, in the form of `--set` options.
     Setting,
 }
@@ -40,6 +42,7 @@ impl ReliefKind {
             Self::Lines => "lines",
             Self::Channels => "channels",
             Self::Disk => "disk",
+            Self::FarEnd => "far_end",
             Self::Setting => "setting",
         }
     }
@@ -57,6 +60,7 @@ impl ReliefKind {
                 | Self::Lines
                 | Self::Channels
                 | Self::Disk
+                | Self::FarEnd
         )
     }
 }

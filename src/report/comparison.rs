@@ -82,8 +82,12 @@ pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> 
         text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }
-    if (plan.rules.len() > 1 || pairs_variations) && study.table.has_sampling_error() {
-        text += &legend();
+    if plan.rules.len() > 1 || pairs_variations {
+        text += &if study.table.has_sampling_error() {
+            legend()
+        } else {
+            "The values are the same in every run.\n".to_owned()
+        };
     }
     text + &correlated_batches_warning(plan, findings)
 }

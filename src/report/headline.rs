@@ -196,6 +196,7 @@ pub(crate) fn main_delay_heading(findings: &RunFindings) -> String {
 pub(super) fn delay_phrase(cause: Cause) -> String {
     match cause {
         Cause::Call => "in calls".to_owned(),
+        Cause::Caller => "waiting for the caller to dial".to_owned(),
         Cause::Transfer => "on the LAN".to_owned(),
         Cause::Coding => "in rendering".to_owned(),
         Cause::Pause => "between retries".to_owned(),

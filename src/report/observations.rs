@@ -71,11 +71,11 @@ fn describe_harm(harm: &Harm, record: &Record, findings: &RunFindings) -> String
             }
             (HarmReason::Failure(FailureReason::CallerBusy), Some(full)) => {
                 let resource = if matches!(full.part, Part::Trunk(_)) {
-                    "channels of trunk"
+                    "channel of trunk"
                 } else {
-                    "lines of"
+                    "line of"
                 };
-                format!(": all {resource} {} were busy on the caller's last attempt", full.owner)
+                format!(": no {resource} {} was free for the caller's last attempt", full.owner)
             }
             (HarmReason::Failure(failure), _) => format!(": {}", failure.description()),
         }
@@ -95,8 +95,7 @@ fn direct_failure(harm: &Harm, findings: &RunFindings) -> Option<String> {
             FailureReason::StorageFailed if matches!(component.part, Part::Storage(_)) => {
                 format!(": {name} failed")
             }
-            FailureReason::CallerDown => format!(": no call got through while {state}"),
-            FailureReason::CallerNotStored => {
+            FailureReason::CallerNotStored if matches!(component.part, Part::Storage(_)) => {
                 format!(": the server could not store the pages while {state}")
             }
             FailureReason::CallerBroken => format!(": the call was dropped when {name} failed"),
@@ -220,7 +219,8 @@ fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindin
     );
     // `delayed` counts the delayed faxes in each direction, and `delay` is their total in seconds.
     let delayed_total: u64 = delayed.iter().sum();
-    if delayed_total > 0 {
+    // Beside a harm, these waits may well have another cause, which only the reruns can tell.
+    if delayed_total > 0 && findings.harms.is_empty() {
         let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
         let items: Vec<_> = items
             .map(|(direction, count)| format!("{} {}", format_thousands(*count), direction.name()))

@@ -37,8 +37,8 @@ pub(super) fn status(findings: &RunFindings) -> Option<&'static str> {
         TestStatus::OverBudget => {
             Some("There was time for only some reruns; `--causes all` makes the others.")
         }
-        _ if reruns.first().is_some_and(needs_sizing) => {
-            Some("`faxsim plan` finds how many lines or channels are enough.")
+        _ if reruns.iter().any(needs_sizing) => {
+            Some("Reruns have 32 times the lines or channels; `faxsim plan` finds enough.")
         }
         TestStatus::NotRequested | TestStatus::Complete => None,
     }
@@ -74,6 +74,7 @@ fn describe_relief(relief: &Relief, findings: &RunFindings) -> String {
         ReliefKind::Voice => format!("without the voice calls on {owners}"),
         ReliefKind::TrunkErrors => format!("without errors or a time limit on {owners}"),
         ReliefKind::CallRate => format!("without a limit on the call rate of {owners}"),
+        ReliefKind::FarEnd => format!("with {owners} always free and answering"),
         ReliefKind::Rendering => format!("with faster rendering on {owners}"),
         ReliefKind::Network => format!("with more bandwidth on {owners}"),
         ReliefKind::Lines => format!("with more lines on {owners}"),
@@ -145,11 +146,11 @@ fn describe_effects(rerun: &Rerun) -> String {
         clauses.extend(same);
         clauses.extend(open.map(|open| format!("{open}, which chance may explain")));
     }
-    let text = clauses.join(", and ");
+    let text = clauses.join("; ");
     match harmed {
         Some(harmed) if text.is_empty() => harmed,
         Some(harmed) => {
-            format!("{text}, {} {harmed}", if rerun.gain() > 0 { "but" } else { "and" })
+            format!("{text}{} {harmed}", if rerun.gain() > 0 { ", but" } else { ";" })
         }
         None => text,
     }
@@ -174,7 +175,9 @@ fn describe_counts(rerun: &Rerun, verdict: EffectVerdict) -> Option<String> {
         let kind = if others.is_empty() { String::new() } else { join_with_and(&directions) + " " };
         let faxes = pluralise(after, &format!("{kind}fax is"), &format!("{kind}faxes are"));
         phrases.push(if verdict == EffectVerdict::NoHelp && after > 0 {
-            format!("{faxes} still {}", outcome.name())
+            let other =
+                (after != before).then(|| format!(" (against {})", format_thousands(before)));
+            format!("{faxes} still {}{}", outcome.name(), other.unwrap_or_default())
         } else {
             format!("{faxes} {} instead of {}", outcome.name(), format_thousands(before))
         });

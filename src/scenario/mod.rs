@@ -48,6 +48,7 @@ pub use sections::disturbances::{Disturbance, MessageFault};
 pub use sections::documents::{DocumentSpec, PageSpec};
 pub use sections::drains::Drain;
 pub use sections::expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
+pub(crate) use sections::fault_classes::FaultClass;
 pub use sections::faults::{Fault, FaultSchedule};
 pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
 pub(crate) use sections::page_files::{CallEstimates, estimate_calls};

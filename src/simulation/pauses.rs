@@ -92,6 +92,7 @@ impl Core<'_, '_> {
             return;
         }
         let Some(pause) = self.end_pause(server) else { return };
+        self.servers[server].resumed_at = Some(now);
         for &(input, _) in &pause.deferred_inputs {
             self.context.enqueue_input(server, input);
         }

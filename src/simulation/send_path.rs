@@ -448,7 +448,7 @@ impl Core<'_, '_> {
         match call.kind {
             CallKind::Outgoing => {
                 if call.pages_confirmed + 1 == self.faxes.get(job).page_count() {
-                    self.record_delivery(job);
+                    self.record_delivery(job, Some(server));
                 }
                 self.send_page_confirmation(call_id);
             }
@@ -520,13 +520,13 @@ impl Core<'_, '_> {
 /// Completion: the call ends and the client is notified.
 impl Core<'_, '_> {
     /// Records that the document has reached its recipient, possibly as a duplicate.
-    pub(super) fn record_delivery(&mut self, id: JobId) {
+    pub(super) fn record_delivery(&mut self, id: JobId, sender: Option<ServerId>) {
         let now = self.context.now;
         let job = self.faxes.get_mut(id);
         job.deliveries += 1;
         let (direction, is_duplicate) = (job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
-        self.annotate(id, AnnotationKind::Call(id, CallFact::Delivered));
+        self.annotate(id, AnnotationKind::Call(id, CallFact::Delivered(sender)));
         if is_duplicate {
             // `false` means that the fax is duplicated, not just its result.
             self.record_duplicate(id, false);
@@ -588,7 +588,7 @@ impl Core<'_, '_> {
                     .enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
             }
             (CallKind::Heartbeat, _, RemoteEnd::Server(to, _)) => {
-                self.servers.on_heartbeat_call_ended(&mut self.context, server, to, end);
+                self.on_heartbeat_call_ended(server, to, end);
             }
             _ => {}
         }

@@ -289,9 +289,9 @@ impl<P: Protocol<Settings: Serialize>> AnyProtocol for ConfiguredProtocol<P> {
         is_selected: Selection<'_>,
     ) -> PropertyResults {
         let mut states = Vec::new();
-        for NodeState { id, node, is_up } in nodes {
+        for state @ NodeState { node, .. } in nodes {
             let node = node.downcast().expect("the nodes belong to this protocol");
-            states.push(NodeState::new(id, node, is_up));
+            states.push(state.with_node(node));
         }
         let mut results = Vec::new();
         for invariant in &self.invariants {

@@ -11,9 +11,9 @@ use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::PropertyKind;
 use crate::report::format;
 use crate::report::headline::pluralise;
-use crate::scenario::{FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
+use crate::scenario::{FaultClass, FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
 use crate::systems::Rules;
-use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System};
+use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System, TimerOrder};
 use crate::verify::fuzz::scenario_trial::Scope;
 
 /// The situation without which no "eventually" is ever tested.
@@ -48,9 +48,15 @@ pub(super) enum ProtocolCase {
 
 pub(super) fn search_space(policy: Rules, bounds: &SearchBounds) -> SearchSpace {
     let &SearchBounds { servers, faxes, faults, losses, room, services, pauses, .. } = bounds;
-    let (rules, room, reductions) = (policy.timeless(), room.unwrap_or(faxes + 1), Reductions::ALL);
+    let order = TimerOrder::timed_if(bounds.timed);
+    let (rules, room, reductions) =
+        (order.prepare(policy), room.unwrap_or(faxes + 1), Reductions::ALL);
     let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
-    SearchSpace::new(system, ExtraFaults { stops_within_steps: bounds.stop_within_steps, pauses })
+    SearchSpace::new(
+        system,
+        ExtraFaults { stops_within_steps: bounds.stop_within_steps, pauses },
+        order,
+    )
 }
 
 fn describe_bounds(policy: Rules, bounds: &SearchBounds) -> String {
@@ -59,6 +65,7 @@ fn describe_bounds(policy: Rules, bounds: &SearchBounds) -> String {
     text.extend(bounds.services.then_some(", services"));
     text.extend(bounds.stop_within_steps.then_some(", crashes within steps"));
     text.extend(bounds.pauses.then_some(", pauses"));
+    text.extend(bounds.timed.then_some(", timed"));
     text
 }
 
@@ -97,7 +104,13 @@ impl TestSuite {
         }
         if let Some(campaign) = checks.fuzz.clone() {
             let runs = pluralise(campaign.runs.into(), "run", "runs");
-            let details = format!(", {runs} from seed {}", campaign.seed);
+            let mut details = format!(", {runs} from seed {}", campaign.seed);
+            details.extend(
+                campaign
+                    .without
+                    .as_deref()
+                    .map(|kinds| format!(", without {}", FaultClass::list(kinds))),
+            );
             cases.push(("fuzz", details, ProtocolCase::Fuzz { variant, campaign }));
         }
         for (key, details, case) in cases {

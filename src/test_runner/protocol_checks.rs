@@ -14,7 +14,9 @@ use crate::scenario::{FuzzCampaign, Overrides};
 use crate::systems::Rules;
 use crate::trace::RunError;
 use crate::verify::check::{self, Limits, SearchSpace};
+use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, DETERMINISM};
+use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
@@ -123,10 +125,12 @@ fn check_runs(
     scope: Scope,
     runs: &[(Option<u64>, &RunOutput)],
 ) -> Result<(CaseResult, OwnMarks), TestError> {
-    let (mut marks, mut unsettled) = (OwnMarks::default(), 0);
+    let (mut marks, mut unsettled, mut excused) =
+        (OwnMarks::default(), 0, ExemptionCounts::default());
     for &(seed, output) in runs {
         let checked = output.checked.as_ref().expect("the invariants were requested for this run");
         marks.add(&checked.trial.own_marks);
+        excused.add(&checked.trial.result.marks.exemptions);
         unsettled += u64::from(checked.is_unsettled);
         if let Some(failure) = violations::in_scenario(suite, variant, seed, &checked.trial.result)?
         {
@@ -143,6 +147,9 @@ fn check_runs(
     let mut work = pluralise(runs.len() as u64, "run", "runs");
     if unsettled > 0 {
         work = format!("{work} (the end of {unsettled} is not checked: a fault or a fax remains)");
+    }
+    if scope == Scope::All {
+        work.extend(excused.explain("faxes"));
     }
     Ok((passed(work, &marks, &suite.scenario(variant).policy()), marks))
 }
@@ -177,7 +184,10 @@ pub(super) fn search(
     let states = pluralise(report.states.into(), "state", "states");
     let result = match report.broken.first() {
         Some(trace) => violations::in_search(host, trace, policy_name)?,
-        None if report.is_exhausted => passed(states, &marks, policy),
+        None if report.is_exhausted => {
+            let excused = report.reached.exemptions.explain("faxes, over all states");
+            passed(states + &excused.unwrap_or_default(), &marks, policy)
+        }
         None => CaseResult::with_advice(
             CheckVerdict::Undecided,
             format!(
@@ -195,7 +205,7 @@ fn fuzz(
     host: &dyn Host,
     suite: &TestSuite,
     variant: Option<usize>,
-    &FuzzCampaign { runs, seed }: &FuzzCampaign,
+    &FuzzCampaign { runs, seed, ref without }: &FuzzCampaign,
 ) -> Result<(CaseResult, OwnMarks), TestError> {
     let mut options = suite.options(variant);
     let scenario = suite.scenario(variant);
@@ -204,7 +214,8 @@ fn fuzz(
         options.push(format!("rules={}", scenario.rules));
     }
     let loaded = host.load(&suite.path, &Overrides { seed: None, set: options.clone() })?;
-    let network = BaseNetwork::new(&suite.file.replace(path::MAIN_SEPARATOR, "/"), &loaded);
+    let mut network = BaseNetwork::new(&suite.file.replace(path::MAIN_SEPARATOR, "/"), &loaded);
+    network.omissions = Omissions::new(without.as_deref().unwrap_or_default(), &loaded, &options);
     if let Err(problem) = network.check_fuzzable() {
         return Ok((CaseResult::invalid_file(problem), OwnMarks::default()));
     }
@@ -220,7 +231,10 @@ fn fuzz(
             let run = campaign::run_seed(&network, *seed)?;
             violations::in_fuzzed_run(host, (&network, &options), run, violation, &should_continue)?
         }
-        None => passed(pluralise(outcome.runs, "run", "runs"), &marks, &scenario.policy()),
+        None => {
+            let excused = outcome.marks.exemptions.explain("faxes").unwrap_or_default();
+            passed(pluralise(outcome.runs, "run", "runs") + &excused, &marks, &scenario.policy())
+        }
     };
     if should_continue() { Ok((result, marks)) } else { Err(RunError::Interrupted.into()) }
 }

@@ -101,7 +101,9 @@ pub(super) fn in_search(
     let report = counterexample::of_search(trace, policy_name)?;
     let legend = "names     s0 is a server, t0 a client and f0 a remote fax machine".to_owned();
     let events = search_events(&trace.setting, &trace.violation, &report.story);
-    Ok(failure(&trace.violation, vec![legend], events, save(host, &report, &trace.setting.rules)))
+    let hints = report.told[1..].iter().map(|hint| format!("note      {hint}"));
+    let details = hints.chain([legend]).collect();
+    Ok(failure(&trace.violation, details, events, save(host, &report, &trace.setting.rules)))
 }
 
 pub(super) fn in_fuzzed_run(

@@ -32,6 +32,9 @@ const HEAD_AND_TAIL_LINES: (usize, usize) = (15, 30);
 /// The most characters of an invariant's name in the name of a file.
 const MAX_NAME_CHARS: usize = 60;
 
+const TIMER_ORDER_HINT: &str = "Here a timer fires before one that is due earlier. If the protocol relies on their order, use \
+    `--timed`, or `timed = true` in `check`";
+
 /// Returns the lines of a counterexample's story that a console shows.
 pub(crate) fn shortened_events(story: &[String]) -> Vec<String> {
     story::without_middle(events(story).to_vec(), HEAD_AND_TAIL_LINES)
@@ -80,7 +83,8 @@ pub(crate) fn of_search(
     files.extend(chart.clone().map(|chart| (format!("{stem}.svg"), chart)));
     // The event log and a replay number every action, and one transition may have several.
     let steps = trace.steps.iter().flat_map(Step::actions).count() as u64;
-    let told = vec![format!("Shortest counterexample: {}", pluralise(steps, "step", "steps"))];
+    let mut told = vec![format!("Shortest counterexample: {}", pluralise(steps, "step", "steps"))];
+    told.extend(trace.breaks_order_of_timers().then(|| TIMER_ORDER_HINT.to_owned()));
     let mut actions: Vec<_> = trace.to_string().lines().map(str::to_owned).collect();
     actions.pop();
     Ok(ViolationReport { law, what, told, actions, chart, story, files })

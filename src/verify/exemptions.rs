@@ -85,7 +85,7 @@ impl ExemptionUses {
     pub(super) fn counts(&self) -> ExemptionCounts {
         let mut counts = ExemptionCounts::default();
         for &(exemption, _) in &self.0 {
-            counts.0[exemption as usize] += 1;
+            counts.faxes[exemption as usize] += 1;
         }
         counts
     }
@@ -93,18 +93,43 @@ impl ExemptionUses {
 
 /// How many faxes have needed each exemption.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ExemptionCounts([u32; TABLE.len()]);
+pub(crate) struct ExemptionCounts {
+    faxes: [u32; TABLE.len()],
+    /// The repeated deliveries of those faxes. Only runs count them.
+    pub(super) duplicates: u32,
+}
 
 impl ExemptionCounts {
-    pub(super) fn add(&mut self, other: &Self) {
-        for (sum, count) in self.0.iter_mut().zip(other.0) {
+    pub(crate) fn add(&mut self, other: &Self) {
+        self.duplicates = self.duplicates.saturating_add(other.duplicates);
+        for (sum, count) in self.faxes.iter_mut().zip(other.faxes) {
             *sum = sum.saturating_add(count);
         }
     }
 
     /// Returns the name and count of each exemption that was used.
     pub(crate) fn used(self) -> impl Iterator<Item = (&'static str, u32)> {
-        TABLE.iter().map(|&(name, _)| name).zip(self.0).filter(|&(_, count)| count > 0)
+        TABLE.iter().map(|&(name, _)| name).zip(self.faxes).filter(|&(_, count)| count > 0)
+    }
+
+    /// Returns a clause with the counts, and the reason for the largest, if any exemption was used.
+    pub(crate) fn explain(self, unit: &str) -> Option<String> {
+        let (commonest, _) = self.used().max_by_key(|&(_, count)| count)?;
+        let (_, reason) = TABLE.iter().find(|(name, _)| *name == commonest)?.1.split_once(": ")?;
+        let mut used = Vec::new();
+        for (name, count) in self.used() {
+            let why = if name == commonest {
+                format!(" ({})", reason.trim_end_matches('.'))
+            } else {
+                String::new()
+            };
+            used.push(format!("{name} {count}{why}"));
+        }
+        let mut text = format!("; excused {unit}: {}", used.join(", "));
+        text.extend(
+            (self.duplicates > 0).then(|| format!("; excused duplicates: {}", self.duplicates)),
+        );
+        Some(text)
     }
 
     /// Says how often each exemption was used. `unit` is what was counted.

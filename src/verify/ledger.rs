@@ -9,10 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smallvec::SmallVec;
 
+use super::exposure::Exposure;
 use super::invariants::{DELIVERED_ONCE, Violation};
 use super::plurals::format_times;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{Assumptions, CallResult, Guarantees, Medium};
+use crate::protocol::{CallResult, Guarantees, Medium};
+use crate::systems::Rules;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 pub(crate) const DOUBT_HAS_CAUSE: &str = "no fax is in doubt without a call";
@@ -25,6 +27,8 @@ pub(super) struct CallLedger {
     reports_doubt: bool,
     bounds_doubt: bool,
     at_most_once: bool,
+    /// Whether a fault excuses only the duplicates that it can have caused. Bounded doubt is stricter still.
+    tracks_exposure: bool,
     servers: usize,
     /// Whether all servers are each other's peers. Otherwise there is no common majority.
     is_full_mesh: bool,
@@ -54,6 +58,7 @@ struct FaxHistory {
     holders: SmallVec<[ServerId; 4]>,
     /// A fault has hit one of its holders, messages or calls.
     is_disrupted: bool,
+    exposure: Exposure,
     is_submitted: bool,
     is_resubmitted: bool,
     /// A holder has been cut off from a peer.
@@ -76,6 +81,13 @@ struct FaxHistory {
     has_lacked_votes: bool,
 }
 
+impl FaxHistory {
+    fn disrupt(&mut self) {
+        self.is_disrupted = true;
+        self.exposure.on_fault();
+    }
+}
+
 /// The servers that have been out during the life of a fax.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Outages {
@@ -96,18 +108,21 @@ impl Outages {
 enum Breach {
     Doubt,
     Duplicate(u32),
+    DuplicateAfterFault(u32),
     FailureAfterConfirmation(CallResult),
     FailureAfterDelivery(CallResult),
     FailureWithoutDial(CallResult),
 }
 
 impl CallLedger {
-    pub(super) fn new(assumptions: &Assumptions, servers: usize, is_full_mesh: bool) -> Self {
+    pub(super) fn new(policy: &Rules, servers: usize, is_full_mesh: bool) -> Self {
+        let assumptions = policy.assumptions();
         let Guarantees { reports_doubt, bounds_doubt, .. } = assumptions.guarantees;
         Self {
             reports_doubt,
             bounds_doubt,
             at_most_once: assumptions.at_most_once,
+            tracks_exposure: policy.is_custom() && !bounds_doubt,
             servers,
             is_full_mesh,
             commits_alone: assumptions.accepts_one_copy || !is_full_mesh,
@@ -155,8 +170,12 @@ impl CallLedger {
     }
 
     pub(super) fn on_submission(&mut self, job: JobId) {
-        if let Some(fax) = self.faxes.get_mut(&job).filter(|_| self.bounds_doubt) {
+        let Some(fax) = self.faxes.get_mut(&job) else { return };
+        if self.bounds_doubt {
             fax.is_resubmitted = std::mem::replace(&mut fax.is_submitted, true);
+        } else if self.tracks_exposure && std::mem::replace(&mut fax.is_submitted, true) {
+            // Two servers may now have the fax without knowing of each other.
+            fax.exposure.on_lasting_fault();
         }
     }
 
@@ -168,7 +187,10 @@ impl CallLedger {
     pub(super) fn forget_spent_evidence(&mut self) {
         for fax in self.faxes.values_mut().filter(|_| !self.bounds_doubt) {
             fax.has_holder_outage &= !self.reports_doubt;
-            if fax.is_disrupted && (self.reports_doubt || fax.has_holder_outage) {
+            if !self.tracks_exposure
+                && fax.is_disrupted
+                && (self.reports_doubt || fax.has_holder_outage)
+            {
                 fax.holders.clear();
             }
         }
@@ -178,6 +200,7 @@ impl CallLedger {
         for fax in self.faxes.values_mut() {
             fax.holders.iter_mut().for_each(|holder| *holder = map_id(*holder));
             fax.holders.sort_unstable();
+            fax.exposure.remap_servers(map_id);
         }
     }
 
@@ -190,8 +213,20 @@ impl CallLedger {
         self.faxes.insert(job, fax);
     }
 
-    pub(super) fn on_dial(&mut self, job: JobId) {
-        self.faxes.entry(job).and_modify(|fax| fax.was_dialled = true);
+    /// Records that `server` asks for a call. `is_in_fault` says whether a fault of the fax's holders is going on.
+    pub(super) fn on_dial(&mut self, job: JobId, server: ServerId, is_in_fault: bool) {
+        let Some(fax) = self.faxes.get_mut(&job) else { return };
+        fax.was_dialled = true;
+        if is_in_fault {
+            fax.exposure.on_fault();
+        } else if self.tracks_exposure && fax.is_disrupted {
+            fax.exposure.on_dial(server);
+        }
+    }
+
+    /// Returns the number of deliveries beyond the first of each fax.
+    pub(super) fn duplicates(&self) -> u32 {
+        self.faxes.values().map(|fax| fax.deliveries.saturating_sub(1)).sum()
     }
 
     pub(super) fn on_line_seized(&mut self, job: JobId, server: ServerId) {
@@ -217,14 +252,32 @@ impl CallLedger {
         self.faxes.entry(job).and_modify(|fax| fax.is_confirmed = true);
     }
 
-    /// Records that a fault has hit a message or call of the fax, or a server that it is sent to.
-    pub(super) fn on_disruption(&mut self, job: JobId) {
+    /// Records that the fax meets a server or network that is impaired, or was a short while ago.
+    pub(super) fn on_recent_fault(&mut self, job: JobId) {
         self.faxes.entry(job).and_modify(|fax| fax.is_disrupted = true);
+    }
+
+    /// Records that a fault has hit a call of the fax, or the network between its holders.
+    pub(super) fn on_disruption(&mut self, job: JobId) {
+        self.faxes.entry(job).and_modify(FaxHistory::disrupt);
+    }
+
+    /// Records that a copy, transfer or message of the fax has gone astray, which no repair undoes.
+    pub(super) fn on_lasting_fault(&mut self, job: JobId) {
+        if let Some(fax) = self.faxes.get_mut(&job).filter(|_| self.tracks_exposure) {
+            fax.exposure.on_lasting_fault();
+        }
+    }
+
+    /// Like [`Self::on_lasting_fault`], if nothing else records that the fax was hit.
+    pub(super) fn on_loss(&mut self, job: JobId) {
+        self.on_disruption(job);
+        self.on_lasting_fault(job);
     }
 
     /// Records a fault of `server` or of one of its parts.
     pub(super) fn on_server_fault(&mut self, server: ServerId) {
-        self.faxes_of(server).for_each(|fax| fax.is_disrupted = true);
+        self.faxes_of(server).for_each(FaxHistory::disrupt);
     }
 
     /// Records that a server with `lines` lines has crashed.
@@ -286,7 +339,8 @@ impl CallLedger {
         medium: Option<Medium>,
         running_lines: Option<u32>,
     ) {
-        self.on_server_fault(peer);
+        // A verdict is no fault, so it excuses no duplicate after the real one has ended.
+        self.faxes_of(peer).for_each(|fax| fax.is_disrupted = true);
         if !self.bounds_doubt {
             return;
         }
@@ -393,10 +447,15 @@ impl CallLedger {
         self.judge(job, Breach::Doubt, exemption);
     }
 
-    pub(super) fn on_delivery(&mut self, job: JobId) {
+    pub(super) fn on_delivery(&mut self, job: JobId, sender: Option<ServerId>) {
         let Some(fax) = self.faxes.get_mut(&job) else { return };
         fax.deliveries += 1;
-        let deliveries @ 2.. = fax.deliveries else { return };
+        let deliveries @ 2.. = fax.deliveries else {
+            return fax.exposure.on_first_delivery(sender);
+        };
+        if fax.excuse.is_none() && !fax.exposure.excuses_duplicate_by(sender) {
+            return self.judge(job, Breach::DuplicateAfterFault(deliveries), None);
+        }
         let exemption = if self.at_most_once {
             self.disagreement(job)
         } else if self.has_lacked_majority(&self.faxes[&job]) {
@@ -442,6 +501,13 @@ impl CallLedger {
             Breach::Duplicate(count) => {
                 (DELIVERED_ONCE, format!("job {job} was delivered {}", format_times(count)))
             }
+            Breach::DuplicateAfterFault(count) => (
+                DELIVERED_ONCE,
+                format!(
+                    "job {job} was delivered {}, by calls that were dialled after every fault had ended",
+                    format_times(count)
+                ),
+            ),
             Breach::FailureAfterConfirmation(result) => (
                 RESULTS_ARE_TRUE,
                 format!(

@@ -17,6 +17,7 @@
 pub mod check;
 pub(crate) mod exemptions;
 pub mod expect;
+mod exposure;
 pub mod fuzz;
 pub mod golden;
 pub mod invariants;

@@ -8,7 +8,7 @@ use super::check::Reductions;
 use super::invariants::{self, Violation};
 use super::log::{ActionLine, ChosenAction, LogStart};
 use super::walk::{self, ActionWeights};
-use super::world::{Action, World};
+use super::world::{Action, START_CLOCK, Setting, WAIT, World};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
@@ -94,6 +94,8 @@ pub struct ReplayResult {
 #[derive(Clone, Debug)]
 pub struct Replayer {
     world: World,
+    /// Kept until the first action, which may start the clock.
+    setting: Option<Setting>,
     use_reductions: bool,
     exemptions: ExemptionUses,
     /// The number of actions so far, as seconds. Traces use this in place of a clock.
@@ -108,6 +110,7 @@ impl Replayer {
     pub fn new(start: &LogStart) -> Self {
         let mut replayer = Self {
             world: World::new(&start.setting),
+            setting: Some(start.setting.clone()),
             use_reductions: start.tidied,
             exemptions: ExemptionUses::default(),
             step_time: Time::ZERO,
@@ -132,6 +135,9 @@ impl Replayer {
 
     /// Returns the distinct enabled actions that display as `text`.
     fn actions_with_text(&self, text: &str) -> Vec<Action> {
+        if self.setting.is_some() && text == START_CLOCK.to_string() {
+            return vec![START_CLOCK];
+        }
         let mut world = self.world.clone();
         world.normalize_budget();
         // `World::enabled` lists neither mid-step crashes nor, in a replay, the start of a pause,
@@ -191,6 +197,9 @@ impl Replayer {
     fn apply_observed(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
         let ChosenAction { action, choices } = chosen;
         let mut cursor = ChoiceCursor { recorded: choices, position: 0, all_in_range: true };
+        if let Some(setting) = self.setting.take().filter(|_| *action == START_CLOCK) {
+            self.world = World::timed(&setting);
+        }
         observer.begins(&self.world, action);
         let on_step = |server, input: &Input, outputs: &[Output]| {
             observer.steps(server, input, outputs);
@@ -200,6 +209,29 @@ impl Replayer {
         self.world.apply_with(action, on_step, |n| cursor.next_choice(n));
         step_log::set_time(None);
         observer.ends(&self.world);
+    }
+
+    /// Returns whether the `actions` of an untimed log are possible with a clock, by waiting for each timer.
+    pub(super) fn can_follow_with_clock(
+        mut self,
+        actions: impl Iterator<Item = ChosenAction>,
+    ) -> bool {
+        self.take(&ChosenAction::plain(START_CLOCK), &mut ());
+        for chosen in actions {
+            while matches!(chosen.action, Action::Elapse(id, timer) if self.world.is_early(id, timer))
+            {
+                if !self.world.apply(&WAIT) {
+                    return false;
+                }
+            }
+            self.take(&chosen, &mut ());
+        }
+        true
+    }
+
+    /// Returns the time that passes in `action`, if any.
+    pub(super) fn duration_of(&self, action: &Action) -> Option<Span> {
+        self.world.time_to_next_deadline().filter(|_| *action == WAIT)
     }
 
     fn reduce(&mut self) {

@@ -6,9 +6,10 @@ use std::fmt;
 
 use super::invariants::{self, EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, ChosenAction, LogStart};
-use super::world::{Action, ActionKind, Budget, JobSpec, PAUSE, RunState, Setting, World};
+use super::world::{Action, ActionKind, Budget, JobSpec, PAUSE, RunState, Setting, WAIT, World};
 use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
+use crate::units::Span;
 
 #[doc(hidden)]
 #[deprecated]
@@ -210,9 +211,23 @@ pub fn run_to_quiescence(world: &mut World, log: &mut Vec<Action>) -> Result<(),
     result
 }
 
-/// Fires every armed timer except the heartbeat timeouts for running peers, because those peers'
-/// heartbeats arrive in time.
+/// Fires the armed timers. With a clock, that takes until the last of their deadlines.
 fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
+    let mut time_left = world.time_to_last_deadline().unwrap_or_default();
+    for _ in 0..MAX_ACTIONS_PER_ROUND {
+        fire_due_timers(world, log)?;
+        if time_left == Span::ZERO || world.time_to_last_deadline().is_none() {
+            break;
+        }
+        time_left = time_left.saturating_sub(world.time_to_next_deadline().unwrap_or_default());
+        apply_and_check(world, log, WAIT)?;
+    }
+    Ok(())
+}
+
+/// Fires every timer that can fire now, except the heartbeat timeouts for running peers, because those peers'
+/// heartbeats arrive in time.
+fn fire_due_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     let armed = |id: ServerId| {
         world.sites()[id.index()].station.volatile.timers.keys().map(move |&it| (id, it))
     };

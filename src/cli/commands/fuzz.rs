@@ -6,6 +6,7 @@ use std::num::NonZeroUsize;
 use std::path::{self, PathBuf};
 use std::time::{Duration, Instant};
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
@@ -21,11 +22,12 @@ use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::report::page::campaign as page;
 use crate::report::page::violation::ViolationReport;
-use crate::scenario::{LoadedScenario, Overrides, Scenario};
+use crate::scenario::{FaultClass, LoadedScenario, Overrides, Scenario};
 use crate::study_store::fingerprint::fingerprint;
 use crate::trace::counterexample;
 use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
+use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::invariants::Violation;
 use crate::verify::mutants;
@@ -72,9 +74,12 @@ pub(in crate::cli) struct Fuzz {
     /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = super::mutants::name_parser(), hide_possible_values = true)]
     mutant: Option<AnyMutant>,
-    /// Override a scenario value, such as `server1.lines=6`; can be repeated
+    /// Override a scenario value, such as `server1.lines=6`, which no run then varies; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(in crate::cli) set: Vec<String>,
+    /// Leave out these kinds of fault, which the protocol is not meant to survive
+    #[arg(long, value_name = "KIND,...", value_delimiter = ',', value_parser = fault_class_parser())]
+    without: Vec<FaultClass>,
     /// Folder for counterexamples; with --report they go to the report's folder
     #[arg(long, value_name = "DIR", default_value = "found", conflicts_with = "report")]
     out: PathBuf,
@@ -85,7 +90,17 @@ pub(in crate::cli) struct Fuzz {
     report: ReportArguments,
 }
 
+fn fault_class_parser() -> impl TypedValueParser<Value = FaultClass> {
+    PossibleValuesParser::new(FaultClass::NAMES.map(|(name, _)| name)).map(|text| {
+        FaultClass::NAMES.iter().find(|(name, _)| *name == text).expect("it is a possible value").1
+    })
+}
+
 impl Fuzz {
+    fn omitted_kinds(&self) -> Option<String> {
+        (!self.without.is_empty()).then(|| FaultClass::list(&self.without))
+    }
+
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         runner::listen_for_interrupts()?;
         let (loaded, overrides) = self.load()?;
@@ -96,7 +111,8 @@ impl Fuzz {
         // Logs contain this file name and may be read on other operating systems, so always use
         // `/`.
         let name = self.file.display().to_string().replace(path::MAIN_SEPARATOR, "/");
-        let network = BaseNetwork::new(&name, &loaded);
+        let mut network = BaseNetwork::new(&name, &loaded);
+        network.omissions = Omissions::new(&self.without, &loaded, &self.set);
         network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
         let policy = loaded.scenario.policy();
         if !policy.has_setting("mutant") && (self.require_marks || self.mutant.is_some()) {
@@ -193,6 +209,7 @@ impl Fuzz {
         let words = words
             .chain(option_args("--seed", Some(self.seed)))
             .chain(marks_flag)
+            .chain(option_args("--without", self.omitted_kinds()))
             .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
             .chain(option_args("--set", &self.set));
         Command::new(words, Some(fingerprint(loaded, "")))
@@ -278,6 +295,7 @@ impl Fuzz {
         let file = format::path_argument(&self.file);
         let set = self.overrides_with_mutant();
         let set = set.iter().flat_map(|option| [" --set ".to_owned(), shell_quote(option)]);
+        let set = set.chain(self.omitted_kinds().map(|kinds| format!(" --without {kinds}")));
         format!(
             "{} {file} --seed {seed} --runs 1{}",
             format::command("fuzz"),
@@ -335,6 +353,7 @@ impl Fuzz {
     ) -> String {
         output["first_seed"] = self.seed.into();
         output["runs"] = campaign_result.runs.into();
+        output["without"] = self.without.iter().map(|kind| kind.name()).collect();
         output["failed_runs"] = campaign_result.broken.len().into();
         output["marks"] = campaign_result.marks.counts().collect();
         output["exemptions"] = campaign_result.marks.exemptions.used().collect();
@@ -374,6 +393,16 @@ impl Fuzz {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
         let _ = writeln!(text, "Policy {}.", format::policy_name(policy));
+        text.extend(self.omitted_kinds().map(|kinds| format!("Left out: {kinds}.\n")));
+        let fixed: Vec<_> = self
+            .set
+            .iter()
+            .map(String::as_str)
+            .filter(|option| !option.starts_with("rules="))
+            .collect();
+        if !fixed.is_empty() {
+            let _ = writeln!(text, "The same in every run: {}.", fixed.join(", "));
+        }
         text += &marks.exemptions.describe("faxes");
         if *runs > 0 && runner::is_interrupted() {
             let _ = writeln!(text, "to continue: --seed {}", last_seed + 1);

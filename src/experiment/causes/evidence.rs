@@ -43,15 +43,21 @@ impl Evidence {
             } else {
                 EffectVerdict::Inconclusive
             }
-        } else if increase >= least
-            && (self.is_exact || increase >= MIN_DEVIATIONS * ((before + after) as f64).sqrt())
-        {
+        } else if increase >= least && self.is_usual_increase(class) {
             EffectVerdict::Harms
         } else {
             EffectVerdict::NoHelp
         };
         let usual_gain = interval::mean(&gains[1..], CONFIDENCE).map(|mean| mean.value);
         Effect { class, before, after, usual_gain, verdict }
+    }
+
+    /// The price of a change needs less evidence than its gain, since leaving it out would mislead.
+    fn is_usual_increase(&self, class: HarmClass) -> bool {
+        let [before, after] = [0, 1]
+            .map(|side| self.pairs.iter().map(|pair| pair[side].count(class) as f64).sum::<f64>());
+        let deviations = if self.pairs.len() > 1 { 1.0 } else { MIN_DEVIATIONS };
+        self.is_exact || after - before >= deviations * (before + after).sqrt()
     }
 
     fn is_beyond_chance(&self, class: HarmClass, gains: &[f64]) -> bool {
@@ -68,7 +74,9 @@ impl Evidence {
         };
         let recurs = gains[1..].iter().sum::<f64>() >= gains[0] / 2.0;
         let is_steady = interval.low > 0.0 && gain >= MIN_RELIEF * before;
-        deviations >= MIN_DEVIATIONS
+        // Most of the harm may have another cause, and be the very same faxes in both runs.
+        let is_unanimous = gains.len() > super::OTHER_SEEDS && gains.iter().all(|&own| own > 0.0);
+        (deviations >= MIN_DEVIATIONS || is_unanimous)
             && (is_steady || is_nearly_all && (recurs || deviations >= SINGLE_SEED_DEVIATIONS))
     }
 }

@@ -230,7 +230,7 @@ impl<E> CauseSearch<'_, E> {
                 let count = relief.parts.len();
                 if relief.kind.is_capacity()
                     && (2..=MAX_NARROWED_PARTS).contains(&count)
-                    && self.runs.can_afford(reserve + count + 1)
+                    && self.runs.can_afford(reserve + count + 2)
                 {
                     self.narrow(index, position)?;
                 }
@@ -250,7 +250,11 @@ impl<E> CauseSearch<'_, E> {
             let after = self.runs.tally(&reliefs)?;
             gains.push((part, after.map_or(gain, |after| self.notable_gain(&after))));
         }
-        gains.retain(|(_, own)| *own >= MIN_RELIEF * gain);
+        let mut others = reliefs.clone();
+        others.remove(position);
+        let without = if others.is_empty() { None } else { self.runs.tally(&others)? };
+        let base = without.map_or(0.0, |after| self.notable_gain(&after));
+        gains.retain(|(_, own)| own - base >= MIN_RELIEF * (gain - base));
         reliefs[position].parts = gains.into_iter().map(|(part, _)| part).collect();
         if !reliefs[position].parts.is_empty()
             && let Some(after) = self.runs.tally(&reliefs)?

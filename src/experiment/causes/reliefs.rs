@@ -100,6 +100,10 @@ fn relieve_part(kind: ReliefKind, part: Part, scenario: &mut Scenario) {
             scenario.queues[0].spec.imaging_rate.iter_mut().for_each(speed_up);
         }
         (_, Part::Imaging(id)) => speed_up(&mut scenario.servers[id.index()].spec.imaging_rate),
+        (_, Part::Facsimile(id)) => {
+            let spec = &mut scenario.facsimiles[id.index()].spec;
+            (spec.lines, spec.hours, spec.busy, spec.no_answer) = (UNLIMITED_LINES, None, 0.0, 0.0);
+        }
         (_, Part::Lan(id)) => speed_up(&mut scenario.lans[id.index()].spec.rate),
         (_, Part::Bridge(id)) => speed_up(&mut scenario.bridges[id.index()].spec.rate),
         _ => {}

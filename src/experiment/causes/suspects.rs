@@ -1,6 +1,6 @@
 //! Lists what a run makes plausible as a cause of its harm. A needless suspect costs only a rerun.
 
-use crate::experiment::cases::has_batches;
+use crate::experiment::cases::{has_batches, lower_priorities};
 use crate::ids::parts::Part;
 use crate::record::Results;
 use crate::record::causes::{Cause, FailureReason, MIN_NOTICEABLE_DELAY};
@@ -48,7 +48,7 @@ pub(super) const fn depends_on_load(harm: &Harm) -> bool {
 pub(super) fn only_moves_calls(relief: &Relief) -> bool {
     relief.kind.is_capacity()
         || relief.kind == ReliefKind::Voice
-        || relief.names.iter().any(|option| option.contains(".own-lines="))
+        || relief.kind == ReliefKind::Setting && !relief.names[0].starts_with("settings.")
 }
 
 /// Returns the single changes to try, in the order of their kinds.
@@ -79,6 +79,7 @@ pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
     for kind in CAPACITIES.into_iter().filter(|&kind| is_loaded && was_short(kind, results)) {
         suspects.extend(Relief::ample(kind, scenario));
     }
+    suspects.extend(far_ends(scenario, findings));
     for names in advice(site, results) {
         suspects.push(Relief { kind: ReliefKind::Setting, names, parts: Vec::new() });
     }
@@ -115,6 +116,27 @@ fn incidents(scenario: &Scenario, findings: &RunFindings) -> Vec<Relief> {
         }
     }
     incidents
+}
+
+/// Returns the remote machines that may not take or make a call at once, if harmed faxes met any.
+fn far_ends(scenario: &Scenario, findings: &RunFindings) -> Option<Relief> {
+    let own_lines: u32 = scenario.servers.iter().map(|server| server.lines).sum();
+    let mut parts = Vec::new();
+    for (index, remote) in scenario.facsimiles.iter().enumerate() {
+        if remote.lines < own_lines
+            || remote.hours.is_some()
+            || remote.busy + remote.no_answer > 0.0
+        {
+            parts.push(Part::Facsimile(index.into()));
+        }
+    }
+    let has_met = [Cause::Number, Cause::Pause, Cause::Caller]
+        .into_iter()
+        .any(|cause| has_waited(findings, cause))
+        || [FailureReason::Busy, FailureReason::NoAnswer]
+            .into_iter()
+            .any(|reason| findings.has_failure(reason));
+    (has_met && !parts.is_empty()).then(|| Relief::of_parts(ReliefKind::FarEnd, &parts, scenario))
 }
 
 /// Returns whether a `kind` of capacity was ever used up, or harmed faxes waited for it.
@@ -159,6 +181,19 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
     if site.scenario.requires_second_copy() && !run.findings.outages.is_empty() {
         settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
     }
+    let assumptions = site.scenario.policy().assumptions();
+    let is_cut = run
+        .findings
+        .outages
+        .iter()
+        .any(|outage| matches!(outage.component.part, Part::Lan(_) | Part::Bridge(_)));
+    if site.scenario.is_hardened()
+        && assumptions.copies > 1
+        && !assumptions.probes_need_trunk
+        && (is_cut || run.findings.faxes.duplicates > 0)
+    {
+        settings.push(vec!["settings.hardened.fencing=strict".to_owned()]);
+    }
     if run.findings.has_failure(FailureReason::CallerBusy)
         && record.servers.iter().any(|server| server.helped > 0)
     {
@@ -172,7 +207,37 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
             );
         }
     }
+    if run.findings.harms.iter().any(depends_on_load) {
+        settings.extend(without_reservations(site));
+        settings.extend(
+            lower_priorities(&site.scenario)
+                .map(|(source, priority)| vec![format!("traffic.{source}.priority={priority}")]),
+        );
+    }
     settings.dedup();
     settings.retain(|set| !set.is_empty() && set.iter().all(|option| site.permits(option)));
     settings
+}
+
+/// Returns the options that free the lines and channels which only callers can use, and those which they cannot.
+fn without_reservations(site: &LoadedScenario) -> [Vec<String>; 2] {
+    let servers = site.scenario.servers.iter().enumerate();
+    let reserving =
+        servers.filter(|&(index, _)| site.scenario.line_use(index.into()).incoming_only > 0);
+    let names: Vec<_> = reserving.map(|(_, server)| server.name.clone()).collect();
+    let mut incoming: Vec<_> = site
+        .tables_for("servers", &names)
+        .iter()
+        .map(|table| format!("servers.{table}.incoming-only=0"))
+        .collect();
+    let mut outgoing = Vec::new();
+    for trunk in &site.scenario.trunks {
+        incoming.extend(
+            (trunk.incoming_only > 0).then(|| format!("trunks.{}.incoming-only=0", trunk.name)),
+        );
+        outgoing.extend(
+            (trunk.outgoing_only > 0).then(|| format!("trunks.{}.outgoing-only=0", trunk.name)),
+        );
+    }
+    [incoming, outgoing]
 }

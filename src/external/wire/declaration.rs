@@ -10,7 +10,7 @@ use super::outputs::is_valid_name;
 use super::replies::check_numbers;
 use super::requests::Status;
 use super::{InvalidReply, VERSION};
-use crate::protocol::{self, Assumptions, PeersTried, RenderedBy};
+use crate::protocol::{self, Assumptions, Guarantees, PeersTried, RenderedBy};
 
 /// Describes the protocol.
 #[derive(PartialEq, Deserialize)]
@@ -67,6 +67,30 @@ pub(in crate::external) struct Declaration {
     at_most_once: bool,
     /// The number of disks that hold a fax before it is accepted: 1, which is the default, or 2.
     copies: Option<u32>,
+    /// The optional built-in invariants that the checkers are to apply.
+    #[serde(default)]
+    guarantees: Vec<Guarantee>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+enum Guarantee {
+    /// No call is made before a fax's send time, or outside its hours.
+    SendTimes,
+    /// No server makes more calls for a fax than its limit allows.
+    DialLimit,
+    /// A drain finishes, if peers can take the work.
+    DrainsEnd,
+    /// A lost copy is replaced once a peer has space.
+    RestoresCopies,
+    /// No fax starves for something that a reachable peer has to spare.
+    SharesResources,
+    /// A fax that may have arrived is reported as sent or unknown, never as failed.
+    ReportsDoubt,
+    /// Only an unconfirmed call, or a fault of the server that had a line for it, puts a fax in doubt or has it
+    /// sent again.
+    BoundsDoubt,
 }
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
@@ -164,7 +188,19 @@ impl Declaration {
     }
 
     pub(in crate::external) fn assumptions(&self) -> Assumptions {
+        let has = |guarantee| self.guarantees.contains(&guarantee);
         Assumptions {
+            guarantees: Guarantees {
+                send_times: has(Guarantee::SendTimes),
+                dial_limit: has(Guarantee::DialLimit),
+                drains_end: has(Guarantee::DrainsEnd),
+                restores_copies: has(Guarantee::RestoresCopies),
+                shares_resources: has(Guarantee::SharesResources),
+                reports_doubt: has(Guarantee::ReportsDoubt),
+                bounds_doubt: has(Guarantee::BoundsDoubt),
+                // A program is not told the failure domains.
+                spans_domains: false,
+            },
             load_sharing: self.load_sharing.map(Into::into),
             expects_losses: self.tolerates_message_loss,
             at_most_once: self.at_most_once,

@@ -174,6 +174,8 @@ pub(in crate::external) struct NodeInfo<'a> {
     pub(in crate::external) id: u32,
     /// Whether the server is running. If not, its state is the one from which it would restart.
     pub(in crate::external) up: bool,
+    /// Whether the server is frozen, or has yet to handle the timers that ran out meanwhile. It still counts as up.
+    pub(in crate::external) paused: bool,
     #[cfg_attr(test, schemars(with = "serde_json::Value"))]
     pub(in crate::external) state: &'a JsonText,
     #[serde(flatten)]

@@ -84,7 +84,7 @@ use job::{Job, Task};
 pub use mutant::Mutant;
 pub(crate) use mutant::{AnyMutant, RecordMutant};
 pub(crate) use replication::RecordMessage;
-pub(crate) use settings::{AllSettings, Settings};
+pub(crate) use settings::{AllSettings, Fencing, Settings};
 pub use settings::{HardenedSettings, Section};
 
 /// A fax server that runs the `hardened` protocol.

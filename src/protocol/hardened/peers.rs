@@ -437,7 +437,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let heard = self.server.peers.iter().filter(|peer| peer.is_on_lan()).count();
         let has_majority = 2 * heard >= self.server.peers.len();
         let risks_duplicates = self.is_replicating()
-            && self.settings.delivery == Delivery::AtMostOnce
+            && self.settings.fences_rivals()
             && (self.settings.accept_one_copy || !has_majority);
         let trusts_silence = heard > 0 && !risks_duplicates;
         for index in 0..self.server.peers.len() {

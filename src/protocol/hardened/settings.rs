@@ -2,7 +2,7 @@
 //!
 //! The protocol runs on [`Settings`], which has every setting. Two public types hold subsets,
 //! because adding a field to them would break downstream code. [`Section`] (the policy's section of
-//! a scenario) lacks only `accept_one_copy`. [`HardenedSettings`] also lacks `ask_in_turn` and
+//! a scenario) lacks only `accept_one_copy` and `fencing`. [`HardenedSettings`] also lacks `ask_in_turn` and
 //! `waits_at`.
 
 use serde::{Deserialize, Serialize};
@@ -78,7 +78,18 @@ hardened_settings! {
         /// replicates it later. The metric `accepted_with_one_copy` counts these faxes. If false, no fax is accepted
         /// without its second copy.
         accept_one_copy: bool = false, Bool;
+        /// With `copies = 2`: protection against split brain when a site loses its link and its trunk. With `strict`, a peer
+        /// without a trunk counts as dead, and a server that is cut off sends nothing that another may have taken over.
+        /// That blocks more callers in an ordinary link outage than `relaxed` does.
+        fencing: Fencing = Fencing::Relaxed, OneOf(vec!["relaxed", "strict"]);
     } mutant: AnyMutant = AnyMutant::all()
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Fencing {
+    Relaxed,
+    Strict,
 }
 
 /// Builds a `$target` from the fields of [`Section`] in `$value`, plus the fields given in braces.
@@ -99,7 +110,7 @@ macro_rules! convert {
 
 impl From<Section> for Settings {
     fn from(section: Section) -> Self {
-        convert!(section: Section => Self { accept_one_copy: false, mutant: section.mutant.map(AnyMutant::Public) })
+        convert!(section: Section => Self { accept_one_copy: false, fencing: Fencing::Relaxed, mutant: section.mutant.map(AnyMutant::Public) })
     }
 }
 
@@ -178,6 +189,15 @@ impl Settings {
     /// telephone call.
     pub(crate) fn silence_timeout(&self) -> Span {
         self.heartbeat * u64::from(self.misses)
+    }
+
+    pub(crate) const fn has_strict_fencing(&self) -> bool {
+        self.copies > 1 && matches!(self.fencing, Fencing::Strict)
+    }
+
+    /// Returns whether a server that is cut off must rule out a rival owner before it sends.
+    pub(super) fn fences_rivals(&self) -> bool {
+        self.delivery == Delivery::AtMostOnce || self.has_strict_fencing()
     }
 
     /// Returns whether the bug `mutant` is injected.

@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use super::{JobEvent, Sentence, join_names};
+use super::{JobEvent, NetworkEvent, Sentence, join_names};
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Message, Timer};
+use crate::units::Span;
 
 /// One line of a story, without its time.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,6 +25,8 @@ enum Detail {
     Record(Message),
     /// The sentence is about a duplicate result, not a duplicate fax.
     DuplicateResult,
+    /// The clock of a timed search has reached this time.
+    Clock(Span),
 }
 
 impl<'a> From<Sentence<'a>> for StoryLine<'a> {
@@ -70,6 +73,11 @@ impl<'a> StoryLine<'a> {
         Self { sentence: Sentence::Job(job, JobEvent::Doubled), detail }
     }
 
+    pub(crate) const fn clock(time: Span) -> Self {
+        // `NetworkEvent` cannot grow, and this event also marks only a time.
+        Self { sentence: Sentence::Network(NetworkEvent::WarmUpOver), detail: Detail::Clock(time) }
+    }
+
     /// Creates the line for a timer that fires at `server`.
     pub(crate) fn timer(server: &'a str, timer: Timer) -> Self {
         let name = timer.custom_label().unwrap_or(match timer {
@@ -112,6 +120,7 @@ impl<'a> StoryLine<'a> {
             Detail::None
             | Detail::CustomArrival(_)
             | Detail::Record(_)
+            | Detail::Clock(_)
             | Detail::DuplicateResult => None,
         }
     }
@@ -135,6 +144,7 @@ impl fmt::Display for StoryLine<'_> {
                     message.letter
                 )
             }
+            (_, Detail::Clock(time)) => write!(f, "The time is {} s.", time.as_secs_f64()),
             (sentence, _) => f.write_str(&sentence.text(self.label())),
         }
     }

@@ -20,6 +20,7 @@ pub(super) mod drains;
 pub(super) mod expect;
 pub(super) mod extensions;
 pub(super) mod failure_domains;
+pub(super) mod fault_classes;
 pub(super) mod faults;
 pub(super) mod load_balancers;
 pub(super) mod page_files;

@@ -1,7 +1,8 @@
 //! The keys of `[[expect]]` that check a protocol instead of a metric. No run depends on them.
 
+use super::fault_classes::FaultClass;
 use crate::scenario::syntax::error::ScenarioError;
-use crate::scenario::syntax::parsers::{boolean, integer, one_or_many, table, text};
+use crate::scenario::syntax::parsers::{boolean, choice, integer, one_or_many, table, text};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{Extensible as _, section};
 use crate::scenario::syntax::tree::Table;
@@ -42,6 +43,8 @@ section! {
         stop_within_steps: bool = boolean(), default "false";
         /// Whether servers also freeze and resume.
         pauses: bool = boolean(), default "false";
+        /// Whether timers fire in the order of their deadlines.
+        timed: bool = boolean(), default "false";
         /// The check is not decided if the search needs more states.
         max_states: u32 = integer(1, 4_000_000_000), default "5000000";
     }
@@ -54,6 +57,8 @@ section! {
         runs: u32 = integer(1, 1_000_000_000), default "100";
         /// Random seed of the first run. Later runs use consecutive seeds.
         seed: u64 = integer(0, 1 << 61), default "1";
+        /// The kinds of fault that the protocol is not meant to survive. The runs leave them out.
+        without: Option<Vec<FaultClass>> = one_or_many(choice(&FaultClass::NAMES)), optional;
     }
 }
 

@@ -1,6 +1,7 @@
 //! The `[settings]` section, and the resolution of a policy name to a configured policy. Here,
 //! `seed` is the older name of the policy `patent`, not the random seed.
 
+use std::fmt;
 use std::ops::{Deref, DerefMut};
 use std::sync::LazyLock;
 
@@ -21,18 +22,37 @@ use crate::systems::Rules;
 pub use crate::systems::SharedQueueSettings as SharedQueueSection;
 
 /// The settings of every policy. Dereferences to the settings of the built-in policies.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, PartialEq)]
 pub struct Settings {
     builtin: BuiltinSettings,
     /// Whether a server under the `hardened` policy accepts a fax without a second copy when all
     /// its peers are down. Stored here because [`HardenedSection`] has no field for it.
     accept_one_copy: bool,
+    fencing: hardened::Fencing,
     /// The bug injected into `hardened`. [`HardenedSection`] can name only the public ones.
     mutant: Option<hardened::AnyMutant>,
     /// The policies registered by downstream code, by name, each with its settings.
     custom: Vec<(&'static str, Rules)>,
     /// Stored here because [`Scenario`] has no field for them.
     pub(in crate::scenario) extensions: Extensions,
+}
+
+/// The searches of earlier releases are keyed by a hash of this output, so `fencing` appears only if it is set.
+impl fmt::Debug for Settings {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { builtin, accept_one_copy, fencing, mutant, custom, extensions } = self;
+        let mut output = f.debug_struct("Settings");
+        output
+            .field("builtin", builtin)
+            .field("accept_one_copy", accept_one_copy)
+            .field("mutant", mutant)
+            .field("custom", custom)
+            .field("extensions", extensions);
+        if *fencing != hardened::Fencing::Relaxed {
+            output.field("fencing", fencing);
+        }
+        output.finish()
+    }
 }
 
 impl Deref for Settings {
@@ -135,7 +155,7 @@ impl Settings {
     fn new(keys: SettingsKeys, custom: Vec<(&'static str, Rules)>) -> Self {
         let SettingsKeys { conventional, seed, choose, hardened, ranked, shared_queue, ideal_pool } =
             keys;
-        let hardened::Settings { accept_one_copy, mutant, .. } = hardened;
+        let hardened::Settings { accept_one_copy, fencing, mutant, .. } = hardened;
         let hardened = hardened.into();
         let builtin = BuiltinSettings {
             conventional,
@@ -146,7 +166,14 @@ impl Settings {
             shared_queue,
             ideal_pool,
         };
-        Self { builtin, accept_one_copy, mutant, custom, extensions: Extensions::default() }
+        Self {
+            builtin,
+            accept_one_copy,
+            fencing,
+            mutant,
+            custom,
+            extensions: Extensions::default(),
+        }
     }
 
     /// Returns the policy called `name`, configured with these settings, or `None` if the name is
@@ -177,10 +204,11 @@ impl Settings {
             }
             "hardened" => {
                 let choose = strategy.unwrap_or(self.hardened.choose);
-                let accept_one_copy = self.accept_one_copy;
+                let Self { accept_one_copy, fencing, .. } = *self;
                 let section = hardened::Settings::from(self.hardened);
                 let mutant = section.mutant.or(self.mutant.filter(|it| it.public().is_none()));
-                let settings = hardened::Settings { accept_one_copy, mutant, choose, ..section };
+                let settings =
+                    hardened::Settings { accept_one_copy, fencing, mutant, choose, ..section };
                 Some(protocol::Rules::from(settings).into())
             }
             "static-proxy" => Some(protocol::Rules::StaticProxy.into()),

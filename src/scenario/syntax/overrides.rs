@@ -48,6 +48,38 @@ pub(in crate::scenario) fn apply(
     Ok(())
 }
 
+impl crate::scenario::LoadedScenario {
+    /// Returns the paths from the root of the values that come from any of these `options`. The key of a group
+    /// is listed for each member.
+    pub(crate) fn paths_set_by(&self, options: &[String]) -> Vec<String> {
+        let (mut paths, mut tables) = (Vec::new(), vec![(String::new(), self.root())]);
+        while let Some((prefix, table)) = tables.pop() {
+            for entry in &table.entries {
+                let path = format!("{prefix}{}", entry.key);
+                match (&entry.node.value, &entry.node.location) {
+                    (Value::Table(inner), _) => {
+                        if let Some(&Node { value: Value::Integer(count), .. }) =
+                            inner.get(groups::COUNT_KEY)
+                        {
+                            tables.extend(
+                                (1..=count).map(|number| (format!("{path}{number}."), inner)),
+                            );
+                        }
+                        tables.push((path + ".", inner));
+                    }
+                    (_, &SourceLocation::SetOption(index))
+                        if options.contains(&self.source.set_options[index]) =>
+                    {
+                        paths.push(path);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        paths
+    }
+}
+
 /// Applies one `path=value` option.
 fn apply_set_option(
     root: &mut Table,

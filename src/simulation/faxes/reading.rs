@@ -132,7 +132,7 @@ impl Core<'_, '_> {
             // The client recognizes the duplicate by its job ID and ignores it.
             return;
         }
-        self.record_delivery(id);
+        self.record_delivery(id, None);
         let reader = self.faxes.get(id).terminal;
         // If the document circulates (passes from one recipient to the next), forward it. `true`
         // means that it was delivered.

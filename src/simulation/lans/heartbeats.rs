@@ -68,9 +68,37 @@ impl Core<'_, '_> {
 
     /// Returns whether `from` has a working line, and a call to `to` would get an answer or a busy signal.
     pub(crate) fn can_probe_by_call(&self, from: ServerId, to: ServerId) -> bool {
-        let (site, peer) = (&self.servers[from], &self.servers[to]);
-        let can_be_called = peer.can_call() && peer.lines.in_service() > 0;
-        let has_trunk = self.telephony.trunks().cut_off_by(from).is_none();
-        site.can_call() && site.lines.has_working_line() && has_trunk && can_be_called
+        let site = &self.servers[from];
+        site.can_call()
+            && site.lines.has_working_line()
+            && self.has_trunk(from)
+            && self.can_be_probed(to)
+    }
+
+    fn has_trunk(&self, server: ServerId) -> bool {
+        self.telephony.trunks().cut_off_by(server).is_none()
+    }
+
+    fn can_be_probed(&self, server: ServerId) -> bool {
+        let site = &self.servers[server];
+        site.can_call()
+            && site.lines.in_service() > 0
+            && (!self.context.assumptions.probes_need_trunk || self.has_trunk(server))
+    }
+
+    /// Reports the result of a heartbeat call to the caller. If the call did not complete, the
+    /// report depends on the current state of the two servers. It is `NotDialled` if the caller
+    /// cannot call, `Broken` if the peer cannot be called, and otherwise `Busy`.
+    pub(crate) fn on_heartbeat_call_ended(&mut self, from: ServerId, to: ServerId, end: CallEnd) {
+        let end = if end == CallEnd::Complete {
+            CallEnd::Complete
+        } else if !self.servers[from].can_call() {
+            CallEnd::NotDialled
+        } else if self.can_be_probed(to) {
+            CallEnd::Busy
+        } else {
+            CallEnd::Broken
+        };
+        self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
     }
 }

@@ -156,7 +156,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the protocol's nodes in order. A central dispatcher is a single node that never fails.
     pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
-        self.state.servers.node_states()
+        self.state.servers.node_states(self.state.context.now)
     }
 
     pub(crate) const fn longest_own_timer(&self) -> Span {

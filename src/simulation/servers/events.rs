@@ -317,7 +317,7 @@ impl Core<'_, '_> {
                 return self.store_page_in_pool(server, job);
             }
             Output::Dial { job, .. } => {
-                self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested));
+                self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested(server)));
                 if !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)
                     && !self.wait_for_retry_time(server, job)

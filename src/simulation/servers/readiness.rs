@@ -4,7 +4,6 @@ use super::Servers;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
 use crate::network::facsimile::{Capabilities, negotiate};
-use crate::protocol::{CallEnd, Input};
 use crate::simulation::Context;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::lans::Lans;
@@ -39,29 +38,6 @@ impl Servers<'_> {
         } else {
             own_capacity
         }
-    }
-
-    /// Reports the result of a heartbeat call to the caller. If the call did not complete, the
-    /// report depends on the current state of the two servers. It is `NotDialled` if the caller
-    /// cannot call, `Broken` if the peer cannot be called, and otherwise `Busy`.
-    pub(crate) fn on_heartbeat_call_ended(
-        &self,
-        context: &mut Context<'_>,
-        from: ServerId,
-        to: ServerId,
-        end: CallEnd,
-    ) {
-        let peer = &self[to];
-        let reported_end = if end == CallEnd::Complete {
-            CallEnd::Complete
-        } else if !self[from].can_call() {
-            CallEnd::NotDialled
-        } else if !peer.can_call() || peer.lines.in_service() == 0 {
-            CallEnd::Broken
-        } else {
-            CallEnd::Busy
-        };
-        context.enqueue_input(from, Input::PeerCalled { peer: to, end: reported_end });
     }
 
     /// Returns whether a transfer fails at once, under a protocol that is told about session errors.

@@ -105,6 +105,8 @@ pub(crate) struct Site {
     pub(crate) unreachable_peers: Vec<ServerId>,
     /// The current pause, during which the server is frozen, if any.
     pub(crate) pause: Option<Pause>,
+    /// When the latest pause ended. The timers that ran out in it fire at that instant, one by one.
+    pub(crate) resumed_at: Option<Time>,
     /// The end of a pause that overlaps a crash; the server stays down until then.
     pub(crate) stays_down_until: Option<Time>,
     /// Whether an event is scheduled to refer waiting clients to peers.
@@ -159,6 +161,7 @@ impl Site {
             backlog: None,
             unreachable_peers: Vec::new(),
             pause: None,
+            resumed_at: None,
             stays_down_until: None,
             is_referral_scheduled: false,
             last_referral: None,

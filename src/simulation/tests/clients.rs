@@ -143,7 +143,7 @@ fn job_stays_alive_while_a_journal_may_mention_it() {
     script.execute(S14, Output::Accept(OUTGOING_JOB));
     script.execute(S14, report_result(CallResult::Sent));
     script.run_until(30);
-    script.sim.core_mut().record_delivery(OUTGOING_JOB);
+    script.sim.core_mut().record_delivery(OUTGOING_JOB, None);
     script.fail(scenario::Part::Server(S15));
     script.execute(S14, Output::Discard(OUTGOING_JOB));
     assert!(script.sim.state.faxes.is_alive(OUTGOING_JOB));

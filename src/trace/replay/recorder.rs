@@ -17,10 +17,11 @@ use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
 use crate::trace::rows::MessageFate;
-use crate::units::Octets;
+use crate::units::{Octets, Span};
 use crate::verify::replay::ReplayObserver;
 use crate::verify::world::{
-    Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, World,
+    Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, START_CLOCK, WAIT,
+    World,
 };
 
 /// The model's only remote fax machine.
@@ -32,6 +33,8 @@ pub(crate) struct ReplayRecorder<'s> {
     entries: Vec<ReplayEntry<'s>>,
     /// The number of the current action, starting at 1.
     step: u32,
+    /// The time that has passed, if the log has a clock.
+    clock: Span,
     fates: FateTracker,
     /// The calls dialled during the current action.
     dialled: Vec<(ServerId, JobId)>,
@@ -89,6 +92,7 @@ impl<'s> ReplayRecorder<'s> {
             scenario,
             entries: Vec::new(),
             step: 0,
+            clock: Span::ZERO,
             fates: FateTracker::default(),
             dialled: Vec::new(),
             terminals: Vec::new(),
@@ -180,6 +184,14 @@ impl<'s> ReplayRecorder<'s> {
                 self.fates.on_document_end(server_node(id), FACSIMILE, job, true);
                 let page = world.job(job).pages;
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
+            }
+            START_CLOCK | WAIT => {
+                self.clock +=
+                    world.time_to_next_deadline().filter(|_| *action == WAIT).unwrap_or_default();
+                self.add(EntryKind::ModelEvent(
+                    server_node(ServerId(0)),
+                    StoryLine::clock(self.clock),
+                ));
             }
             Action::Elapse(id, timer) => self.add_timeout(id, timer),
             Action::Stop(id) => self.add_crash(id),

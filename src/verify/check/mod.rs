@@ -20,14 +20,14 @@ use std::num::NonZeroUsize;
 
 pub use coverage::ActionCoverage;
 use search::Search;
-pub(crate) use space::SearchSpace;
+pub(crate) use space::{SearchSpace, TimerOrder};
 pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
 use super::invariants::{EVERY_JOB_COMPLETES, NO_CRASH, Violation};
 use super::log::{self, LogStart};
 use super::own_marks::OwnMarks;
 use super::replay::{Replayer, ViolationPoint};
-use super::world::Setting;
+use super::world::{START_CLOCK, Setting};
 use crate::ordering::StableSort as _;
 
 #[doc(hidden)]
@@ -85,6 +85,14 @@ impl CounterexampleTrace {
     pub fn log(&self) -> String {
         let text = log::format_log(&self.start(), self.steps.iter().flat_map(Step::actions));
         text + &log::format_violation_comment(&self.violation)
+    }
+
+    /// Returns whether an untimed counterexample of a custom protocol fires a timer before one that is due earlier.
+    pub(crate) fn breaks_order_of_timers(&self) -> bool {
+        self.setting.rules.is_custom()
+            && self.steps.first().is_some_and(|step| step.action != START_CLOCK)
+            && !Replayer::new(&self.start())
+                .can_follow_with_clock(self.steps.iter().flat_map(Step::actions))
     }
 
     fn start(&self) -> LogStart {
@@ -169,7 +177,7 @@ pub fn check_with(
     limits: &Limits,
     should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    explore(&SearchSpace::new(*system, extra), limits, should_continue).0
+    explore(&SearchSpace::new(*system, extra, TimerOrder::Any), limits, should_continue).0
 }
 
 /// Like [`check`], and returns the marks that a custom protocol has reached.
@@ -227,7 +235,13 @@ fn search(
             .push((state, Violation { law: EVERY_JOB_COMPLETES, what: description }));
     }
     let build_trace = |&(state, ref violation): &(u32, Violation)| {
-        let (root, steps) = search.trace(state);
+        let (root, mut steps) = search.trace(state);
+        if space.is_timed() {
+            steps.insert(
+                0,
+                Step { crash: None, action: START_CLOCK, then: None, choices: Vec::new() },
+            );
+        }
         // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
         // found when its state is discovered.
         let states = if violation.law == EVERY_JOB_COMPLETES {

@@ -416,7 +416,7 @@ mod tests {
     use crate::protocol::{self, HardenedSettings};
     use crate::systems::{SharedQueueSettings, wrap_as_registered};
     use crate::tests::size::quick_or_full;
-    use crate::verify::check::{ExtraFaults, timeless};
+    use crate::verify::check::{ExtraFaults, TimerOrder, timeless};
 
     /// A user-defined protocol has the same state space as the built-in protocol that it wraps.
     #[test]
@@ -430,7 +430,7 @@ mod tests {
                 let reductions = Reductions::ALL;
                 let system =
                     System { rules, servers, faxes, services, room, faults, losses, reductions };
-                let space = SearchSpace::new(system, ExtraFaults::default());
+                let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
                 let mut search = Search::new(&space);
                 search.run(1, |_| true);
                 // The numbers of states, transitions and violations.
@@ -458,7 +458,7 @@ mod tests {
             let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
             let system =
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
-            let space = SearchSpace::new(system, ExtraFaults::default());
+            let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
             let mut search = Search::new(&space);
             search.run(1, |explored| explored.graph.len() < states);
             for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {

@@ -3,15 +3,35 @@
 use std::collections::HashSet;
 
 use super::system::{ExtraFaults, HashedState, Reductions, State, System};
+use crate::systems::Rules;
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, LogStart};
-use crate::verify::world::{Action, Budget, Setting};
+use crate::verify::world::{Action, Budget, START_CLOCK, Setting, World};
 
 /// The number of states that [`SearchSpace::has_hidden_state`] expands twice.
 const AUDITED_STATES: usize = 5_000;
 
+/// The order in which timers fire.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TimerOrder {
+    Any,
+    ByDeadline,
+}
+
+impl TimerOrder {
+    pub(crate) const fn timed_if(is_timed: bool) -> Self {
+        if is_timed { Self::ByDeadline } else { Self::Any }
+    }
+
+    /// Without a clock, states should not differ in durations alone.
+    pub(crate) fn prepare(self, rules: Rules) -> Rules {
+        if self == Self::Any { rules.timeless() } else { rules }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct SearchSpace {
+    timer_order: TimerOrder,
     pub(crate) system: System,
     pub(crate) extra_faults: ExtraFaults,
     /// One for each initial state.
@@ -19,8 +39,12 @@ pub(crate) struct SearchSpace {
 }
 
 impl SearchSpace {
-    pub(crate) fn new(system: System, extra_faults: ExtraFaults) -> Self {
-        Self { system, extra_faults, settings: system.settings() }
+    pub(crate) fn new(system: System, extra_faults: ExtraFaults, timer_order: TimerOrder) -> Self {
+        Self { timer_order, system, extra_faults, settings: system.settings() }
+    }
+
+    pub(crate) fn is_timed(&self) -> bool {
+        self.timer_order == TimerOrder::ByDeadline
     }
 
     /// Returns the behaviours that have the servers and faxes of a log, and at most as many faults and
@@ -44,8 +68,10 @@ impl SearchSpace {
         let Budget { stops, deaths, failures, storages, .. } = budget;
         let faults = stops.max(deaths).max(failures).max(storages).max(faults);
         let losses = budget.losses.max(budget.doubles).max(losses);
+        let timer_order =
+            TimerOrder::timed_if(lines.iter().any(|line| line.action == START_CLOCK.to_string()));
         let system = System {
-            rules: rules.timeless(),
+            rules: timer_order.prepare(rules),
             servers,
             faxes: start.setting.jobs.len() as u32,
             services: false,
@@ -56,7 +82,7 @@ impl SearchSpace {
         };
         let setting =
             Setting { rules: system.rules, budget: system.budget(), ..start.setting.clone() };
-        Self { system, extra_faults, settings: vec![setting] }
+        Self { timer_order, system, extra_faults, settings: vec![setting] }
     }
 
     pub(super) fn with_reductions(&self, reductions: Reductions) -> Self {
@@ -66,7 +92,8 @@ impl SearchSpace {
     pub(super) fn roots(&self) -> Vec<State> {
         let mut roots = Vec::new();
         for setting in &self.settings {
-            let mut root = self.system.initial_state(setting);
+            let world = if self.is_timed() { World::timed(setting) } else { World::new(setting) };
+            let mut root = self.system.initial_state(world);
             if self.extra_faults.stops_within_steps {
                 root.world.enable_mid_step_crashes();
             }

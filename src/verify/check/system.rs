@@ -20,7 +20,7 @@ use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
     Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState, Setting,
-    Site, World,
+    Site, WAIT, World,
 };
 
 /// The size of the system to check, and its fault and loss budgets.
@@ -124,7 +124,8 @@ impl Reductions {
         if self.dead {
             world.forget_dead_variables();
         }
-        if self.rounds {
+        // Deadlines are kept by their timers, whose rounds must therefore stay.
+        if self.rounds && !(world.is_timed() && world.rules().is_custom()) {
             world.renumber_rounds();
         }
     }
@@ -162,8 +163,8 @@ pub struct Step {
     pub(super) crash: Option<Action>,
     /// The action that is applied first.
     pub action: Action,
-    /// A second action in the same step: the delivery of a heartbeat, or of the first copy of a
-    /// duplicated message.
+    /// A second action in the same step: the delivery of a heartbeat or of the first copy of a
+    /// duplicated message, or the timer that ends a wait.
     pub then: Option<Action>,
     /// The option selected at each random choice.
     pub choices: Vec<u32>,
@@ -296,12 +297,12 @@ impl System {
 
     /// Returns the initial states, one for each of [`System::settings`].
     pub fn roots(&self) -> Vec<State> {
-        self.settings().iter().map(|setting| self.initial_state(setting)).collect()
+        self.settings().iter().map(|setting| self.initial_state(World::new(setting))).collect()
     }
 
-    pub(super) fn initial_state(&self, setting: &Setting) -> State {
+    pub(super) fn initial_state(&self, world: World) -> State {
         let (faults, losses) = (self.faults, self.losses);
-        self.canonicalized(State { world: World::new(setting), faults, losses })
+        self.canonicalized(State { world, faults, losses })
     }
 
     /// Returns the bounds in words, such as "2 servers, 1 fax, 1 fault, 1 loss".
@@ -363,6 +364,17 @@ impl System {
                 Action::Double(envelope) => {
                     let then = Some(Action::Deliver(envelope));
                     self.visit_step(&state.world, budgets, (None, action, then), visit);
+                }
+                // One loss pays for both the wait and the timer that comes before the delayed work.
+                WAIT if pending.has_fast_action => {
+                    for timeout in timeouts_after_wait(&state.world) {
+                        self.visit_step_and_crashes(
+                            &state.world,
+                            budgets,
+                            (WAIT, Some(timeout)),
+                            visit,
+                        );
+                    }
                 }
                 _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), visit),
             }
@@ -460,6 +472,16 @@ impl System {
     }
 }
 
+/// Returns the actions that fire the timers with the next deadline.
+fn timeouts_after_wait(world: &World) -> Vec<Action> {
+    let mut later = world.clone();
+    later.apply(&WAIT);
+    let mut actions = later.enabled();
+    actions
+        .retain(|action| matches!(*action, Action::Elapse(id, timer) if world.is_early(id, timer)));
+    actions
+}
+
 /// Returns the world after a step. During the last action, `observer` receives each input that a
 /// server handles, with the resulting outputs.
 fn apply_step(
@@ -545,6 +567,8 @@ fn cost(world: &World, action: &Action, pending: &PendingWork) -> StepCost {
         // The peer is up but its heartbeats are missing, so the link between the two servers has
         // failed.
         Action::Elapse(_, Timer::Silence(peer)) if world.is_responsive(peer) => StepCost::Fault,
+        // The pause has paid for the order in which its server catches up.
+        Action::Elapse(id, timer) if world.is_overdue(id, timer) => StepCost::Free,
         // Timing is assumed to be normal: pending fast work finishes before a slow action. If the
         // slow action comes first, that work was delayed, which counts as a loss.
         _ if is_slow(action) && pending.is_overtaken_by(action) => StepCost::Loss,

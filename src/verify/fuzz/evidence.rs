@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, Node};
-use crate::scenario::{FaultSchedule, Scenario};
+use crate::record::window::Window;
+use crate::scenario::{Disturbance, FaultSchedule, Scenario};
 use crate::simulation::TraceEvent;
 use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
@@ -16,6 +17,11 @@ const RECOVERY_TIME: Span = Span::from_secs(300);
 pub(super) struct FaultEvidence {
     network_parts: Vec<Part>,
     last_network_fault: Option<Time>,
+    /// The times in which messages can be lost or late.
+    disturbances: Vec<Window>,
+    /// The times in which other traffic nearly fills a LAN between servers, and whether this is one.
+    congestion: Vec<Window>,
+    is_congested: bool,
     down: Vec<(Part, Option<u32>)>,
     draining: BTreeSet<ServerId>,
     last_faults: BTreeMap<ServerId, Time>,
@@ -42,6 +48,34 @@ fn network_parts(scenario: &Scenario) -> Vec<Part> {
     (0..scenario.lans.len()).map(|index| Part::Lan(index.into())).chain(bridges).collect()
 }
 
+fn disturbance_windows(scenario: &Scenario) -> Vec<Window> {
+    let active = scenario.disturbances.iter().filter(|disturbance| disturbance.active);
+    active
+        .map(|&Disturbance { at, r#for, by, .. }| Window { from: at, until: at + r#for + by })
+        .collect()
+}
+
+/// Congestion delays the messages on which a timeout rests. The built-in policies have to cope with that.
+fn congestion_windows(scenario: &Scenario) -> Vec<Window> {
+    const MIN_LOAD: f64 = 0.9;
+    let mut windows = Vec::new();
+    if scenario.rules_of(scenario.rules).is_some_and(|policy| policy.is_custom()) {
+        for part in network_parts(scenario) {
+            let Part::Lan(lan) = part else { continue };
+            let stages = &scenario.lans[lan.index()].other_traffic;
+            for (index, stage) in
+                stages.iter().enumerate().filter(|(_, stage)| stage.load >= MIN_LOAD)
+            {
+                windows.push(Window {
+                    from: stage.at,
+                    until: stages.get(index + 1).map_or(Time::MAX, |next| next.at),
+                });
+            }
+        }
+    }
+    windows
+}
+
 impl FaultEvidence {
     pub(super) fn new(scenario: &Scenario) -> Self {
         let within_steps = scenario
@@ -51,6 +85,9 @@ impl FaultEvidence {
         Self {
             network_parts: network_parts(scenario),
             last_network_fault: None,
+            disturbances: disturbance_windows(scenario),
+            congestion: congestion_windows(scenario),
+            is_congested: false,
             down: Vec::new(),
             draining: BTreeSet::new(),
             last_faults: BTreeMap::new(),
@@ -64,6 +101,10 @@ impl FaultEvidence {
     }
 
     pub(super) fn on_event(&mut self, now: Time, event: &TraceEvent, ledger: &mut CallLedger) {
+        if self.is_congested != self.congestion.iter().any(|window| window.contains(now)) {
+            self.is_congested = !self.is_congested;
+            self.on_part_changed(now, self.network_parts[0], ledger);
+        }
         match *event {
             TraceEvent::Offered { job, .. } => {
                 self.arrivals.insert(job, now);
@@ -105,17 +146,20 @@ impl FaultEvidence {
                 self.draining.remove(&server);
                 self.on_server_fault(now, server, ledger);
             }
-            TraceEvent::Reach { peer, .. } => self.on_server_fault(now, peer, ledger),
+            TraceEvent::Reach { peer, .. } => _ = self.last_faults.insert(peer, now),
             // A late message holds up those behind it, and a lost heartbeat concerns every fax.
-            TraceEvent::Disturbed { from, to, .. } => {
+            TraceEvent::Disturbed { from, to, message, .. } => {
+                if let Some(job) = message.job() {
+                    ledger.on_lasting_fault(job);
+                }
                 for node in [from, to] {
                     if let Node::Server(server) = node {
                         self.on_server_fault(now, server, ledger);
                     }
                 }
             }
-            TraceEvent::TransferBroken { job, .. }
-            | TraceEvent::CallBroken { job, end: CallEnd::Broken, .. } => ledger.on_disruption(job),
+            TraceEvent::TransferBroken { job, .. } => ledger.on_loss(job),
+            TraceEvent::CallBroken { job, end: CallEnd::Broken, .. } => ledger.on_disruption(job),
             _ => {}
         }
     }
@@ -124,8 +168,18 @@ impl FaultEvidence {
         ledger.on_transfer(job, to);
         if self.was_impaired(to, now) || ledger.holders(job).len() > 1 && self.was_network_down(now)
         {
-            ledger.on_disruption(job);
+            ledger.on_recent_fault(job);
         }
+    }
+
+    /// Returns whether one of the `holders` of a fax, or the network between them, is impaired `now`.
+    pub(super) fn is_in_fault(&self, now: Time, holders: &[ServerId]) -> bool {
+        let mut parts = self.down.iter().map(|&(part, _)| part);
+        parts.any(|part| {
+            part.server()
+                .map_or(self.network_parts.contains(&part), |server| holders.contains(&server))
+        }) || holders.iter().any(|holder| self.draining.contains(holder))
+            || self.disturbances.iter().chain(&self.congestion).any(|window| window.contains(now))
     }
 
     fn on_part_changed(&mut self, now: Time, part: Part, ledger: &mut CallLedger) {
@@ -154,6 +208,7 @@ impl FaultEvidence {
 
     fn was_network_down(&self, since: Time) -> bool {
         self.down.iter().any(|(part, _)| self.network_parts.contains(part))
+            || self.is_congested
             || self.last_network_fault.is_some_and(|at| at + RECOVERY_TIME >= since)
     }
 

@@ -128,7 +128,9 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
     actions.extend(mid_step_crashes(scenario, seed));
     situations::add_situations(scenario, seed, window_secs, &mut actions);
     redundancy::add_redundancy(scenario, seed, window_secs, &mut actions);
-    FuzzPlan { seed, length: RUN_LENGTH, actions }
+    let mut plan = FuzzPlan { seed, length: RUN_LENGTH, actions };
+    network.omissions.apply(&mut plan, network);
+    plan
 }
 
 /// In some runs, limits each server to a subset of the others as peers, unless the scenario sets

@@ -18,6 +18,7 @@ pub mod generator;
 pub mod invariants;
 mod monitor;
 mod observer;
+pub(crate) mod omissions;
 pub mod plan;
 mod random;
 mod redundancy;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::coverage_points::{CoverageCounts, CoverageTracker, Situation};
 use super::evidence::FaultEvidence;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallEnd, Guarantees, Node};
+use crate::protocol::{self, CallEnd, Guarantees, Node};
 use crate::record::events::{Annotation, AnnotationKind, CallFact};
 use crate::scenario::{Part, Scenario};
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
@@ -52,6 +52,8 @@ pub struct InvariantObserver {
     /// Whether the protocol is told when a call that it requested can no longer be made. It then
     /// knows that the fax was not dialled.
     pub(super) takes_back_dials: bool,
+    /// Whether lines are held before their calls, which the run then reports.
+    confirms_dials: bool,
     /// Jobs that have been dialled or sent from one server to another.
     pub(super) dialled_or_handed_over: BTreeSet<JobId>,
     pub(super) evidence: FaultEvidence,
@@ -101,7 +103,11 @@ impl InvariantObserver {
         let is_full_mesh =
             scenario.neighbours.is_none() && servers.iter().all(|it| it.peers.is_none());
         Self {
-            ledger: CallLedger::new(&assumptions, servers.len(), is_full_mesh),
+            ledger: CallLedger::new(
+                &rules.unwrap_or_else(|| protocol::Rules::Conventional.into()),
+                servers.len(),
+                is_full_mesh,
+            ),
             lines: servers.iter().map(|it| it.lines).collect(),
             crashed: BTreeSet::new(),
             domains: scenario.disks_by_domain(),
@@ -116,6 +122,7 @@ impl InvariantObserver {
             guarantees: assumptions.guarantees,
             calls: BTreeMap::new(),
             takes_back_dials: assumptions.takes_back_dials,
+            confirms_dials: assumptions.confirms_dials,
             dialled_or_handed_over: BTreeSet::new(),
             evidence: FaultEvidence::new(scenario),
             unreported_jobs: Vec::new(),
@@ -193,6 +200,9 @@ impl InvariantObserver {
             {
                 ledger.on_confirmation(job);
             }
+            TraceEvent::CallBegins(call) if call.peer.is_none() && !self.confirms_dials => {
+                ledger.on_line_seized(call.job, call.server);
+            }
             TraceEvent::InDoubt { job, .. } => ledger.on_doubt(job),
 
             _ => {}
@@ -267,18 +277,24 @@ impl Observer for InvariantObserver {
         }
     }
 
-    fn annotate(&mut self, _: Time, annotation: &Annotation) {
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
         match annotation.0 {
             AnnotationKind::OneCopy(job) => {
                 self.evidence.single_copies.insert(job);
                 self.coverage.counts.record_situation(Situation::OneCopy);
             }
             AnnotationKind::Call(job, fact) => match fact {
-                CallFact::DialRequested => self.ledger.on_dial(job),
+                CallFact::DialRequested(server) => {
+                    let is_in_fault = self.evidence.is_in_fault(now, self.ledger.holders(job));
+                    self.ledger.on_dial(job, server, is_in_fault);
+                }
                 CallFact::LineHeld(server) => self.ledger.on_line_seized(job, server),
-                CallFact::CopyLost => *self.evidence.lost_copies.entry(job).or_default() += 1,
+                CallFact::CopyLost => {
+                    *self.evidence.lost_copies.entry(job).or_default() += 1;
+                    self.ledger.on_lasting_fault(job);
+                }
                 CallFact::NeverReported => self.unreported_jobs.push(job),
-                CallFact::Delivered => self.ledger.on_delivery(job),
+                CallFact::Delivered(sender) => self.ledger.on_delivery(job, sender),
                 CallFact::Reported(result) => self.ledger.on_result(job, result),
             },
             AnnotationKind::Referred(_) => {

@@ -6,6 +6,7 @@ use std::{fmt, iter};
 
 use toml::{Table, Value};
 
+use super::omissions::Omissions;
 use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
 use crate::units::Span;
 
@@ -22,6 +23,8 @@ pub struct BaseNetwork {
     pub name: String,
     /// The scenario as TOML, without `REPLACED_KEYS`.
     table: Table,
+    /// What random plans leave out.
+    pub(crate) omissions: Omissions,
 }
 
 /// The scenario keys that are removed from the base network, because the plan defines the run
@@ -53,7 +56,12 @@ impl BaseNetwork {
                 lan.as_table_mut().map(|lan| lan.remove("other-traffic"));
             }
         }
-        Self { scenario: loaded.scenario.clone(), name: name.to_owned(), table }
+        Self {
+            scenario: loaded.scenario.clone(),
+            name: name.to_owned(),
+            table,
+            omissions: Omissions::default(),
+        }
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.

@@ -11,8 +11,8 @@ use crate::ordering::StableSort as _;
 use crate::scenario::{Routing, Scenario};
 
 const HUNT_GROUP: &str = "fuzz-hunt-group";
-const STANDBY: &str = "fuzz-standby";
-const OFFICE: &str = "fuzz-office";
+pub(super) const STANDBY: &str = "fuzz-standby";
+pub(super) const OFFICE: &str = "fuzz-office";
 const SBC: &str = "fuzz-sbc";
 const TRUNKS: [&str; 2] = ["fuzz-first-carrier", "fuzz-second-carrier"];
 const DOMAIN: &str = "fuzz-domain";

@@ -118,6 +118,7 @@ pub(super) fn run_checked(
     coverage.add_run(&monitor.coverage);
     monitor.exemptions.merge(simulation.observer().ledger.exemptions());
     coverage.exemptions = monitor.exemptions.counts();
+    coverage.exemptions.duplicates = simulation.observer().ledger.duplicates();
     monitor.own_marks.include(&simulation.observer().own_marks);
     let result = TrialResult {
         marks: coverage,

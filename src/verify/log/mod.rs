@@ -14,6 +14,7 @@ use super::invariants::Violation;
 use super::replay::Replayer;
 use super::world::{Action, Budget, JobSpec, Setting};
 use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
+use crate::units::Span;
 
 #[doc(hidden)]
 #[deprecated]
@@ -118,9 +119,14 @@ pub(crate) fn parse(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), Scen
 /// Formats a complete log: the header for `start`, then one line per action.
 pub fn format_log(start: &LogStart, actions: impl IntoIterator<Item = ChosenAction>) -> String {
     let mut replayer = Replayer::new(start);
-    let mut text = start.to_string();
+    let (mut text, mut now) = (start.to_string(), Span::ZERO);
     for chosen in actions {
-        let _ = writeln!(text, "{}", replayer.line(&chosen));
+        text += &replayer.line(&chosen).to_string();
+        if let Some(time) = replayer.duration_of(&chosen.action) {
+            now += time;
+            let _ = write!(text, "  # until {} s", now.as_secs_f64());
+        }
+        text.push('\n');
         replayer.take(&chosen, &mut ());
     }
     text

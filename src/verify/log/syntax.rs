@@ -11,7 +11,7 @@ pub(super) type SyntaxError = (Range<usize>, String);
 
 /// Each verb with the pattern of words that follows it. Some verbs have several patterns.
 /// Upper-case words are placeholders; see [`Token`].
-const PATTERNS: [(&str, &str); 37] = [
+const PATTERNS: [(&str, &str); 39] = [
     ("submit", "job JOB to SERVER"),
     ("arrive", "job JOB"),
     ("call", "job JOB"),
@@ -36,6 +36,8 @@ const PATTERNS: [(&str, &str); 37] = [
     ("call-ends", "SERVER job JOB END"),
     ("probe", "SERVER of SERVER"),
     ("elapse", "SERVER TIMER"),
+    ("start-clock", ""),
+    ("wait", ""),
     ("stop", "SERVER before input"),
     ("stop", "SERVER before output NUMBER"),
     ("stop", "SERVER"),
@@ -190,7 +192,7 @@ fn check_pattern(text: &str, pattern: &'static str, setting: &Setting) -> Result
         (start..start + word.len(), word)
     });
     words.next();
-    for token in pattern.split(' ') {
+    for token in pattern.split_whitespace() {
         let token = Token::from_pattern_word(token);
         let (range, word) = words.next().unwrap_or((text.len()..text.len(), ""));
         if !token.accepts(word, setting) {

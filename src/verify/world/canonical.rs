@@ -91,6 +91,7 @@ impl World {
         self.invalid_request.hash(hasher);
         self.failed_step.hash(hasher);
         self.paused.hash(hasher);
+        self.deadlines.iter().for_each(|deadlines| deadlines.hash(hasher));
         self.dials.hash(hasher);
         self.calls.hash(hasher);
         self.resubmissions.hash(hasher);

@@ -45,7 +45,7 @@ impl World {
 
     /// Passes an `output` of the server's protocol node to its station for execution.
     pub(super) fn execute_output(&mut self, server: ServerId, mut output: Output) {
-        self.on_output_journaled(&output);
+        self.on_output_journaled(server, &output);
         if let Output::Dial { job, to } = &mut output {
             self.validate_dial(server, *job);
             *to = DESTINATION;
@@ -161,6 +161,9 @@ impl World {
 
     fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Option<Span>) {
         self.dispatch_event(server, Event::TimerArmed(timer, ()));
+        if let Some(deadlines) = &mut self.deadlines {
+            deadlines.set(server, timer, span);
+        }
         if matches!(timer, Timer::Expiry(job) if self.dials.has_expired_early(job)) {
             return self.dispatch_event(server, Event::TimerElapsed(timer));
         }

@@ -2,7 +2,8 @@
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
-    PAUSE, PageState, Payload, RunState, Transfer, TransferKey, World, pages_to_octets,
+    PAUSE, PageState, Payload, RunState, START_CLOCK, Transfer, TransferKey, WAIT, World,
+    pages_to_octets,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
@@ -30,6 +31,12 @@ impl World {
         self.push_transfer_actions(actions);
         for id in (0..self.sites.len()).map(ServerId::from) {
             self.push_server_actions(id, actions);
+        }
+        if self.is_timed() {
+            actions.retain(
+                |action| !matches!(*action, Action::Elapse(id, timer) if self.is_early(id, timer)),
+            );
+            self.push_enabled(actions, [WAIT]);
         }
         if !self.paused.is_empty() {
             actions.retain(|action| !self.is_blocked_by_pause(action));
@@ -193,7 +200,13 @@ impl World {
                 CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Unconfirmed => false,
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
-            Action::Elapse(id, timer) => self.site(id).station.volatile.timers.contains_key(&timer),
+            WAIT => self.time_to_next_deadline().is_some(),
+            // Only a replay can take it, by starting with another world.
+            START_CLOCK => false,
+            Action::Elapse(id, timer) => {
+                self.site(id).station.volatile.timers.contains_key(&timer)
+                    && !self.is_early(id, timer)
+            }
             Action::Stop(id) => self.budget.stops > 0 && self.site(id).is_up(),
             Action::StopWithin(id, _) => self.can_crash_mid_step(id),
             Action::Restart(id) => self.site(id).state == RunState::Down,

@@ -15,7 +15,8 @@ impl World {
             Action::Hang(job) | Action::GiveUp(job) | Action::CallEnds(_, job, CallEnd::Broken) => {
                 self.calls.on_disruption(job);
             }
-            Action::Break(key) => self.calls.on_disruption(key.job),
+            Action::Break(key) => self.calls.on_loss(key.job),
+            Action::LearnBroken(key) => self.calls.on_lasting_fault(key.job),
             Action::Lose(envelope) | Action::Double(envelope) => {
                 self.record_message_fault(envelope);
             }
@@ -32,7 +33,7 @@ impl World {
                 self.record_server_fault(peer);
             }
             Action::Elapse(server, timer) if self.overtakes_work(timer) => match timer.job() {
-                Some(job) => self.calls.on_disruption(job),
+                Some(job) => self.calls.on_loss(job),
                 None => self.record_server_fault(server),
             },
             _ => {}
@@ -53,7 +54,7 @@ impl World {
             Payload::Told(job) | Payload::Shown(job) => Some(job),
         };
         if let Some(job) = job {
-            return self.calls.on_disruption(job);
+            return self.calls.on_loss(job);
         }
         for node in [envelope.from, envelope.to] {
             if let Node::Server(server) = node {
@@ -82,8 +83,14 @@ impl World {
     pub(super) fn record_transfer(&mut self, job: JobId, to: ServerId) {
         self.calls.on_transfer(job, to);
         if self.participants(to).any(|server| self.is_impaired(server)) {
-            self.calls.on_disruption(job);
+            self.calls.on_recent_fault(job);
         }
+    }
+
+    pub(super) fn record_dial(&mut self, job: JobId, server: ServerId) {
+        let is_in_fault = self.rules.is_custom()
+            && self.calls.holders(job).iter().any(|&holder| self.is_impaired(holder));
+        self.calls.on_dial(job, server, is_in_fault);
     }
 
     fn is_impaired(&self, id: ServerId) -> bool {

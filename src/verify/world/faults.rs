@@ -98,6 +98,7 @@ impl World {
         for (job, pages) in stored {
             let is_in_shared_store =
                 queue.is_some_and(|queue| queue != id && self.pages(queue, job) == pages);
+            self.calls.on_lasting_fault(job);
             let job = self.job_mut(job);
             if pages == job.pages && !is_in_shared_store {
                 job.copies_lost += 1;

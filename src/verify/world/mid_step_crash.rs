@@ -78,7 +78,7 @@ impl World {
         }
         let unexecuted: SmallVec<[Output; 8]> = outputs.drain(outputs_before_crash..).collect();
         for output in unexecuted {
-            self.on_output_journaled(&output);
+            self.on_output_journaled(server, &output);
             outputs.extend(output.durable_effect());
         }
         true
@@ -86,14 +86,14 @@ impl World {
 
     /// Updates the job ledger as soon as `output` is journaled, whether or not it is executed: an
     /// output that reports a failure marks the job as abandoned.
-    pub(super) fn on_output_journaled(&mut self, output: &Output) {
+    pub(super) fn on_output_journaled(&mut self, server: ServerId, output: &Output) {
         if let Output::Send { message: Message::Result { job, result, .. }, .. } = *output
             && result != CallResult::Sent
         {
             self.job_mut(job).given_up = true;
         }
         if let Output::Dial { job, .. } = *output {
-            self.calls.on_dial(job);
+            self.record_dial(job, server);
         }
     }
 

@@ -4,7 +4,7 @@
 //! [`Action`].
 //!
 //! Any message in flight may be delivered next, lost or duplicated. An armed timer may fire at any
-//! moment. Document sizes are measured in pages. A ledger outside the servers ([`Job`]) holds the
+//! moment, unless the world has `deadlines`. Document sizes are measured in pages. A ledger outside the servers ([`Job`]) holds the
 //! ground truth about each fax, whatever the servers believe. The world has no randomness of its
 //! own: the code that drives it selects the next action and resolves the servers' random choices.
 //!
@@ -13,6 +13,7 @@
 mod action;
 mod canonical;
 mod dead_variables;
+mod deadlines;
 mod dial_log;
 mod effects;
 mod enabled;
@@ -32,6 +33,7 @@ mod transitions;
 
 pub(crate) use action::PAUSE;
 pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
+pub(crate) use deadlines::{START_CLOCK, WAIT};
 
 #[doc(hidden)]
 #[deprecated]
@@ -107,6 +109,8 @@ pub struct World {
     allows_pauses: bool,
     /// The paused servers, sorted.
     paused: SmallVec<[ServerId; 2]>,
+    /// Only in a timed world.
+    deadlines: Option<deadlines::Deadlines>,
     dials: dial_log::DialLog,
     calls: CallLedger,
     /// The jobs whose next submission is marked as a resubmission, sorted.
@@ -147,6 +151,15 @@ impl World {
     /// Creates a world with all servers of `setting` started and none of its jobs submitted yet.
     /// Panics if the protocol uses a central dispatcher.
     pub fn new(setting: &Setting) -> Self {
+        Self::start(setting, None)
+    }
+
+    /// Like [`Self::new`], but timers fire in the order of their deadlines.
+    pub(in crate::verify) fn timed(setting: &Setting) -> Self {
+        Self::start(setting, Some(deadlines::Deadlines::default()))
+    }
+
+    fn start(setting: &Setting, deadlines: Option<deadlines::Deadlines>) -> Self {
         let servers = setting.servers as usize;
         let setups =
             (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
@@ -178,8 +191,9 @@ impl World {
             allows_mid_step_crashes: false,
             allows_pauses: false,
             paused: SmallVec::new(),
+            deadlines,
             dials: dial_log::DialLog::new(setting),
-            calls: CallLedger::new(&assumptions, servers, true),
+            calls: CallLedger::new(&setting.rules, servers, true),
             resubmissions: SmallVec::new(),
             is_symmetric: false,
             pending_inputs: VecDeque::new(),
@@ -187,11 +201,12 @@ impl World {
         for id in world.job_ids() {
             world.calls.on_arrival(id);
         }
-        world.is_symmetric = world.nodes_are_symmetric();
+        world.is_symmetric = !world.is_timed() && world.nodes_are_symmetric();
         for id in 0..world.sites.len() {
             world.enqueue_input(id.into(), Input::Restarted);
         }
         world.step_until_idle(&mut |_, _, _| {}, &mut |_| 0);
+        world.tidy_deadlines();
         world
     }
 
@@ -223,6 +238,7 @@ impl World {
         } else if is_enabled {
             self.execute(*action);
             self.step_until_idle(&mut observer, &mut choose);
+            self.tidy_deadlines();
             self.calls.forget_spent_evidence();
             self.update_lost_copies();
             let sites = &self.sites;
@@ -308,7 +324,15 @@ impl World {
     /// Returns the nodes as a protocol's own invariants see them.
     pub(in crate::verify) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
         let sites = self.sites.iter().enumerate();
-        sites.map(|(id, site)| NodeState::new(id.into(), site.logic(), site.is_up()))
+        sites.map(|(index, site)| {
+            let id = index.into();
+            NodeState {
+                id,
+                node: site.logic(),
+                is_up: site.is_up(),
+                is_paused: self.is_paused(id) || self.is_behind(id),
+            }
+        })
     }
 
     /// Returns a call that violated the send time or the dial limit, if any.

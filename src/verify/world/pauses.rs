@@ -82,6 +82,7 @@ impl World {
             Action::Repair(_, PAUSE) => return false,
             Action::Elapse(id, timer)
                 if (timer.job().is_some() || timer.is_custom())
+                    && !self.is_timed()
                     && self.backlog(id) >= MAX_BACKLOG =>
             {
                 return true;

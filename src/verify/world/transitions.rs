@@ -74,7 +74,7 @@ impl World {
                 if let JobProgress::Outgoing { deliveries, .. } = &mut self.job_mut(job).journey {
                     *deliveries += 1;
                 }
-                self.calls.on_delivery(job);
+                self.calls.on_delivery(job, Some(server));
             }
             Action::CallEnds(server, job, end) => {
                 if end != CallEnd::Complete {
@@ -84,6 +84,7 @@ impl World {
                 self.end_outgoing_call(server, job, end);
             }
             Action::Probe(server, peer) => self.finish_probe(server, peer),
+            super::WAIT => self.wait(),
             Action::Elapse(server, timer) => self.fire_timer(server, timer),
             Action::Stop(server) => {
                 self.budget.stops -= 1;

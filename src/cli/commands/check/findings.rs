@@ -76,8 +76,9 @@ impl<'s> Findings<'s> {
     fn describe_system(&self) -> String {
         let system = &self.space.system;
         let pages = pluralise(system.room.into(), "page", "pages");
+        let timed = if self.space.is_timed() { ", timed" } else { "" };
         format!(
-            "{}, {}, {pages} of disk space per server",
+            "{}, {}, {pages} of disk space per server{timed}",
             format::policy_name(self.policy_name),
             system.describe()
         )
@@ -122,6 +123,9 @@ impl<'s> Findings<'s> {
         }
         let hint = if shows_steps { "" } else { " (`--all` shows them)" };
         let _ = writeln!(text, "{}\n{}{hint}.", invariants::format_verdict(law, what), told[0]);
+        for note in &told[1..] {
+            let _ = writeln!(text, "{note}.");
+        }
         if let Some(log) = self.log_paths.get(index) {
             let _ = writeln!(text, "{} {}", format::command("replay"), format::path_argument(log));
         }
@@ -161,6 +165,7 @@ impl<'s> Findings<'s> {
             "services": services,
             "stop_within_steps": self.space.extra_faults.stops_within_steps,
             "pauses": self.space.extra_faults.pauses,
+            "timed": self.space.is_timed(),
         });
         output["complete"] = self.report.is_exhausted.into();
         output["states"] = self.report.states.into();

@@ -28,7 +28,9 @@ use crate::report::format;
 use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
-use crate::verify::check::{self, ExtraFaults, Limits, Reductions, SearchSpace, System, timeless};
+use crate::verify::check::{
+    self, ExtraFaults, Limits, Reductions, SearchSpace, System, TimerOrder,
+};
 use crate::verify::mutants::MutantSetup;
 
 const EXAMPLES: &str = "  faxsim check
@@ -74,6 +76,10 @@ pub(in crate::cli) struct Check {
     /// a fault
     #[arg(long)]
     pauses: bool,
+    /// Fire timers in the order of their deadlines, as a lease or a takeover by timeout needs. Messages arrive
+    /// first, unless a loss delays them past a deadline
+    #[arg(long)]
+    timed: bool,
     /// Maximum number of messages, transfers and calls that are lost, delayed or duplicated [default: 1]
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
@@ -84,7 +90,7 @@ pub(in crate::cli) struct Check {
     #[arg(long, value_name = "FILE")]
     policies: Option<PathBuf>,
     /// Override a policy setting, such as `settings.hardened.misses=2`; can be repeated. Durations have no
-    /// effect, because the search does not model time
+    /// effect without --timed
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
     /// With `hardened`: number of servers that store a fax before it is accepted [default: 1]
@@ -137,7 +143,7 @@ impl Check {
     }
 
     /// Returns the selected policy, with the template scenario's settings and the `--set`
-    /// overrides. All its durations are made equal, because the model checker has no clock.
+    /// overrides. Its durations are made equal, unless the search is timed.
     fn policy(&self) -> Result<Rules, Failure> {
         const DEFINE_HINT: &str =
             "name the scenario file that defines its selection strategy with --policies";
@@ -148,7 +154,10 @@ impl Check {
             scenario.policies = scenario::load(file, &no_overrides)?.scenario.policies;
         }
         let name = resolve("--policy", self.policy_name(), &scenario, DEFINE_HINT)?;
-        let policy = scenario.rules_of(name).filter(|policy| !policy.are_ideal()).map(timeless);
+        let policy = scenario
+            .rules_of(name)
+            .filter(|policy| !policy.are_ideal())
+            .map(|policy| TimerOrder::timed_if(self.timed).prepare(policy));
         let message =
             format!("{name} can't be checked: it is an idealised reference, not a protocol");
         policy.ok_or_else(|| Failure::new(Exit::Usage, message))
@@ -232,7 +241,7 @@ impl Check {
         };
         let extra_faults =
             ExtraFaults { stops_within_steps: self.stop_within_steps, pauses: self.pauses };
-        let space = SearchSpace::new(system, extra_faults);
+        let space = SearchSpace::new(system, extra_faults, TimerOrder::timed_if(self.timed));
         if space.has_hidden_state() {
             return Err(checker_findings::hidden_state(self.policy_name()));
         }
@@ -284,6 +293,7 @@ impl Check {
             .chain(option_args("--faults", self.faults))
             .chain(stop_within_steps_flag)
             .chain(self.pauses.then(|| "--pauses".to_owned()))
+            .chain(self.timed.then(|| "--timed".to_owned()))
             .chain(option_args("--losses", self.losses))
             .chain(option_args("--copies", self.copies))
             .chain(option_args("--delivery", delivery))

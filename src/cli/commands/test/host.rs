@@ -16,6 +16,7 @@ use crate::trace::{RunDriver, RunError};
 
 pub(super) struct TestHost<'p> {
     pub(super) log_folder: &'p Path,
+    pub(super) threads: Option<NonZeroUsize>,
 }
 
 impl RunDriver for TestHost<'_> {
@@ -35,11 +36,13 @@ impl Host for TestHost<'_> {
         run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
     ) -> Result<Vec<RunOutput>, RunError> {
         let indices: Vec<_> = (0..count).collect();
-        runner::try_run_parallel(&indices, None, "runs", |&index, progress| run(index, progress))
+        runner::try_run_parallel(&indices, self.threads, "runs", |&index, progress| {
+            run(index, progress)
+        })
     }
 
     fn threads(&self) -> NonZeroUsize {
-        runner::thread_count(None)
+        runner::thread_count(self.threads)
     }
 
     fn start_task(&self, description: String) -> Box<dyn Fn() -> bool> {

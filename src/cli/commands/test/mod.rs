@@ -6,6 +6,7 @@ mod host;
 
 use std::fs;
 use std::io::ErrorKind;
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -86,6 +87,9 @@ pub(in crate::cli) struct Test {
     /// Folder for the logs of new counterexamples; existing logs are kept
     #[arg(long, value_name = "DIR", default_value = "found")]
     out: PathBuf,
+    /// Number of threads; does not affect the results
+    #[arg(long, value_name = "J")]
+    jobs: Option<NonZeroUsize>,
     #[command(flatten)]
     report: ReportArguments,
 }
@@ -144,7 +148,7 @@ impl Test {
     }
 
     fn host(&self) -> TestHost<'_> {
-        TestHost { log_folder: &self.out }
+        TestHost { log_folder: &self.out, threads: self.jobs }
     }
 
     /// Returns a suite for each scenario, holding its selected checks. Also returns the names of

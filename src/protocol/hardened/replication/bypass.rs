@@ -2,7 +2,7 @@
 //! takes over from an outdated record, and must not trust it.
 //!
 //! The peer distrusts the record if it has found the owner alive but cut off. It may be too late to
-//! find that out, so under `at-most-once` the owner first announces the *bypass* in a call, and waits
+//! find that out, so under `at-most-once` or strict fencing the owner first announces the *bypass* in a call, and waits
 //! for the acknowledgement. One announcement covers all faxes, until the peer has caught up.
 //!
 //! A peer that has meanwhile taken over faxes of the announcing server does not acknowledge, because
@@ -181,7 +181,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Keeps the peers that were `absent` from a takeover from committing without this server.
     pub(super) fn refuse_bypasses(&mut self, absent: &[Member]) {
-        if self.settings.delivery == Delivery::AtMostOnce {
+        if self.settings.fences_rivals() {
             for member in absent {
                 if let Some(peer) = self.peer(member.id) {
                     peer.bypass.is_refused = true;

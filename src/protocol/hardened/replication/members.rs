@@ -11,7 +11,6 @@ use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
-use crate::protocol::Delivery;
 use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{RecordMutant, StepContext};
 use crate::protocol::interface::Outbox;
@@ -309,9 +308,9 @@ impl<O: Outbox> StepContext<'_, O> {
             && !ownership.members.iter().any(|member| member.has_voted_for(ownership.changed_at))
     }
 
-    /// Returns the ownership of fax `id` if that is accepted, and must never be sent twice.
-    fn at_most_once_ownership(&self, id: JobId) -> Option<&Ownership> {
-        if self.settings.delivery != Delivery::AtMostOnce {
+    /// Returns the ownership of fax `id` if that is accepted, and must not be sent while it may have a rival owner.
+    fn fenced_ownership(&self, id: JobId) -> Option<&Ownership> {
+        if !self.settings.fences_rivals() {
             return None;
         }
         let replica = self.server.replicas.get(id)?;
@@ -320,7 +319,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Returns the [arbiter](super::bypass) that a call or a result waits for.
     pub(super) fn awaited_arbiter(&self, id: JobId) -> Option<ServerId> {
-        let ownership = self.at_most_once_ownership(id)?;
+        let ownership = self.fenced_ownership(id)?;
         let phase = self.server.replicas.get(id)?.phase();
         let could_conflict = matches!(phase, Phase::Dialling | Phase::Ended(_));
         ownership.arbiter(&self.server.peers).filter(|_| could_conflict)
@@ -329,7 +328,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns the peers that a commit waits for under `at-most-once`, because they could send the
     /// fax again.
     pub(super) fn blocking_holders(&self, id: JobId) -> Peers {
-        let Some(ownership) = self.at_most_once_ownership(id) else { return Peers::new() };
+        let Some(ownership) = self.fenced_ownership(id) else { return Peers::new() };
         let blocks = |holder: &&Member| {
             peers::find(&self.server.peers, holder.id)
                 .is_some_and(|peer| !peer.can_be_bypassed(holder))
@@ -447,7 +446,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let drops_tombstones = self.has_record_mutant(RecordMutant::TombstoneDroppedEarly);
         let (own_id, peers) = (self.server.setup.id, &self.server.peers);
         let keeps_arbiters =
-            self.at_most_once_ownership(id).is_some_and(|owned| owned.may_have_rival(peers));
+            self.fenced_ownership(id).is_some_and(|owned| owned.may_have_rival(peers));
         let replica = self.server.replicas.get_mut(id)?;
         let (version, progress) = (replica.record.version, replica.record.progress);
         let (has_document, is_closed) = (replica.has_document, progress.phase == Phase::Closed);

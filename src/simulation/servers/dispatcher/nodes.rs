@@ -9,6 +9,7 @@ use crate::simulation::servers::Servers;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::systems::DynNode;
+use crate::units::Time;
 
 impl Dispatcher {
     #[cold]
@@ -45,9 +46,15 @@ impl Servers<'_> {
     }
 
     /// Returns the protocol's nodes in order.
-    pub(crate) fn node_states(&self) -> impl Iterator<Item = NodeState<'_, DynNode>> {
+    pub(crate) fn node_states(&self, now: Time) -> impl Iterator<Item = NodeState<'_, DynNode>> {
         let count = if self.dispatcher.is_some() { 1 } else { self.len() };
-        self.ids().take(count).map(|id| NodeState::new(id, self.node(id), self.is_node_up(id)))
+        self.ids().take(count).map(move |id| NodeState {
+            id,
+            node: self.node(id),
+            is_up: self.is_node_up(id),
+            is_paused: self.dispatcher.is_none()
+                && (self[id].pause.is_some() || self[id].resumed_at == Some(now)),
+        })
     }
 
     /// Whether one node controls both servers.

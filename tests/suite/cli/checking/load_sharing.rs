@@ -168,7 +168,7 @@ fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
 }
 
 #[test]
-fn control_runs_agree_with_runs_of_the_changed_scenario() {
+fn reruns_agree_with_runs_of_the_changed_scenario() {
     let healthy = TestDir::new(BACKLOG_SITE);
     let count_undelivered = |dir: &TestDir, command: &str| {
         let faxes = &dir.faxsim(&format!("{command} --json")).json()["faxes"];
@@ -183,26 +183,32 @@ fn control_runs_agree_with_runs_of_the_changed_scenario() {
         };
         let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
         let command = format!("run office.toml --policy {policy} --seed {seed}");
-        let summary = dir.faxsim(&format!("{command} --all")).expect_success();
-        let anyway = count_undelivered(&healthy, &command);
-        assert!(
-            summary.contains(&format!("drains, the same run leaves {anyway} fax")),
-            "{summary}"
-        );
-        let before = count_undelivered(&dir, &command);
-        if let Some(remedy) = summary.split('`').find(|text| text.starts_with("--set servers")) {
-            let after = count_undelivered(&dir, &format!("{command} {remedy}"));
-            let promise = format!("{remedy}`, the same run leaves {after} fax");
-            assert!(after < before && summary.contains(&promise), "{after}\n{summary}");
-            advised += 1;
-        } else if summary.contains("does not clearly help") {
-            for value in [1, 2] {
-                let after =
-                    count_undelivered(&dir, &format!("{command} --set s.own-lines={value}"));
-                assert!(after + 1 >= before || after * 10 >= before * 9, "{after}\n{summary}");
+        let found = dir.faxsim(&format!("{command} --json")).json();
+        let (before, mut has_advice, mut has_outage) =
+            (count_undelivered(&dir, &command), false, false);
+        for rerun in found["causes"]["reruns"].as_array().unwrap() {
+            let effects = rerun["effects"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .filter(|effect| effect["harm"] == "undelivered");
+            let stated: u64 = effects.map(|effect| effect["after"].as_u64().unwrap()).sum();
+            let [change] = &rerun["changes"].as_array().unwrap()[..] else { continue };
+            if change["kind"] == "setting" {
+                let after = count_undelivered(
+                    &dir,
+                    &format!("{command} --set {}", change["names"][0].as_str().unwrap()),
+                );
+                assert!(after < before && after == stated, "{after}: {rerun}");
+                has_advice = true;
+            } else if change["kind"] == "fault" || change["kind"] == "drain" {
+                assert_eq!(stated, count_undelivered(&healthy, &command), "{rerun}");
+                has_outage = true;
             }
-            rejected += 1;
         }
+        assert!(has_outage, "{}", found["causes"]);
+        advised += u32::from(has_advice);
+        rejected += u32::from(!has_advice && before > 0);
     }
     assert!(advised > 0 && rejected > 0, "{advised} and {rejected}");
 }
@@ -214,7 +220,7 @@ fn drain_is_not_blamed_for_the_length_of_a_batch() {
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
     let summary = dir.faxsim("run office.toml --policy conventional").expect_success();
     let late: Vec<_> = summary.lines().filter(|line| line.contains(" late: ")).collect();
-    assert!(late.len() == 1 && late[0].ends_with("waiting for a line."), "{summary}");
+    assert!(late.len() == 1 && late[0].contains("waiting for a line ("), "{summary}");
 }
 
 #[test]
@@ -224,8 +230,8 @@ fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
     for copies in [1, 2] {
         let options = format!("--set s.own-lines=2 --set settings.hardened.copies={copies}");
         let summary = dir.faxsim(&format!("run office.toml {options}")).expect_success();
-        assert_eq!(summary.contains("despite `own-lines`"), copies == 2, "{summary}");
-        assert!(!summary.contains("tries it") && !summary.contains("s1 was down"), "{summary}");
+        assert_eq!(summary.contains("from s1, which was being drained"), copies == 2, "{summary}");
+        assert!(!summary.contains("own-lines") && !summary.contains("s1 was down"), "{summary}");
     }
 }
 

@@ -5,6 +5,7 @@ mod custom_protocol;
 mod fuzz;
 mod golden;
 mod hardened;
+mod leases;
 mod live;
 mod load_sharing;
 mod mutants;

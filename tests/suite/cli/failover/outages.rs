@@ -271,7 +271,7 @@ fn retries_on_a_dead_trunk_are_attributed_to_it() {
             report,
             &[
                 "10 outgoing faxes were undelivered: the retries ran out",
-                "because trunk sip was down",
+                "Without the outage of trunk sip, 0 faxes are undelivered instead of 10",
             ],
         );
         assert!(
@@ -279,7 +279,7 @@ fn retries_on_a_dead_trunk_are_attributed_to_it() {
             "{report}"
         );
     }
-    assert_contains_all(&page, &["Faxes waited because trunk sip was down"]);
+    assert_contains_all(&page, &["Faxes waited while or after trunk sip was down"]);
     crate::browser::assert_page_is_readable(&dir.path("out/index.html"));
 }
 

@@ -159,3 +159,31 @@ fn chance_is_no_cause() {
         assert!(!causes(&found).contains(&"drain".to_owned()), "{}", found["causes"]);
     }
 }
+
+#[test]
+fn gain_comes_with_its_price() {
+    let text = fixture("court").faxsim("run office.toml --causes all --all").stdout;
+    let line =
+        text.lines().find(|line| line.starts_with("With more lines on crime, ")).expect(&text);
+    assert!(line.split_once(", but ").expect(line).1.contains("undelivered"), "{line}");
+}
+
+#[test]
+fn reservations_and_far_ends_are_causes() {
+    let (dir, sound) = (fixture("mine"), "--set patch.active=false --set power.active=false");
+    assert!(
+        causes(&run(&dir, &format!("{sound} --set remote.lines=1")))
+            .contains(&"far_end".to_owned())
+    );
+    let text = dir.faxsim(&format!("run office.toml {sound} --set sip.outgoing-only=19")).stdout;
+    assert!(text.contains("With `--set trunks.sip.outgoing-only=0`, "), "{text}");
+}
+
+#[test]
+fn observations_name_no_outage_that_merely_coincides() {
+    let text = fixture("mine")
+        .faxsim("run office.toml --set carrier.active=true --set power.active=false")
+        .stdout;
+    assert!(text.lines().all(|line| !(line.contains("drained") && line.contains("fax"))), "{text}");
+    assert!(text.contains("Without the outage of trunk sip, "), "{text}");
+}

@@ -82,10 +82,12 @@ fn full_disk_is_attributed_to_the_bottleneck() {
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
     );
     let blames_rendering = |options: &[&str]| {
-        let text = dir.run(["run", "office.toml"].iter().chain(options)).expect_success();
-        text.contains("The disks were full of faxes waiting for rendering.")
+        let command = ["run", "office.toml", "--json", "--causes", "none"];
+        dir.run(command.iter().chain(options)).json()["disks_filled_by"] == "coding"
     };
     assert!(blames_rendering(&[]));
+    let text = dir.faxsim("run office.toml").expect_success();
+    assert!(text.lines().nth(2).unwrap().starts_with("With faster rendering on fax, "), "{text}");
     assert!(!blames_rendering(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
     assert!(!blames_rendering(&["--set", "fax.storage=10 GiB"]), "the disk is not full");
 }

@@ -1,0 +1,126 @@
+//! The optional clock of the model. Each timer has the time that is left to it, and fires only when that is zero.
+//!
+//! Time passes only in the action [`WAIT`], which leads to the next deadline. Everything else thus happens just
+//! before or just after some deadline. A state has no absolute time, so periodic timers keep the search finite.
+
+use std::collections::BTreeMap;
+
+use super::{Action, World};
+use crate::ids::ServerId;
+use crate::protocol::{Node, Timer};
+use crate::units::Span;
+
+/// Lets time pass until the next deadline. Like a pause, this has no variant of its own, because downstream
+/// code matches on [`Action`] exhaustively. No server has this number.
+pub(crate) const WAIT: Action = Action::Elapse(ServerId(u32::MAX), Timer::State);
+
+/// The first action of a log whose world has a clock.
+pub(crate) const START_CLOCK: Action = Action::Elapse(ServerId(u32::MAX - 1), Timer::State);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Deadline {
+    In(Span),
+    /// It passed while the server was paused.
+    Missed,
+}
+
+/// The deadlines of the timers that have a delay. The send time and the expiry of a fax can be any time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Deadlines(BTreeMap<(ServerId, Timer), Deadline>);
+
+impl Deadlines {
+    pub(super) fn set(&mut self, server: ServerId, timer: Timer, delay: Option<Span>) {
+        match delay {
+            Some(delay) => self.0.insert((server, timer), Deadline::In(delay)),
+            None => self.0.remove(&(server, timer)),
+        };
+    }
+
+    fn times_left(&self) -> impl Iterator<Item = (ServerId, Span)> {
+        self.0.iter().map(|(&(server, _), deadline)| match *deadline {
+            Deadline::In(left) => (server, left),
+            Deadline::Missed => (server, Span::ZERO),
+        })
+    }
+
+    /// Returns the time to the next deadline, unless a server that is not `paused` has a timer to fire first.
+    fn next(&self, paused: &[ServerId]) -> Option<Span> {
+        let binding = self
+            .times_left()
+            .filter(|(server, left)| *left > Span::ZERO || !paused.contains(server));
+        binding.map(|(_, left)| left).min().filter(|&left| left > Span::ZERO)
+    }
+
+    fn advance(&mut self, time: Span) {
+        for deadline in self.0.values_mut() {
+            *deadline = match *deadline {
+                Deadline::In(left) if left >= time => Deadline::In(left.saturating_sub(time)),
+                _ => Deadline::Missed,
+            };
+        }
+    }
+}
+
+impl World {
+    pub(in crate::verify) const fn is_timed(&self) -> bool {
+        self.deadlines.is_some()
+    }
+
+    /// Returns the time that [`WAIT`] lets pass, if that is enabled.
+    pub(crate) fn time_to_next_deadline(&self) -> Option<Span> {
+        self.deadlines.as_ref()?.next(&self.paused)
+    }
+
+    pub(in crate::verify) fn time_to_last_deadline(&self) -> Option<Span> {
+        self.deadlines.as_ref()?.times_left().map(|(_, left)| left).max()
+    }
+
+    fn deadline(&self, server: ServerId, timer: Timer) -> Option<Deadline> {
+        self.deadlines.as_ref()?.0.get(&(server, timer)).copied()
+    }
+
+    /// Returns whether an armed `timer` has to wait for the clock.
+    pub(in crate::verify) fn is_early(&self, server: ServerId, timer: Timer) -> bool {
+        matches!(self.deadline(server, timer), Some(Deadline::In(left)) if left > Span::ZERO)
+    }
+
+    pub(in crate::verify) fn is_overdue(&self, server: ServerId, timer: Timer) -> bool {
+        self.deadline(server, timer) == Some(Deadline::Missed)
+    }
+
+    /// Returns whether `server` has yet to fire a timer that it missed in a pause.
+    pub(super) fn is_behind(&self, server: ServerId) -> bool {
+        self.is_timed()
+            && self
+                .site(server)
+                .station
+                .volatile
+                .timers
+                .keys()
+                .any(|&timer| self.is_overdue(server, timer))
+    }
+
+    pub(super) fn wait(&mut self) {
+        if let (Some(time), Some(deadlines)) = (self.time_to_next_deadline(), &mut self.deadlines) {
+            deadlines.advance(time);
+        }
+    }
+
+    /// Forgets the deadlines of timers that have fired or are cancelled.
+    pub(super) fn tidy_deadlines(&mut self) {
+        let Self { deadlines: Some(deadlines), sites, in_flight, paused, .. } = self else {
+            return;
+        };
+        deadlines.0.retain(|(server, timer), _| {
+            let site = &sites[server.index()];
+            // A heartbeat that arrives at once or never keeps its own rules.
+            let is_instant = matches!(timer, Timer::Heartbeat | Timer::Silence(_))
+                && site.logic().heartbeat().is_some();
+            !is_instant && site.station.volatile.timers.contains_key(timer)
+        });
+        // A pause can be of any length, so repeated messages would pile up without bound.
+        in_flight.dedup_by(|later, earlier| {
+            later == earlier && matches!(later.to, Node::Server(to) if paused.contains(&to))
+        });
+    }
+}
