@@ -69,7 +69,7 @@ impl Format {
 }
 
 /// The known formats. The first one that matches is used.
-pub(crate) static FORMATS: [Format; 28] = [
+pub(crate) static FORMATS: [Format; 29] = [
     CALL_LIST,
     ASTERISK_MASTER,
     ASTERISK_TABLE,
@@ -131,6 +131,7 @@ pub(crate) static FORMATS: [Format; 28] = [
     THREE_CX_REPORT,
     RINGCENTRAL,
     AVAYA,
+    AVAYA_DELTA_SERVER,
     PANASONIC,
     OLD_FRITZ_BOX,
     FRITZ_BOX,
@@ -255,10 +256,18 @@ const THREE_CX_CDR: Format = Format {
     signature: &["timestart", "fromno", "tono"],
     orders: &[
         &["historyid,callid,duration,timestart,timeanswered,timeend,reasonterminated,fromno,tono,\
+             fromdn,todn,dialno,reasonchanged,finalnumber,finaldn,billcode,billrate,billcost,\
+             billname,chain,fromtype,totype,finaltype,fromdispname,todispname,finaldispname"],
+        &["historyid,callid,duration,timestart,timeanswered,timeend,reasonterminated,fromno,tono,\
              fromdn,todn,dialno,reasonchanged,finalnumber"],
         &["historyid,callid,duration,timestart,timeanswered,timeend,reasonterminated,fromno,tono"],
     ],
-    patterns: &[("historyid", |cell| cell.starts_with("Call "))],
+    patterns: &[
+        ("historyid", |cell| cell.starts_with("Call ")),
+        ("chain", |cell| cell.starts_with("Chain")),
+        // Some sites have `missed-queue-calls` here, which is empty or lists extensions.
+        ("fromtype", |cell| cell.starts_with(char::is_alphabetic)),
+    ],
     mapping: include_str!("systems/3cx-cdr.toml"),
     ..UNKNOWN_TABLE
 };
@@ -284,6 +293,12 @@ const AVAYA: Format = Format {
     ],
     mapping: include_str!("systems/avaya.toml"),
     ..UNKNOWN_TABLE
+};
+
+const AVAYA_DELTA_SERVER: Format = Format {
+    signature: &["callstart", "callduration", "isinternal", "continuation"],
+    orders: &[],
+    ..AVAYA
 };
 
 /// The start of each column in the 80-character SMDR of a Panasonic PBX.
