@@ -406,6 +406,8 @@ pub struct Assumptions {
     pub guarantees: Guarantees,
     /// A probe call to a peer without a working trunk fails, instead of getting a busy signal.
     pub(crate) probes_need_trunk: bool,
+    /// Even a fault that has ended can excuse a duplicate. Built-in protocols and their wrappers are judged so.
+    pub(crate) faults_have_lasting_effects: bool,
 }
 
 /// Invariants that are checked only for protocols that declare them.
@@ -485,6 +487,7 @@ impl Assumptions {
         server_order_matters: true,
         guarantees: Guarantees::NONE,
         probes_need_trunk: false,
+        faults_have_lasting_effects: false,
     };
 
     /// Whether a standby shares load with peers. Only a protocol that honours drains can leave an

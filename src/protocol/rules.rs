@@ -172,6 +172,7 @@ impl Rules {
                 spans_domains: copies > 1,
                 ..if is_hardened { Guarantees::ALL } else { Guarantees::NONE }
             },
+            faults_have_lasting_effects: true,
             ..Assumptions::DEFAULT
         }
     }

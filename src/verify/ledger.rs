@@ -122,7 +122,8 @@ impl CallLedger {
             reports_doubt,
             bounds_doubt,
             at_most_once: assumptions.at_most_once,
-            tracks_exposure: policy.is_custom() && !bounds_doubt,
+            tracks_exposure: policy.is_custom()
+                && !policy.assumptions().faults_have_lasting_effects,
             servers,
             is_full_mesh,
             commits_alone: assumptions.accepts_one_copy || !is_full_mesh,
@@ -171,9 +172,10 @@ impl CallLedger {
 
     pub(super) fn on_submission(&mut self, job: JobId) {
         let Some(fax) = self.faxes.get_mut(&job) else { return };
-        if self.bounds_doubt {
-            fax.is_resubmitted = std::mem::replace(&mut fax.is_submitted, true);
-        } else if self.tracks_exposure && std::mem::replace(&mut fax.is_submitted, true) {
+        let is_repeated =
+            std::mem::replace(&mut fax.is_submitted, self.bounds_doubt || self.tracks_exposure);
+        fax.is_resubmitted = self.bounds_doubt && is_repeated;
+        if self.tracks_exposure && is_repeated {
             // Two servers may now have the fax without knowing of each other.
             fax.exposure.on_lasting_fault();
         }

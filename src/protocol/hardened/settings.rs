@@ -79,8 +79,8 @@ hardened_settings! {
         /// without its second copy.
         accept_one_copy: bool = false, Bool;
         /// With `copies = 2`: protection against split brain when a site loses its link and its trunk. With `strict`, a peer
-        /// without a trunk counts as dead, and a server that is cut off sends nothing that another may have taken over.
-        /// That blocks more callers in an ordinary link outage than `relaxed` does.
+        /// without a trunk counts as dead, and a server that is cut off first asks those that it can call.
+        /// That can block more callers than `relaxed`, and both sites may send if their trunks fail in turn.
         fencing: Fencing = Fencing::Relaxed, OneOf(vec!["relaxed", "strict"]);
     } mutant: AnyMutant = AnyMutant::all()
 }

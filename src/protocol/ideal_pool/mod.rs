@@ -73,8 +73,12 @@ struct DispatcherStep<'a, O> {
 }
 
 /// The policy's assumptions about its environment.
-pub(crate) const ASSUMPTIONS: Assumptions =
-    Assumptions { peers_are_mutual: true, one_dispatcher: true, ..Assumptions::DEFAULT };
+pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
+    peers_are_mutual: true,
+    one_dispatcher: true,
+    faults_have_lasting_effects: true,
+    ..Assumptions::DEFAULT
+};
 
 impl Protocol for Dispatcher {
     type Settings = ();

@@ -352,8 +352,17 @@ impl System {
         state.world.enabled_into(actions);
         let heartbeat_is_due = self.visit_heartbeats(state, visit);
         let pending = PendingWork::new(&state.world, actions, heartbeat_is_due);
+        let before_timers = state.world.is_timed().then(|| {
+            let prompt: Vec<_> =
+                actions.iter().copied().filter(|action| !state.world.is_delayed(action)).collect();
+            PendingWork::new(&state.world, &prompt, heartbeat_is_due)
+        });
         for &action in actions.iter() {
-            let Some((faults, losses)) = remaining_budgets(state, &action, &pending) else {
+            let pending = before_timers
+                .as_ref()
+                .filter(|_| matches!(action, Action::Elapse(..)))
+                .unwrap_or(&pending);
+            let Some((faults, losses)) = remaining_budgets(state, &action, pending) else {
                 continue;
             };
             let budgets = (faults, losses);
@@ -367,13 +376,12 @@ impl System {
                 }
                 // One loss pays for both the wait and the timer that comes before the delayed work.
                 WAIT if pending.has_fast_action => {
-                    for timeout in timeouts_after_wait(&state.world) {
-                        self.visit_step_and_crashes(
-                            &state.world,
-                            budgets,
-                            (WAIT, Some(timeout)),
-                            visit,
-                        );
+                    let mut world = state.world.clone();
+                    if let Some(delayed) = pending.only_fast_action {
+                        world.delay(delayed);
+                    }
+                    for timeout in timeouts_after_wait(&world) {
+                        self.visit_step_and_crashes(&world, budgets, (WAIT, Some(timeout)), visit);
                     }
                 }
                 _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), visit),
@@ -616,6 +624,7 @@ struct PendingWork {
     /// server's check of its own parts), encoding, dialling, a probe call, or a heartbeat that
     /// would have an effect.
     has_fast_action: bool,
+    only_fast_action: Option<Action>,
     /// Jobs with any activity in progress, including calls.
     jobs: SmallVec<[JobId; 4]>,
 }
@@ -636,8 +645,13 @@ impl PendingWork {
             }
             _ => false,
         };
-        let has_fast_action = heartbeat_is_due || actions.iter().any(is_fast);
-        Self { has_fast_action, jobs: actions.iter().filter_map(job_advanced_by).collect() }
+        let mut fast = actions.iter().copied().filter(is_fast);
+        let first = fast.next();
+        Self {
+            has_fast_action: heartbeat_is_due || first.is_some(),
+            only_fast_action: first.filter(|_| fast.next().is_none()),
+            jobs: actions.iter().filter_map(job_advanced_by).collect(),
+        }
     }
 
     /// Returns whether the slow `action` would happen before pending work that should precede it.

@@ -26,18 +26,22 @@ enum Deadline {
 
 /// The deadlines of the timers that have a delay. The send time and the expiry of a fax can be any time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Deadlines(BTreeMap<(ServerId, Timer), Deadline>);
+pub(super) struct Deadlines {
+    timers: BTreeMap<(ServerId, Timer), Deadline>,
+    /// The messages and transfers for whose delay a search has spent a loss, with the time that they may still take.
+    delays: BTreeMap<Action, Span>,
+}
 
 impl Deadlines {
     pub(super) fn set(&mut self, server: ServerId, timer: Timer, delay: Option<Span>) {
         match delay {
-            Some(delay) => self.0.insert((server, timer), Deadline::In(delay)),
-            None => self.0.remove(&(server, timer)),
+            Some(delay) => self.timers.insert((server, timer), Deadline::In(delay)),
+            None => self.timers.remove(&(server, timer)),
         };
     }
 
     fn times_left(&self) -> impl Iterator<Item = (ServerId, Span)> {
-        self.0.iter().map(|(&(server, _), deadline)| match *deadline {
+        self.timers.iter().map(|(&(server, _), deadline)| match *deadline {
             Deadline::In(left) => (server, left),
             Deadline::Missed => (server, Span::ZERO),
         })
@@ -52,7 +56,9 @@ impl Deadlines {
     }
 
     fn advance(&mut self, time: Span) {
-        for deadline in self.0.values_mut() {
+        self.delays.retain(|_, left| *left >= time);
+        self.delays.values_mut().for_each(|left| *left = left.saturating_sub(time));
+        for deadline in self.timers.values_mut() {
             *deadline = match *deadline {
                 Deadline::In(left) if left >= time => Deadline::In(left.saturating_sub(time)),
                 _ => Deadline::Missed,
@@ -76,7 +82,7 @@ impl World {
     }
 
     fn deadline(&self, server: ServerId, timer: Timer) -> Option<Deadline> {
-        self.deadlines.as_ref()?.0.get(&(server, timer)).copied()
+        self.deadlines.as_ref()?.timers.get(&(server, timer)).copied()
     }
 
     /// Returns whether an armed `timer` has to wait for the clock.
@@ -100,6 +106,36 @@ impl World {
                 .any(|&timer| self.is_overdue(server, timer))
     }
 
+    /// Lets `action` outlast every running timer, so that a short timer does not hide a race with a long one.
+    /// The messages of built-in protocols are renumbered, and so cannot be followed.
+    pub(in crate::verify) fn delay(&mut self, action: Action) {
+        let is_between_servers = match action {
+            Action::Deliver(envelope) => {
+                matches!((envelope.from, envelope.to), (Node::Server(_), Node::Server(_)))
+            }
+            _ => matches!(action, Action::Begin(_) | Action::Pass(_) | Action::Carry(_)),
+        };
+        if is_between_servers
+            && self.rules().is_custom()
+            && let (Some(time), Some(deadlines)) =
+                (self.time_to_last_deadline(), &mut self.deadlines)
+        {
+            deadlines.delays.insert(action, time);
+        }
+    }
+
+    /// Returns whether `action` may still come after the next timer. A second, equal message may not.
+    pub(in crate::verify) fn is_delayed(&self, action: &Action) -> bool {
+        let left = self.deadlines.as_ref().and_then(|deadlines| deadlines.delays.get(action));
+        left.is_some_and(|&left| Some(left) >= self.time_to_next_deadline())
+            && self
+                .in_flight
+                .iter()
+                .filter(|&&envelope| Action::Deliver(envelope) == *action)
+                .count()
+                < 2
+    }
+
     pub(super) fn wait(&mut self) {
         if let (Some(time), Some(deadlines)) = (self.time_to_next_deadline(), &mut self.deadlines) {
             deadlines.advance(time);
@@ -108,10 +144,17 @@ impl World {
 
     /// Forgets the deadlines of timers that have fired or are cancelled.
     pub(super) fn tidy_deadlines(&mut self) {
+        let mut delays = self
+            .deadlines
+            .as_mut()
+            .map(|deadlines| std::mem::take(&mut deadlines.delays))
+            .unwrap_or_default();
+        delays.retain(|action, _| self.is_enabled(action));
         let Self { deadlines: Some(deadlines), sites, in_flight, paused, .. } = self else {
             return;
         };
-        deadlines.0.retain(|(server, timer), _| {
+        deadlines.delays = delays;
+        deadlines.timers.retain(|(server, timer), _| {
             let site = &sites[server.index()];
             // A heartbeat that arrives at once or never keeps its own rules.
             let is_instant = matches!(timer, Timer::Heartbeat | Timer::Silence(_))

@@ -138,6 +138,15 @@ impl<'s> Findings<'s> {
 
     /// Lists the built-in kinds of messages, timers and faults that the search never encountered.
     pub(super) fn describe_coverage(&self, is_brief: bool) -> String {
+        let limit = if self.space.is_timed() {
+            "A message that outlasts every running timer needs further --losses.\n"
+        } else {
+            ""
+        };
+        self.describe_kinds(is_brief) + limit
+    }
+
+    fn describe_kinds(&self, is_brief: bool) -> String {
         let missing = self.uncovered();
         if missing.is_empty() {
             let is_custom = self.space.system.rules.is_custom();

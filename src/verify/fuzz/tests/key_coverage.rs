@@ -39,7 +39,7 @@ const EXEMPT: &[Exemption] = &[
     ("[settings.ranked]", "", POLICY),
     ("[settings.seed]", "", POLICY),
     ("[settings.shared-queue]", "", POLICY),
-    ("[settings.hardened]", "mutant", POLICY),
+    ("[settings.hardened]", "mutant fencing", POLICY),
     ("[[disturbances]]", "name active", REPORTS),
     ("[[drains]]", "name active", REPORTS),
     ("[[faults]]", "name active", REPORTS),

@@ -86,6 +86,7 @@ const SETTINGS: [(&str, Options); 5] = [
             ("misses", "5"),
             ("copies", "2"),
             ("accept-one-copy", "true"),
+            ("fencing", "'strict'"),
             ("delivery", "'at-most-once'"),
             ("give-up-after", "'10 min'"),
             ("keep-pages", "'1 min'"),

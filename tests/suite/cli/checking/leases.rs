@@ -100,7 +100,7 @@ fn node_can_declare_a_stricter_guarantee() {
     );
     let Some(dir) = project(GATE, &node) else { return };
     // A takeover doubts every fax, and not only those that had a line.
-    let output = run(&dir, "test office.toml --filter backup-reboot", "");
+    let output = run(&dir, "test office.toml --filter s2.lines=1", "");
     assert!(output.code == 1 && output.stdout.contains("no outage struck its call"), "{output:?}");
 }
 
@@ -113,6 +113,34 @@ fn timed_search_accepts_exactly_the_leases_that_end_before_the_takeover() {
         let Some(dir) = project(PAIR, &node) else { return };
         let output = run(&dir, "check --timed --faults 0", "small");
         assert_eq!(output.code, i32::from(lease >= takeover), "{lease}, {takeover}: {output:?}");
+    }
+}
+
+#[test]
+fn short_timer_does_not_hide_a_late_message() {
+    // The lease counts from the grant instead of the request, and is not renewed.
+    let node = edited(
+        LEASE,
+        [
+            "    if server == 0 and name in",
+            r#"    if name == "Tick":
+        return [{"type": "set-timer", "name": "Tick", "delay": int(sys.argv[1])}]
+    if server == 0:
+        state["leads"] = name == "Grant"
+        ask = [{"type": "send", "to": 1, "name": "Ask", "body": 0}, *step(0, state, {"name": "Tick"})]
+        return {"start": ask, "Grant": [{"type": "set-timer", "name": "Expire", "delay": LEASE}]}.get(name, [])
+    if server == 0 and name in"#,
+        ],
+    );
+    let Some(dir) = project(PAIR, &node) else { return };
+    for tick in ["15", "45", "180"] {
+        for losses in [0, 1] {
+            assert_eq!(
+                run(&dir, &format!("check --timed --faults 0 --losses {losses}"), tick).code,
+                losses,
+                "{tick}"
+            );
+        }
     }
 }
 

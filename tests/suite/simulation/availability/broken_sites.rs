@@ -40,6 +40,7 @@ const SETTINGS: &[(&str, &str, &[&str])] = &[
     ("hardened", "misses", &["2", "4"]),
     ("hardened", "copies", &["1", "2", "2"]),
     ("hardened", "accept-one-copy", &["true", "true", "false"]),
+    ("hardened", "fencing", &["'strict'", "'relaxed'"]),
     ("hardened", "delivery", &["'at-least-once'", "'at-most-once'"]),
     ("hardened", "give-up-after", &["'1 min'", NEVER]),
     ("hardened", "keep-pages", &["'0 s'", NEVER]),
