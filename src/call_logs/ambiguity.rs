@@ -1,4 +1,4 @@
-//! The warning that guesses decide too many calls of a log.
+//! The warnings that guesses or inferences decide too many calls of a log.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -7,6 +7,7 @@ use super::assembly::leg::Leg;
 use super::input::words::shorten;
 use super::mapping::rule::{Aspect, Meaning, Origin, Rule, Rules};
 use crate::ordering::{CompactMap, StableSort as _};
+use crate::units::Span;
 
 /// There is a warning if guesses concern more than one in this many fax calls.
 const CALLS_PER_GUESS: usize = 20;
@@ -123,7 +124,10 @@ impl Display for Ambiguity {
             if answer.to_string().len() <= MAX_RULE_BYTES {
                 writeln!(f, "add:\n    {answer},")?;
             } else {
-                writeln!(f, "say so in their rule, and change its `guessed` to `confirmed`.")?;
+                writeln!(
+                    f,
+                    "say so in their rule in the mapping, as `confirmed` and without its `#`."
+                )?;
             }
         }
         write!(
@@ -132,4 +136,28 @@ impl Display for Ambiguity {
                    If a reading is right, add its rule with that reading as `is`. If the log has your own numbers, --fax-numbers works too."
         )
     }
+}
+
+/// Returns a warning if fax or voice was inferred for enough of the line time to change a size.
+pub(super) fn inferred_kinds(calls: &[Leg], rules: &Rules) -> Option<String> {
+    let (mut counts, mut inferred_time, mut fax_time) = ([0; 2], 0.0, 0.0);
+    for call in calls {
+        let Some(index) = call.rule_for(Aspect::Kind) else { continue };
+        // Calls without a duration count equally.
+        let time = call.duration.map_or(1.0, Span::as_secs_f64);
+        fax_time += if call.is_fax { time } else { 0.0 };
+        if rules[Aspect::Kind][index].origin == Origin::Inferred {
+            counts[usize::from(call.is_fax)] += 1;
+            inferred_time += time;
+        }
+    }
+    let reading = match counts {
+        [0, faxes] => format!("{faxes} count as faxes"),
+        [voice, 0] => format!("{voice} count as voice"),
+        [voice, faxes] => format!("{faxes} count as faxes and {voice} as voice"),
+    };
+    (inferred_time * CALLS_PER_GUESS as f64 > fax_time).then(|| format!(
+        "Fax or voice was inferred for calls whose records do not state it: {reading}. If that is wrong, so is the load. \
+         To settle it, read the log with `fax-numbers`, or with a rule in its mapping."
+    ))
 }

@@ -21,6 +21,7 @@ mod ambiguity;
 mod assembly;
 mod call;
 mod detection;
+mod draft;
 mod error;
 mod export;
 mod input;
@@ -138,7 +139,8 @@ impl CallLog {
             (Self::new(), HylafaxState::default(), Vec::new());
         let mut seen = SeenRows { is_needed: paths.len() > 1, files: HashMap::new() };
         let mut mapping = options.edited_mapping();
-        let has_columns = !mapping.is_complete && !mapping.tables[0].columns.is_empty();
+        let has_columns =
+            !mapping.is_complete && options.columns.iter().any(|column| !column.text.is_empty());
         for path in paths {
             let texts =
                 load(path).map_err(|reason| CallLogError::Unreadable(path.clone(), reason))?;
@@ -337,9 +339,9 @@ impl CallLog {
         self.note_unused(&options.mapping, &mapping);
         // The servers follow from the directions, so they must not outlast a wrong guess.
         if self.files.len() > 1 && self.reading.ambiguity.is_none() {
-            mapping.servers = files::list_servers(&self);
+            mapping.detected_servers = files::list_servers(&self);
         }
-        self.reading_mut().mapping = Mapping { is_complete: true, ..mapping };
+        self.reading_mut().mapping = mapping;
         self.calls.stable_sort_by_key(|call| call.start);
         debug_assert!(self.is_fully_accounted(), "{:?} {:?}", self.reading, self.skipped_rows);
         Ok(self)

@@ -70,8 +70,9 @@ impl ReadOptions {
 
     /// Adds a fax number, a prefix such as `55501*`, or a range such as `5550100-5550119`.
     pub(crate) fn add_fax_number(&mut self, text: &str) -> Result<(), String> {
-        Patterns::new(Comparison::PhoneNumber).add(text).map_err(|error| error.to_string())?;
-        self.fax_numbers.push(text.to_owned());
+        let mut patterns = Patterns::new(Comparison::PhoneNumber);
+        patterns.add_typed(text).map_err(|error| error.to_string())?;
+        self.fax_numbers.extend(patterns.texts.into_iter().filter(|text| !text.trim().is_empty()));
         Ok(())
     }
 
@@ -87,7 +88,7 @@ impl ReadOptions {
                     old.field != new.field && !old.text.eq_ignore_ascii_case(&new.text)
                 });
             }
-            table.columns.extend_from_slice(&self.columns);
+            self.columns.iter().for_each(|column| table.add(column.clone()));
             table.date_order = self.date_order.or(table.date_order);
         }
         for rule in self.words.iter().rev() {

@@ -6,11 +6,11 @@ use std::mem;
 use super::assembly::join;
 use super::assembly::table::{CdrTable, TableFile};
 use super::detection::stated::{self, Words};
-use super::detection::{directions, kinds, tables};
+use super::detection::{directions, fax_numbers, kinds, tables};
 use super::mapping::Mapping;
 use super::mapping::rule::{Aspect, Origin, Rule, Rules};
 use super::reading::EXTRA_LEGS;
-use super::{Ambiguity, CallLog, CallLogError, ReadOptions, SeenRows};
+use super::{Ambiguity, CallLog, CallLogError, ReadOptions, SeenRows, ambiguity};
 
 impl CallLog {
     /// Adds the calls in `files`, and turns the user's `mapping` into the one that they were read by.
@@ -53,6 +53,7 @@ impl CallLog {
         let leg_count = table.legs.len();
         join::join_legs(&mut table);
         self.count_skipped(EXTRA_LEGS, (leg_count - table.legs.len()) as u32);
+        self.check_events(&table)?;
         if !*is_complete {
             stated::add_page_results(&table, &mut rules[Aspect::Result]);
         }
@@ -63,7 +64,8 @@ impl CallLog {
 
         if !fax_numbers.is_empty() {
             self.check_fax_numbers(&table, fax_numbers)?;
-            kinds::add_fax_numbers(&table, fax_numbers, &mut rules[Aspect::Kind]);
+            let note = fax_numbers::add_rules(&table, fax_numbers, &mut rules[Aspect::Kind]);
+            self.reading_mut().warnings.extend(note);
         } else if !*is_complete {
             kinds::add_inferred(&table, &mut rules[Aspect::Kind]);
         }
@@ -75,6 +77,7 @@ impl CallLog {
         self.interner = mem::take(&mut table.texts.strings);
         self.add_calls(&table, rules)?;
         self.reading_mut().ambiguity = Ambiguity::find(self, &table.legs, rules);
+        self.reading_mut().inferred_kinds = ambiguity::inferred_kinds(&table.legs, rules);
         tables::record_layouts(&table.layouts, mapping);
         Ok(())
     }

@@ -53,6 +53,7 @@ pub(crate) struct Reading {
     /// The mapping that the log was read by, with the number of calls that each rule took.
     pub(crate) mapping: Mapping,
     pub(crate) ambiguity: Option<Ambiguity>,
+    pub(super) inferred_kinds: Option<String>,
     /// Doubts about rows that were kept.
     pub(super) warnings: Vec<String>,
     /// The first bad rows.
@@ -62,6 +63,15 @@ pub(crate) struct Reading {
 }
 
 impl Reading {
+    /// Returns the warnings that results repeat. They have no numbers or names from the log.
+    pub(crate) fn caveats(&self) -> Vec<String> {
+        self.ambiguity
+            .iter()
+            .map(Ambiguity::anonymous_text)
+            .chain(self.inferred_kinds.clone())
+            .collect()
+    }
+
     pub(crate) fn has_voice_calls(&self) -> bool {
         !self.voice_calls.is_empty()
     }

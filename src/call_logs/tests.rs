@@ -5,6 +5,7 @@ use std::fs;
 use super::*;
 
 mod ambiguity;
+mod corrections;
 mod exports;
 mod generated;
 mod mappings;

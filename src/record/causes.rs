@@ -131,7 +131,7 @@ failure_reasons! {
     /// The caller got no answer, and did not redial.
     CallerUnanswered "caller_unanswered" "nobody answered the caller (`redials`)",
     /// The caller reached no working server, and did not redial.
-    CallerDown "caller_no_service" "the caller reached no working server (`redials`)",
+    CallerDown "caller_no_service" "the caller reached no working trunk or server (`redials`)",
     /// The caller's last call was dropped.
     CallerBroken "caller_dropped" "the caller's last call was dropped (`redials`)",
     /// The server dropped the caller's last call because it could not store the fax.
@@ -177,7 +177,7 @@ impl FailureReason {
             Self::Unknown => "the outcome is unknown, as no server could confirm delivery",
             Self::CallerBusy => "the caller gave up after a busy signal",
             Self::CallerUnanswered => "the caller got no answer (`redials`)",
-            Self::TrunkFull => "the trunk had no free channel (`when-full`, `dials`)",
+            Self::TrunkFull => "the trunk was full, or at its call rate (`when-full`, `dials`)",
             _ => self.story_words(),
         }
     }

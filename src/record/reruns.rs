@@ -12,6 +12,8 @@ pub(crate) enum ReliefKind {
     Drain,
     Disturbance,
     Batch,
+    /// The `hours` and `send-at` that make a batch of steady traffic.
+    SendWindow,
     Voice,
     TrunkErrors,
     CallRate,
@@ -34,6 +36,7 @@ impl ReliefKind {
             Self::Drain => "drain",
             Self::Disturbance => "disturbance",
             Self::Batch => "batch",
+            Self::SendWindow => "send_window",
             Self::Voice => "voice",
             Self::TrunkErrors => "trunk_errors",
             Self::CallRate => "call_rate",

@@ -198,7 +198,7 @@ pub(super) fn delay_phrase(cause: Cause) -> String {
         Cause::Call => "in calls".to_owned(),
         Cause::Caller => "waiting for the caller to dial".to_owned(),
         Cause::Transfer => "on the LAN".to_owned(),
-        Cause::Coding => "in rendering".to_owned(),
+        Cause::Coding => "rendering or waiting for it".to_owned(),
         Cause::Pause => "between retries".to_owned(),
         Cause::Down => "waiting during or after outages".to_owned(),
         _ => format!("waiting for {}", cause.description()),

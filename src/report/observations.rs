@@ -77,6 +77,11 @@ fn describe_harm(harm: &Harm, record: &Record, findings: &RunFindings) -> String
                 };
                 format!(": no {resource} {} was free for the caller's last attempt", full.owner)
             }
+            (HarmReason::Failure(FailureReason::CallerNotStored), _)
+                if findings.outages.iter().any(|outage| outage.lacked_second_copy > 0) =>
+            {
+                ": the server could not store the pages, or their second copy".to_owned()
+            }
             (HarmReason::Failure(failure), _) => format!(": {}", failure.description()),
         }
     });

@@ -71,10 +71,13 @@ fn describe_relief(relief: &Relief, findings: &RunFindings) -> String {
         }
         ReliefKind::Disturbance => format!("without the disturbance {}", relief.names[0]),
         ReliefKind::Batch => format!("without the batch {}", relief.names[0]),
+        ReliefKind::SendWindow => {
+            format!("with {} sent at once (no `hours` or `send-at`)", relief.names[0])
+        }
         ReliefKind::Voice => format!("without the voice calls on {owners}"),
         ReliefKind::TrunkErrors => format!("without errors or a time limit on {owners}"),
         ReliefKind::CallRate => format!("without a limit on the call rate of {owners}"),
-        ReliefKind::FarEnd => format!("with {owners} always free and answering"),
+        ReliefKind::FarEnd => format!("with {owners} always answering, on enough `lines`"),
         ReliefKind::Rendering => format!("with faster rendering on {owners}"),
         ReliefKind::Network => format!("with more bandwidth on {owners}"),
         ReliefKind::Lines => format!("with more lines on {owners}"),

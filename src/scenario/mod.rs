@@ -84,6 +84,7 @@ pub use syntax::keys::{ScenarioKey, keys};
 pub use syntax::names::{Name, Named};
 pub use syntax::overrides::Overrides;
 pub use syntax::parsers::Endpoint;
+pub(crate) use syntax::relocation::Relocation;
 pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
 pub(crate) use variants::ScenarioFile;

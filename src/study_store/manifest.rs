@@ -1,19 +1,19 @@
 //! The manifest `study.json`, which identifies the study (a comparison of policies over many runs)
 //! in a folder. It holds everything that determines the results or is needed to report them. It has
-//! no dates or paths, so it is the same on every machine. The results of the runs are in separate
+//! no dates or absolute paths, so it is the same on every machine. The results of the runs are in separate
 //! CSV files, the journals.
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{ErrorKind, Write as _};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use tempfile::NamedTempFile;
 
 use super::StoreError;
 use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
+use super::originals::{Original, load};
 use crate::experiment::design::Design;
 use crate::record::alternatives::Focus;
 use crate::record::file_changes::FileChanges;
@@ -24,7 +24,7 @@ use crate::report::origin::Command;
 #[cfg(feature = "cli")]
 use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
-use crate::scenario::{LoadedScenario, Overrides, load};
+use crate::scenario::{LoadedScenario, Overrides};
 use crate::systems;
 use crate::user_files::{hashes, staging};
 
@@ -93,6 +93,8 @@ pub(crate) struct StudyManifest {
     /// shared calls.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     log_hashes: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    originals: Vec<Original>,
     /// The key of the command's [answer](super::answers).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) request: Option<String>,
@@ -189,6 +191,7 @@ impl StudyManifest {
             focus: Focus::default(),
             text_hashes: Vec::from_iter(text_hash(loaded)),
             log_hashes: Vec::from_iter(loaded.scenario.log_hash()),
+            originals: Vec::new(),
             request: None,
             other_keys: BTreeMap::new(),
         }
@@ -207,6 +210,30 @@ impl StudyManifest {
     pub(super) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
         let further = self.further_files.iter().map(|(name, hash)| (&**name, &**hash));
         std::iter::once((&*self.scenario, &*self.blake3)).chain(further)
+    }
+
+    /// Adapts the copies of the `scenarios` to `folder`.
+    pub(crate) fn place_in(&mut self, folder: &Path, scenarios: &[&LoadedScenario]) {
+        self.originals = self
+            .files()
+            .zip(scenarios)
+            .filter_map(|((name, _), loaded)| Original::of(loaded, folder, name))
+            .collect();
+    }
+
+    pub(super) fn original(&self, name: &str) -> Option<&Original> {
+        self.originals.iter().find(|original| original.name == name)
+    }
+
+    /// Returns the texts of the folder's copies of the `scenarios`.
+    pub(crate) fn copies(&self, scenarios: &[&LoadedScenario]) -> Vec<String> {
+        let mut texts = Vec::new();
+        for ((name, _), loaded) in self.files().zip(scenarios) {
+            texts.push(
+                self.original(name).map_or(loaded.text(), |original| &original.copy).to_owned(),
+            );
+        }
+        texts
     }
 
     /// Returns the path of the study's copy of its scenario.
@@ -240,6 +267,7 @@ impl StudyManifest {
         has_fingerprint(text)
             || has_fingerprint(&text.replace("\r\n", "\n"))
             || self.text_hashes.contains(&hashes::of_text(text))
+            || self.original(name).is_some_and(|original| original.has_copy(text))
             || is_unverifiable
     }
 
@@ -263,8 +291,10 @@ impl StudyManifest {
     ) -> Result<Result<Self, &'static str>, StoreError> {
         let journal_metrics = existing.default_journal_metrics();
         for ((name, hash), scenario) in existing.files().zip(scenarios) {
+            let original = existing.original(name).map(|original| original.text.clone());
+            let text = original.or_else(|| fs::read_to_string(folder.join(name)).ok());
             let is_same =
-                |scenario: &LoadedScenario| is_same_scenario(&folder.join(name), hash, scenario);
+                |scenario: &LoadedScenario| is_same_scenario(text.as_deref(), hash, scenario);
             if !is_same(scenario) && !scenario.read_as_released().as_ref().is_ok_and(is_same) {
                 return Ok(Err("a different scenario"));
             }
@@ -285,6 +315,7 @@ impl StudyManifest {
                 // Earlier releases refuse a manifest with further keys.
                 (self.log_hashes, self.request) =
                     (existing.log_hashes.clone(), existing.request.clone());
+                self.originals.retain(|_| !existing.originals.is_empty());
             }
         }
         self.headerless_metrics =
@@ -347,11 +378,11 @@ impl StudyManifest {
     /// Writes the manifest and a copy of each scenario into `folder`, each atomically.
     pub(crate) fn write(&self, folder: &Path, scenario_texts: &[String]) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
-        write_atomically(&folder.join(MANIFEST_FILE), |out| out.write_all(text.as_bytes()))?;
+        write_atomically(&folder.join(MANIFEST_FILE), &text)?;
         for ((name, _), text) in self.files().zip(scenario_texts) {
             let path = folder.join(name);
             if !fs::read_to_string(&path).is_ok_and(|copy| copy == *text) {
-                write_atomically(&path, |out| out.write_all(text.as_bytes()))?;
+                write_atomically(&path, text)?;
             }
         }
         Ok(())
@@ -366,7 +397,7 @@ impl StudyManifest {
         for ((name, _), text) in self.files().zip(scenario_texts) {
             let path = folder.join(name);
             if path.symlink_metadata().is_err() {
-                write_atomically(&path, |out| out.write_all(text.as_bytes()))?;
+                write_atomically(&path, text)?;
             }
         }
         Ok(())
@@ -446,11 +477,11 @@ impl StudyManifest {
 
 /// Returns whether `scenario` has this `hash`, or differs from the study's `copy` only in wording and
 /// layout, and replays the same log rows.
-fn is_same_scenario(copy: &Path, hash: &str, scenario: &LoadedScenario) -> bool {
+fn is_same_scenario(copy: Option<&str>, hash: &str, scenario: &LoadedScenario) -> bool {
     fingerprint(scenario, "") == hash
-        || fs::read_to_string(copy).is_ok_and(|copy| {
-            fingerprint_with_text(&copy, scenario, "") == hash
-                && are_equivalent(&copy, scenario.text())
+        || copy.is_some_and(|copy| {
+            fingerprint_with_text(copy, scenario, "") == hash
+                && are_equivalent(copy, scenario.text())
         })
 }
 
@@ -466,13 +497,11 @@ fn text_hash(loaded: &LoadedScenario) -> Option<String> {
 }
 
 /// Writes a file atomically, replacing any existing one.
-pub(crate) fn write_atomically<E: std::error::Error + Send + Sync + 'static>(
-    path: &Path,
-    write: impl FnOnce(&mut NamedTempFile) -> Result<(), E>,
-) -> Result<(), StoreError> {
-    let mut file = staging::file_for(path).map_err(|error| StoreError::writing(path, error))?;
-    write(&mut file).map_err(|error| StoreError::writing(path, error))?;
-    staging::publish(file.path(), path).map_err(|error| StoreError::writing(path, error))
+pub(super) fn write_atomically(path: &Path, text: &str) -> Result<(), StoreError> {
+    let staged = staging::file_with(path, text.as_bytes());
+    staged
+        .and_then(|file| staging::publish(file.path(), path))
+        .map_err(|error| StoreError::writing(path, error))
 }
 
 /// Formats the number of replications per variation, such as "10 to 22 replications".

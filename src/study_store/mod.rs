@@ -15,6 +15,7 @@ pub(crate) mod fingerprint;
 pub(crate) mod journal;
 mod load_balance;
 pub(crate) mod manifest;
+pub(crate) mod originals;
 pub(crate) mod ownership;
 pub(crate) mod pooling;
 pub(crate) mod proposed_file;

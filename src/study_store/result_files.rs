@@ -119,7 +119,7 @@ impl<'f> ResultFiles<'f> {
             return remove_if_present(&path);
         }
         let text = serde_json::to_string_pretty(hashes).expect("strings are serializable") + "\n";
-        write_atomically(&path, |out| out.write_all(text.as_bytes()))
+        write_atomically(&path, &text)
     }
 }
 

@@ -6,6 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::{TestError, TestSuite};
+use crate::call_logs::Mapping;
 use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::scenario::ActionLog;
@@ -63,9 +64,11 @@ fn is_hidden(entry: &fs::DirEntry) -> bool {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ScenarioFile {
     /// The path as shown in messages.
-    pub(super) path: PathBuf,
+    pub(crate) path: PathBuf,
     /// Whether the user named the file, as opposed to its folder.
     pub(super) is_named: bool,
+    /// Whether it was found only within a folder that faxsim wrote.
+    pub(crate) is_output: bool,
 }
 
 /// Returns the scenarios in `paths`, or in the current folder if `paths` is empty, without
@@ -82,11 +85,16 @@ pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, Tes
         if metadata.is_dir() {
             walk(location, path, &mut discovered).map_err(|error| read_error(location, error))?;
         } else {
-            discovered.push(ScenarioFile { path: path.to_owned(), is_named: true });
+            discovered.push(ScenarioFile {
+                path: path.to_owned(),
+                is_named: true,
+                is_output: false,
+            });
         }
         for file in discovered {
             if let Some(existing) = found.iter_mut().find(|existing| existing.path == file.path) {
                 existing.is_named |= file.is_named;
+                existing.is_output &= file.is_output;
             } else {
                 found.push(file);
             }
@@ -100,8 +108,7 @@ fn read_error(path: &Path, error: io::Error) -> TestError {
 }
 
 /// Adds the scenarios in `folder` and its subfolders to `found`, with paths that start with
-/// `display_path`. Skips hidden entries, symbolic links to folders, and folders that faxsim wrote
-/// as output.
+/// `display_path`. Skips hidden entries, and symbolic links to folders.
 fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.stable_sort_by_key(fs::DirEntry::file_name);
@@ -112,8 +119,10 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
             continue;
         }
         if entry.file_type()?.is_dir() {
-            if !is_output_folder(&path) {
-                walk(&path, &display_path, found)?;
+            let first = found.len();
+            walk(&path, &display_path, found)?;
+            if is_output_folder(&path) {
+                found[first..].iter_mut().for_each(|file| file.is_output = true);
             }
             continue;
         }
@@ -129,12 +138,15 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
     }
     scenarios.stable_sort();
     scenarios.dedup();
-    found.extend(scenarios.into_iter().map(|path| ScenarioFile { path, is_named: false }));
+    found.extend(scenarios.into_iter().map(|path| ScenarioFile {
+        path,
+        is_named: false,
+        is_output: false,
+    }));
     Ok(())
 }
 
-/// Returns whether faxsim wrote `folder`. Such a folder is not tested: it has a copy of a scenario,
-/// but not of the files that the scenario refers to.
+/// Returns whether faxsim wrote `folder`. Such a folder is not tested: its scenario is a copy.
 fn is_output_folder(folder: &Path) -> bool {
     let manifests = [MANIFEST_FILE, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
     let mut parsed = manifests.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
@@ -147,9 +159,10 @@ fn looks_like_scenario(path: &Path) -> bool {
     let text = fs::read(path).unwrap_or_default();
     // Removing NUL bytes makes UTF-16 readable enough for this scan.
     let text = String::from_utf8_lossy(&text).replace('\0', "");
-    text.split(['\n', '\r']).any(|line| {
-        let key = line.trim_start().trim_start_matches('[').trim_start();
-        let rest = key.strip_prefix("servers").or_else(|| key.strip_prefix("expect"));
-        rest.is_some_and(|rest| rest.trim_start().starts_with([']', '=', '.']))
-    })
+    !Mapping::is_in(text.trim_start_matches(['\u{feff}', '\u{fffd}']))
+        && text.split(['\n', '\r']).any(|line| {
+            let key = line.trim_start().trim_start_matches('[').trim_start();
+            let rest = key.strip_prefix("servers").or_else(|| key.strip_prefix("expect"));
+            rest.is_some_and(|rest| rest.trim_start().starts_with([']', '=', '.']))
+        })
 }

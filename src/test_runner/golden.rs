@@ -20,6 +20,7 @@ use crate::report::format;
 use crate::report::story::in_earlier_wording;
 use crate::trace::{self, ScenarioRun};
 use crate::units::Time;
+use crate::user_files::staging;
 use crate::verify::golden::{Divergence, MessageNaming, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
 
@@ -382,7 +383,8 @@ fn write_if_changed(
     if is_unrelated(path, is_record_line) {
         return Ok(unrelated_file(path));
     }
-    fs::write(path, text).map_err(|error| TestError::Write { path: path.to_owned(), error })?;
+    staging::write(path, text)
+        .map_err(|error| TestError::Write { path: path.to_owned(), error })?;
     Ok(CaseResult::passed("written"))
 }
 

@@ -2,7 +2,7 @@
 //! gets the permissions that the umask allows, but none that the file it replaces lacks.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Write as _};
 use std::path::Path;
 
 use tempfile::NamedTempFile;
@@ -16,6 +16,23 @@ pub(crate) fn file_for(path: &Path) -> io::Result<NamedTempFile> {
     #[cfg(unix)]
     restrict_access(file.path(), path)?;
     Ok(file)
+}
+
+/// Like [`file_for`], with its `contents`.
+pub(crate) fn file_with(path: &Path, contents: &[u8]) -> io::Result<NamedTempFile> {
+    let mut file = file_for(path)?;
+    file.as_file_mut().write_all(contents)?;
+    Ok(file)
+}
+
+/// Like [`fs::write`], but an error leaves the old contents in place.
+pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
+    let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    match target.metadata() {
+        Ok(old) if !old.is_file() => fs::write(path, text),
+        Ok(old) if old.permissions().readonly() => Err(ErrorKind::PermissionDenied.into()),
+        _ => publish(file_with(&target, text.as_bytes())?.path(), &target),
+    }
 }
 
 fn file_in(folder: &Path) -> io::Result<NamedTempFile> {

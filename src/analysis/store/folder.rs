@@ -128,6 +128,7 @@ impl StudyDir {
         };
         let _deferral = monitor.defer_exit();
         fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
+        manifest.place_in(folder, scenarios);
         let mut existing = StudyManifest::read(folder)?;
         if existing.is_none() && !is_empty_folder(folder)? {
             // Another shard may have started the study in the meantime.
@@ -165,7 +166,7 @@ impl StudyDir {
         // A finished study can be displayed even from a read-only folder.
         let is_read_only_study = existing.is_some() && is_read_only(folder);
         let (assumed_metrics, mut pending) = (manifest.default_journal_metrics(), None);
-        let texts: Vec<_> = scenarios.iter().map(|scenario| scenario.text().to_owned()).collect();
+        let texts = manifest.copies(scenarios);
         let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
         if let Some(existing) = &existing {
             ownership::check_results(folder, &manifest, outputs)?;

@@ -1,6 +1,7 @@
 //! Checks that the calls read from tables are plausible as a whole. A wrong unit or a misread column
 //! leaves every single row valid.
 
+use std::collections::HashSet;
 use std::ops::RangeInclusive;
 
 use super::leg::Leg;
@@ -123,21 +124,80 @@ impl CallLog {
         Err(self.error_at(guessed[0].0.file, guessed[0].0.line, 1, &message))
     }
 
+    /// Returns an error if the rows are the events of calls, as a SIP proxy logs them.
+    pub(crate) fn check_events(&self, table: &CdrTable) -> Result<(), CallLogError> {
+        use CallField::{CallId, Duration, End, Pages, TalkTime, TotalPages};
+        let (mut seen, mut repeats) = (HashSet::new(), Vec::new());
+        for call in
+            table.legs.iter().filter(|call| call.duration.is_none() && call.routing.ids[0] != 0)
+        {
+            let layout = table.layout_of(call);
+            let has_length =
+                [Duration, TalkTime, End, Pages, TotalPages].iter().any(|field| layout.has(*field));
+            if layout.has(CallId) && !has_length && !seen.insert(call.routing.ids[0]) {
+                repeats.push(call);
+            }
+        }
+        if repeats.len() <= tolerated_count(table.legs.len()) {
+            return Ok(());
+        }
+        let message = "this row repeats an earlier `call-id` and no row has a duration, so the rows seem to be the starts and ends \
+                       of calls; export one row for each call. If each row is a call, set `columns` to call-id=";
+        Err(self.error_at(repeats[0].file, repeats[0].line, 1, message))
+    }
+
     /// Returns an error if no call has one of the user's fax `numbers`, although the log has numbers of the site.
     pub(crate) fn check_fax_numbers(
         &mut self,
         table: &CdrTable,
         numbers: &[String],
     ) -> Result<(), CallLogError> {
+        // Short numbers with spaces between them look like the groups of a long one.
+        for entry in numbers {
+            let parts: Vec<_> = entry
+                .split([' ', '\t', '/'])
+                .filter(|part| !part.is_empty())
+                .map(str::to_owned)
+                .collect();
+            if let [first @ .., last] = &parts[..]
+                && !first.is_empty()
+                && parts.iter().all(|part| values::is_digits(part) && part.len() == last.len())
+                && has_call_with(table, first)
+            {
+                let message = format!(
+                    "`{}` in `fax-numbers` seems to be several numbers; separate them with commas, or write one without spaces",
+                    shorten(entry)
+                );
+                return Err(CallLogError::in_file(&self.files.join(", "), message));
+            }
+        }
         if has_call_with(table, numbers) {
-            for prefix in numbers.iter().filter(|number| number.ends_with('*')) {
-                if !has_call_with(table, std::slice::from_ref(prefix)) {
-                    let note = format!(
-                        "no number starts with `{}` of `fax-numbers`; write it as the log has it",
-                        shorten(prefix)
-                    );
-                    self.reading_mut().warnings.push(note);
-                }
+            let swapped = [Rule::new(
+                [Subject::Remote.like(numbers), Subject::Own.like(numbers).negated()],
+                Meaning::Fax,
+                Origin::User,
+            )];
+            let calls = table.legs.iter().zip(table.match_all(&swapped));
+            let count = calls.filter(|(call, rule)| rule.is_some() && !call.is_internal()).count();
+            if count > tolerated_count(table.legs.len()) {
+                self.reading_mut().warnings.push(format!(
+                    "calls with one of `fax-numbers` as the remote party: {count}; if one column has your number in both directions, \
+                     map it as `own`, and the other party's as `remote`"
+                ));
+            }
+            // A public number may just have had no calls, but any other entry may be mistyped.
+            let mut others = numbers.iter().filter(|entry| {
+                !values::is_subscriber_number(entry.trim().trim_start_matches('+'))
+            });
+            if let Some(entry) =
+                others.find(|entry| !has_call_with(table, std::slice::from_ref(entry)))
+            {
+                let verb = if entry.ends_with('*') { "starts with" } else { "matches" };
+                let note = format!(
+                    "no number {verb} `{}` of `fax-numbers`; write it as the log has it",
+                    shorten(entry)
+                );
+                self.reading_mut().warnings.push(note);
             }
             return Ok(());
         }
@@ -149,7 +209,7 @@ impl CallLog {
         }
         let numbers: Vec<_> = numbers.iter().map(|number| shorten(number)).collect();
         let message = format!(
-            "no call is from or to {}; give the site's fax numbers as they appear in the call records, and both ends of a range in full",
+            "no call is from or to {}; give the site's fax numbers as they appear in the call records, and both ends of a range in full. If a column that is not read has them, map it as `own`",
             numbers.join(" or ")
         );
         Err(CallLogError::in_file(&self.files.join(", "), message))
@@ -194,6 +254,14 @@ impl CallLog {
                     .to_owned(),
             );
         }
+        let mut words = rules[Aspect::Result]
+            .iter()
+            .filter(|rule| rule.origin == Origin::User && rule.tests(Subject::Result));
+        if !layouts.iter().any(|layout| layout.has(CallField::Result))
+            && words.any(|rule| rule.calls == 0)
+        {
+            reading.warnings.push("no column is read as the `result`, so its words have no effect; map it with `columns`".to_owned());
+        }
         let calls = fax_calls + reading.voice_calls.len();
         let is_users_list = layouts.iter().all(|it| it.format.is_interpreted);
         if fax_calls < calls
@@ -211,7 +279,7 @@ impl CallLog {
 }
 
 fn has_call_with(table: &CdrTable, numbers: &[String]) -> bool {
-    let rules = [Subject::Caller, Subject::Callee]
+    let rules = [Subject::Caller, Subject::Callee, Subject::Own]
         .map(|party| Rule::new([party.like(numbers)], Meaning::Fax, Origin::User));
     let mut matcher = Matcher::new(&rules, &table.texts);
     table.legs.iter().any(|call| matcher.find(call).is_some())

@@ -109,6 +109,13 @@ impl Leg {
         [self.caller, self.final_callee.unwrap_or(self.callee)][self.near_end()]
     }
 
+    /// Returns all numbers that the row has for the site's end.
+    pub(crate) fn own_numbers(&self) -> impl Iterator<Item = StringId> {
+        let ends =
+            [[Some(self.caller), None, None], [Some(self.callee), self.final_callee, self.did]];
+        ends[self.near_end()].into_iter().flatten().chain(self.own)
+    }
+
     pub(crate) fn far(&self) -> StringId {
         self.parties()[1 - self.near_end()]
     }
@@ -412,7 +419,7 @@ impl<'l> LegParser<'l> {
                 cells.start = Some(date().ok_or_else(|| invalid_cell(column, text, "date"))?);
             }
             CallField::Answer => (cells.has_answer_column, cells.answer) = (true, optional_date()?),
-            CallField::End => cells.end = optional_date()?,
+            CallField::End => cells.end = cells.end.or(optional_date()?),
             CallField::Submitted => {
                 leg.submitted = optional_date()?.map(|date| self.to_local_time(date).0);
             }

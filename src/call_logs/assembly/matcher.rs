@@ -103,8 +103,8 @@ fn values(
         Subject::Caller => values.push(leg.caller),
         Subject::Own if !leg.is_oriented => values.extend(leg.own),
         Subject::Remote if !leg.is_oriented => values.extend(leg.remote),
-        Subject::Own if is_caller_near => values.push(leg.caller),
-        Subject::Callee | Subject::Own => {
+        Subject::Own => values.extend(leg.own_numbers()),
+        Subject::Callee => {
             values.extend([Some(leg.callee), leg.final_callee, leg.did].into_iter().flatten());
         }
         Subject::Remote => values.push(leg.far()),

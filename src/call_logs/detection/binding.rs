@@ -51,7 +51,26 @@ pub(super) fn bind(
     let sample = Sample::of_ends(text, start, &candidate.splitter, candidate.cells.len());
     let layout = TableLayout::new(format, candidate, start, header, columns, &sample);
     layout.check_time_of_day(name, text)?;
-    Ok(TableLayout { table: index, legs: tables[index].legs.unwrap_or(layout.legs), ..layout })
+    Ok(TableLayout {
+        table: index,
+        entry: index,
+        legs: tables[index].legs.unwrap_or(layout.legs),
+        ..layout
+    })
+}
+
+/// Returns the index of the one of `tables` that has most of the columns of `text`.
+pub(super) fn best_entry(text: &str, tables: &[TableMapping]) -> usize {
+    let (candidates, mut ranks) = (find_candidates(text), Vec::new());
+    for (index, table) in tables.iter().enumerate() {
+        let found = candidates.iter().find_map(|candidate| locate(table, candidate));
+        ranks.push((
+            usize::MAX - found.map_or(0, |(_, columns)| columns.len()),
+            table.columns.len(),
+            index,
+        ));
+    }
+    ranks.into_iter().min().map_or(0, |rank| rank.2)
 }
 
 /// Returns the header and the columns that are found, if `candidate` is the header of `table`, or

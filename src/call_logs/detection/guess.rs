@@ -115,6 +115,9 @@ pub(crate) fn choose_columns(
             CallField::Pages | CallField::TotalPages => {
                 usize::from(sample.distinct_cells(it.index) == ["0"])
             }
+            CallField::Caller | CallField::Callee => {
+                usize::from(!sample.mostly(it.index, &values::is_phone_number))
+            }
             CallField::Start => usize::from(is_bare_direction(&header[it.index])),
             field if field.is_duration() => {
                 usize::from(!names_call_length(&header[it.index], field))
@@ -497,7 +500,7 @@ pub(crate) fn drop_unusable_timestamps(columns: &mut Vec<Column>, sample: &Sampl
     columns.retain(|it| {
         !it.field.is_timestamp() || it.digit_order.is_some() || sample.cells(it.index).any(is_date)
     });
-    let Some(start) = find(columns, CallField::Start) else { return };
+    let Some(&start) = super::layout::find_start_column(columns) else { return };
     // Cisco writes 0 as the answer time of an unanswered call.
     let is_epoch = |column: &Column| {
         let mut timestamps = sample.cells(column.index).filter_map(Timestamp::parse);

@@ -11,7 +11,7 @@ use crate::call_logs::assembly::routing::{CALLEE, CALLER, DEVICES};
 use crate::call_logs::assembly::table::CdrTable;
 use crate::call_logs::input::{values, words};
 use crate::call_logs::mapping::field::CallField;
-use crate::call_logs::mapping::pattern::{EXTENSION, FAX_WORD, SUBSCRIBER};
+use crate::call_logs::mapping::pattern::FAX_WORD;
 use crate::call_logs::mapping::rule::Meaning::{Fax, Voice};
 use crate::call_logs::mapping::rule::{Condition, Meaning, Origin, Rule, Subject};
 use crate::call_logs::reading::tolerated_count;
@@ -27,35 +27,6 @@ const FAX_DURATIONS: RangeInclusive<Span> = Span::from_secs(20)..=Span::from_sec
 const CALLS_PER_ODD_CALL: usize = 1_000;
 /// If fewer numbers are named as faxes in most of their calls, they seem to be machines among telephones.
 const MIN_NUMBERS_OF_FAX_SITE: usize = 3;
-
-/// Replaces the inferred `rules` with those that follow from the user's fax `numbers`.
-pub(crate) fn add_fax_numbers(table: &CdrTable, numbers: &[String], rules: &mut Vec<Rule>) {
-    rules.retain(|rule| matches!(rule.origin, Origin::User | Origin::Vendor));
-    let listed = Rule::new([Subject::Own.like(numbers)], Fax, Origin::FaxNumbers);
-    // The list says nothing of a call that lacks a number of its kind, such as one to Asterisk's `s`.
-    let mut others = Subject::Own.like(&[SUBSCRIBER]);
-    let is_listed = table.match_all(std::slice::from_ref(&listed));
-    if table.legs.iter().zip(is_listed).any(|(call, rule)| {
-        rule.is_some() && values::is_extension_number(table.texts.resolve(call.near()))
-    }) {
-        others = others.or(EXTENSION);
-    }
-    let index = rules.partition_point(|rule| rule.origin == Origin::User);
-    rules.splice(index..index, [listed, Rule::new([others], Voice, Origin::FaxNumbers)]);
-    let mut marks = type_rules(table);
-    marks.extend(mark(table, fax_device()));
-    let numbered = table.tables_where(&|call| values::is_digits(table.texts.resolve(call.near())));
-    if marks.is_empty() {
-        let unnumbered =
-            table.tables_where(&|call| !numbered.contains(&table.layout_of(call).table));
-        let with_pages = tables_of_faxes(table);
-        let has_pages = unnumbered.iter().all(|index| with_pages.contains(index));
-        let origin = if has_pages { Origin::Record } else { Origin::Inferred };
-        rules.extend(table.confine(Rule::new([], Fax, origin), &unnumbered));
-    }
-    rules.extend(marks);
-    rules.push(Rule::new([], Voice, Origin::FaxNumbers));
-}
 
 pub(crate) fn add_inferred(table: &CdrTable, rules: &mut Vec<Rule>) {
     if rules.iter().any(|rule| rule.conditions.is_empty()) {
@@ -143,7 +114,7 @@ fn tables_of_faxes(table: &CdrTable) -> Vec<usize> {
     counts.into_keys().collect()
 }
 
-fn own_device(table: &CdrTable, call: &Leg) -> Option<StringId> {
+pub(super) fn own_device(table: &CdrTable, call: &Leg) -> Option<StringId> {
     table.texts.first(call.labels, DEVICES[call.near_end()])
 }
 
@@ -241,7 +212,11 @@ impl<'t> Marks<'t> {
                 continue;
             }
             let is_marked = index.is_some_and(|index| rules[index].meaning == Fax);
-            let is_named = index >= Some(first_name);
+            // A vendor's mark in a name, such as a codec, need not be on every fax.
+            let is_named = index.is_some_and(|index| {
+                index >= first_name
+                    || rules[index].origin == Origin::Vendor && rules[index].tests(Subject::Name)
+            });
             marks.open.extend(index.is_none().then_some(call));
             marks.remote_fax_numbers.extend(is_marked.then_some(call.far()));
             marks.typed += usize::from(is_marked && !is_named);

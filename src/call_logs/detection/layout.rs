@@ -14,9 +14,7 @@ use crate::call_logs::input::rows::{LineStart, Row, RowReader, Splitter};
 use crate::call_logs::input::{fixed_width, values, words};
 use crate::call_logs::mapping::column::{Column, ColumnSpec};
 use crate::call_logs::mapping::field::CallField;
-use crate::call_logs::mapping::systems::{
-    self, FORMATS, Format, PANASONIC_COLUMN_STARTS, UNKNOWN_TABLE,
-};
+use crate::call_logs::mapping::systems::{self, FORMATS, Format, UNKNOWN_TABLE};
 use crate::call_logs::mapping::{LegRule, TableMapping};
 
 /// Candidate field delimiters.
@@ -45,6 +43,8 @@ pub(crate) struct TableLayout {
     pub(crate) header: Vec<String>,
     /// The index of the table in the mapping.
     pub(crate) table: usize,
+    /// The index of the table in the user's mapping that applies.
+    pub(crate) entry: usize,
     pub(crate) legs: LegRule,
     pub(crate) date_rules: DateRules,
     /// Whether the dates could be read in another order.
@@ -87,6 +87,7 @@ impl TableLayout {
             columns,
             header: header.to_vec(),
             table: 0,
+            entry: 0,
             legs: systems::shipped(format.mapping).tables[0].legs.unwrap_or_default(),
             date_rules: DateRules::in_order(DateOrder::Day),
             needs_date_order: false,
@@ -116,7 +117,7 @@ impl TableLayout {
         Err(CallLogError::in_file(file_name, message))
     }
 
-    pub(super) fn column_specs(&self) -> Vec<ColumnSpec> {
+    pub(crate) fn column_specs(&self) -> Vec<ColumnSpec> {
         self.columns.iter().map(|column| column.to_spec(&self.header)).collect()
     }
 
@@ -177,7 +178,7 @@ pub(super) fn find_candidates(text: &str) -> Vec<Candidate> {
         let starts = if !content.contains("  ") {
             None
         } else if content.contains(|c: char| c.is_ascii_digit()) {
-            Some(PANASONIC_COLUMN_STARTS.to_vec())
+            Some(systems::panasonic_column_starts(content).to_vec())
         } else {
             fixed_width::column_starts(content, &text[start.offset + content.len()..])
         };
@@ -188,7 +189,7 @@ pub(super) fn find_candidates(text: &str) -> Vec<Candidate> {
 }
 
 impl<'t> Detector<'t> {
-    /// Prepares to examine the first of `texts`. The `given` columns replace the detected ones.
+    /// Prepares to examine the first of `texts`. The `given` columns correct the detected ones.
     pub(crate) fn new(texts: &'t [&'t str], given: &'t TableMapping) -> Self {
         Self {
             text: texts[0],
@@ -199,8 +200,7 @@ impl<'t> Detector<'t> {
     }
 
     pub(crate) fn detect(&self, file_name: &str) -> Result<TableLayout, CallLogError> {
-        let layout =
-            if self.given.columns.is_empty() { self.recognise() } else { self.map_columns() };
+        let layout = self.map_columns();
         let Some(layout) = layout else {
             let missing = binding::find_missing(
                 file_name,
@@ -213,6 +213,23 @@ impl<'t> Detector<'t> {
         };
         layout.check_time_of_day(file_name, self.text)?;
         Ok(layout)
+    }
+
+    /// Returns the layout that comes closest, even if it lacks required columns.
+    pub(crate) fn closest(&self) -> Option<TableLayout> {
+        self.recognise().or_else(|| self.headers().max_by_key(|layout| layout.columns.len()))
+    }
+
+    /// Returns the cells of the first of the widest rows.
+    pub(crate) fn first_row(&self) -> &[String] {
+        let delimited =
+            |candidate: &Candidate| matches!(candidate.splitter, Splitter::Delimiter(_));
+        let widest = self
+            .candidates
+            .iter()
+            .rev()
+            .max_by_key(|candidate| (delimited(candidate), candidate.cells.len()));
+        widest.map_or(&[], |candidate| &candidate.cells)
     }
 
     fn recognise(&self) -> Option<TableLayout> {
@@ -316,52 +333,49 @@ impl<'t> Detector<'t> {
         sample
     }
 
-    /// Builds the layout from the `columns` option. A mapping without a timestamp or without a
-    /// party only corrects the columns that are detected.
+    /// Corrects the detected columns with the given ones, or takes these alone if none are detected.
     fn map_columns(&self) -> Option<TableLayout> {
-        let fields = || self.given.columns.iter().map(|spec| spec.field);
-        let is_complete = fields().any(CallField::is_party)
-            && fields().any(|field| field.is_timestamp() && field != CallField::Submitted);
-        let detected = self.recognise();
-        let corrected = || {
-            let mut incomplete = self.headers().filter_map(|layout| self.correct(layout));
-            detected.clone().map_or_else(|| incomplete.next(), |layout| self.correct(layout))
+        if self.given.columns.is_empty() && self.given.dropped.is_empty() {
+            return self.recognise();
+        }
+        let corrected = match self.recognise() {
+            Some(layout) => self.correct(layout),
+            None => self.headers().find_map(|layout| self.correct(layout)),
         };
-        let layout = if is_complete { None } else { corrected() };
-        layout.or_else(|| {
-            let mut layout = self.candidates.iter().find_map(|it| self.with_mapping(it))?;
-            // The legs of a known format are still joined by its own rules.
-            if let Some(known) = detected.as_ref().filter(|it| it.splitter == layout.splitter)
-                && !known.format.is_unknown()
-            {
-                (layout.format, layout.legs) = (known.format, known.legs);
-                let is_added =
-                    |it: &&Column| it.field.is_routing() && fields().all(|f| f != it.field);
-                layout.columns.extend(known.columns.iter().filter(is_added));
-                for column in layout.columns.iter_mut().filter(|it| !it.is_unit_given) {
-                    let same = known
-                        .columns
-                        .iter()
-                        .find(|other| other.index == column.index && other.is_unit_given);
-                    column.unit = same.map_or(column.unit, |other| other.unit);
-                }
-            }
-            Some(layout)
-        })
+        corrected
+            .or_else(|| self.candidates.iter().find_map(|candidate| self.with_mapping(candidate)))
     }
 
-    /// Replaces those columns of `layout` that the user has mapped.
+    /// A given column that was detected too changes no other. A new one replaces those of its field, and any
+    /// other use of its cells.
     fn correct(&self, mut layout: TableLayout) -> Option<TableLayout> {
-        let mut mapped = self.mapped_columns(&layout.header, layout.width)?;
-        let sample = layout.sample(self.text);
-        guess::inspect_cells(&mut mapped, &layout.header, &sample, self.given.date_order);
-        layout.columns.retain(|old| {
-            let is_taken =
-                |new: &Column| new.index == old.index || new.time_index == Some(old.index);
-            mapped.iter().all(|new| new.field != old.field && !is_taken(new))
-        });
-        layout.columns.append(&mut mapped);
-        missing_field(&layout.columns).is_none().then_some(layout)
+        let given = self.mapped_columns(&layout.header, layout.width)?;
+        let (mut new, sample) = (Vec::new(), layout.sample(self.text));
+        for column in &given {
+            match layout.columns.iter_mut().find(|old| column.confirms(old)) {
+                // Whether digits are grouped depends on the unit.
+                Some(old) if column.is_unit_given && column.unit != old.unit => new.push(*column),
+                Some(old) => old.add_options(*column),
+                None => new.push(*column),
+            }
+        }
+        guess::inspect_cells(&mut new, &layout.header, &sample, self.given.date_order);
+        for old in std::mem::take(&mut layout.columns) {
+            let is_replaced = new.iter().any(|column| {
+                column.field == old.field && old.field != CallField::Label
+                    || column.index == old.index
+                    || column.time_index == Some(old.index)
+            });
+            let [is_given, is_new] = [&given, &new].map(|columns| is_confirmed(&old, columns));
+            if is_given && !is_new || !is_replaced && !self.given.dropped.contains(&old.field) {
+                layout.columns.push(old);
+            }
+        }
+        layout.columns.append(&mut new);
+        // The user may know that the table has no durations.
+        let is_complete = given.iter().any(|column| column.field.is_party())
+            && find_start_column(&given).is_some();
+        (is_complete || missing_field(&layout.columns).is_none()).then_some(layout)
     }
 
     /// Returns the layout if `candidate` is the header or the first row of the mapped table.
@@ -395,11 +409,35 @@ impl<'t> Detector<'t> {
     }
 
     fn mapped_columns(&self, header: &[String], width: usize) -> Option<Vec<Column>> {
-        self.given.columns.iter().map(|spec| spec.resolve(header, width)).collect()
+        let is_number =
+            |column: &Column| column.field.is_party() || column.field == CallField::LocalNumber;
+        let mut columns: Vec<Column> = Vec::new();
+        for spec in &self.given.columns {
+            let new = spec.resolve(header, width)?;
+            // An option overrides the file, even if one has the heading and the other the position.
+            columns.retain(|old| {
+                spec.location.is_some()
+                    || old.index != new.index
+                    || !is_number(old)
+                    || !is_number(&new)
+            });
+            columns.push(new);
+        }
+        Some(columns)
     }
 
     /// Returns the error message for a text without a usable layout.
     fn explain_failure(&self) -> String {
+        if let Some(mut layout) = self.closest()
+            && let Some(given) = self.mapped_columns(&layout.header, layout.width)
+            && !(given.is_empty() && self.given.dropped.is_empty())
+        {
+            layout.columns.retain(|column| !self.given.dropped.contains(&column.field));
+            layout.columns.extend(given);
+            if let Some(missing) = missing_field(&layout.columns) {
+                return format!("no column has {missing}; map it with `columns`");
+            }
+        }
         if !self.given.columns.is_empty() {
             let requested: Vec<_> =
                 self.given.columns.iter().map(|spec| words::shorten(&spec.text)).collect();
@@ -425,6 +463,10 @@ impl<'t> Detector<'t> {
         });
         explanation.unwrap_or_else(|| UNRECOGNISED_FORMAT.to_owned())
     }
+}
+
+fn is_confirmed(detected: &Column, given: &[Column]) -> bool {
+    given.iter().any(|column| column.confirms(detected))
 }
 
 /// Returns the columns of `format` that occur among `names`. `header` is empty if there is none.

@@ -1,6 +1,7 @@
 //! Finds the layout of each file of a log. Files with the same columns form one table, and are
 //! examined together.
 
+use super::corrections::Corrections;
 use super::layout::{Detector, TableLayout};
 use super::{binding, guess};
 use crate::call_logs::assembly::table::TableFile;
@@ -11,7 +12,7 @@ use crate::call_logs::input::words::shorten;
 use crate::call_logs::mapping::field::CallField;
 use crate::call_logs::mapping::{Mapping, TableMapping};
 use crate::call_logs::{CallLog, CallLogError, ReadOptions};
-use crate::ordering::{CompactSet, StableSort as _};
+use crate::ordering::{CompactMap, StableSort as _};
 
 /// Returns the layout of each of `files`, and notes in `log` what was assumed.
 pub(crate) fn find_layouts(
@@ -23,6 +24,8 @@ pub(crate) fn find_layouts(
     let contents: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
     let texts: Vec<&str> = contents.iter().map(AsRef::as_ref).collect();
     let (mut layouts, mut tables) = (Vec::<TableLayout>::new(), Vec::new());
+    let corrections =
+        Corrections::new(if mapping.is_complete { &[] } else { &mapping.tables }, &texts);
     for (position, file) in files.iter().enumerate() {
         let name = &log.files[file.index as usize];
         let mut layout = if mapping.is_complete {
@@ -33,15 +36,23 @@ pub(crate) fn find_layouts(
         {
             same
         } else {
-            let given = &mapping.tables[0];
-            let mut layout = Detector::new(&texts[position..], given).detect(name)?;
-            layout.legs = given.legs.unwrap_or(layout.legs);
+            let (entry, given) = corrections.for_file(position, file.text.is_json());
+            let mut layout = Detector::new(&texts[position..], &given).detect(name)?;
+            (layout.entry, layout.legs) = (entry, given.legs.unwrap_or(layout.legs));
             layout.columns.stable_sort_by_key(|column| column.field);
             let key = (layout.format.mapping, layout.column_specs());
-            layout.table = tables.iter().position(|table| table.0 == key).unwrap_or(tables.len());
-            if layout.table == tables.len() {
+            if let Some((_, first)) = tables.iter().find(|table| table.0 == key) {
+                layout.table = layouts[*first].table;
+            } else {
+                // A rule may name a table by its place in the user's mapping.
+                let next = layouts
+                    .iter()
+                    .map(|known| known.table + 1)
+                    .fold(mapping.tables.len(), usize::max);
+                layout.table =
+                    if layouts.iter().any(|known| known.table == entry) { next } else { entry };
                 tables.push((key, position));
-                log.reading_mut().warnings.extend(rival_duration(&layout, given));
+                log.reading_mut().warnings.extend(rival_duration(&layout, &given));
             }
             layout
         };
@@ -50,9 +61,10 @@ pub(crate) fn find_layouts(
         }
         layouts.push(layout);
     }
-    let indices: CompactSet<_> = layouts.iter().map(|layout| layout.table).collect();
-    for index in indices {
-        let given = &mapping.tables[if mapping.is_complete { index } else { 0 }];
+    let entries: CompactMap<_, _> =
+        layouts.iter().map(|layout| (layout.table, layout.entry)).collect();
+    for (index, entry) in entries {
+        let given = &mapping.tables[entry];
         let mut times = StartTimes::default();
         for ((file, text), layout) in
             files.iter().zip(&texts).zip(&layouts).filter(|entry| entry.1.table == index)
@@ -65,7 +77,7 @@ pub(crate) fn find_layouts(
             layout.has_seconds = given.has_seconds.unwrap_or(times.has_seconds);
             layout.needs_date_order = times.days.iter().any(|(day, _)| day.has_ambiguous_format);
         }
-        if mapping.is_complete {
+        if index == entry {
             log.reading_mut().warnings.extend(binding::missing_fields(given, &layouts));
         }
     }
@@ -106,17 +118,19 @@ pub(crate) fn record_layouts(layouts: &[TableLayout], mapping: &mut Mapping) {
     if mapping.is_complete {
         return;
     }
-    mapping.tables.clear();
-    for layout in layouts {
-        if layout.table == mapping.tables.len() {
-            mapping.tables.push(TableMapping {
-                system: (!layout.format.is_unknown()).then_some(layout.format.name),
-                legs: Some(layout.legs),
-                date_order: layout.needs_date_order.then_some(layout.date_rules.order),
-                has_seconds: Some(layout.has_seconds),
-                columns: layout.column_specs(),
-            });
-        }
+    let given = mapping.tables.clone();
+    let count = layouts.iter().map(|layout| layout.table + 1).fold(given.len(), usize::max);
+    mapping.tables.resize_with(count, TableMapping::default);
+    for layout in layouts.iter().rev() {
+        let given = &given[layout.entry];
+        mapping.tables[layout.table] = TableMapping {
+            system: (!layout.format.is_unknown()).then_some(layout.format.name),
+            legs: Some(layout.legs),
+            date_order: layout.needs_date_order.then_some(layout.date_rules.order),
+            has_seconds: given.has_seconds.or(layout.has_seconds.then_some(true)),
+            columns: layout.column_specs(),
+            ..given.clone()
+        };
     }
 }
 

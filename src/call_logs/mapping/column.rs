@@ -141,6 +141,28 @@ impl Column {
         ]
     }
 
+    /// Returns whether this column, which the user has given, is the `detected` one or a part of it.
+    pub(crate) fn confirms(&self, detected: &Self) -> bool {
+        let parts = [Some(detected.index), detected.time_index];
+        self.field == detected.field
+            && ([Some(self.index), self.time_index] == parts
+                || self.time_index.is_none()
+                    && parts.contains(&Some(self.index))
+                    && !(self.is_unit_given && parts[1].is_some()))
+    }
+
+    /// Adds the options of the column that the user has `given` for this one.
+    pub(crate) fn add_options(&mut self, mut given: Self) {
+        if given.is_unit_given {
+            (self.unit, self.is_unit_given) = (given.unit, true);
+        }
+        self.digit_order = given.digit_order.or(self.digit_order);
+        self.meridiem_index = given.meridiem_index.or(self.meridiem_index);
+        for ((_, own), (_, given)) in self.flags().into_iter().zip(given.flags()) {
+            *own |= *given;
+        }
+    }
+
     /// Applies an option of a [`ColumnSpec`]. Returns whether it is known.
     pub(crate) fn set_option(&mut self, option: &str) -> bool {
         let rounded = (option == ROUNDED_MINUTES).then_some(DurationUnit::MinutesRoundedUp);

@@ -151,28 +151,8 @@ impl CallField {
     }
 
     /// Returns whether a mapping may list several columns. Those of an identifier form it together,
-    /// and of those of a party, the first that is not empty counts.
+    /// and of those of a party or the end, the first that is not empty counts.
     pub(crate) fn takes_list(self) -> bool {
-        self.may_repeat() || matches!(self, Self::CallId | Self::Caller | Self::Callee)
-    }
-
-    /// Returns whether the field serves to join legs, or to place the ends of a call inside or
-    /// outside the site.
-    pub(crate) fn is_routing(self) -> bool {
-        matches!(
-            self,
-            Self::Did
-                | Self::Application
-                | Self::CallId
-                | Self::LinkedId
-                | Self::Internal
-                | Self::CallerType
-                | Self::CalleeType
-                | Self::Context
-                | Self::CallerDevice
-                | Self::CalleeDevice
-                | Self::CallerChannel
-                | Self::CalleeChannel
-        )
+        self.may_repeat() || matches!(self, Self::CallId | Self::Caller | Self::Callee | Self::End)
     }
 }

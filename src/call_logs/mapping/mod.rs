@@ -7,9 +7,10 @@ mod parse;
 pub(super) mod pattern;
 pub(super) mod rule;
 pub(super) mod systems;
-mod write;
+pub(super) mod write;
 
 use self::column::ColumnSpec;
+use self::field::CallField;
 use self::pattern::Patterns;
 use self::rule::Rules;
 use super::input::date_order::DateOrder;
@@ -26,6 +27,8 @@ pub(crate) struct Mapping {
     pub(crate) fax_numbers: Vec<String>,
     /// The name of each server, with its files.
     pub(crate) servers: Vec<(String, Patterns)>,
+    /// Likewise for those that were detected. Later logs have other files, so these are only shown.
+    pub(crate) detected_servers: Vec<(String, Patterns)>,
 }
 
 /// The part of a mapping that concerns the files with one set of columns.
@@ -37,6 +40,21 @@ pub(crate) struct TableMapping {
     /// Whether the times are more precise than minutes.
     pub(crate) has_seconds: Option<bool>,
     pub(crate) columns: Vec<ColumnSpec>,
+    /// The fields whose detected columns are left out.
+    pub(crate) dropped: Vec<CallField>,
+    /// The comment lines below the columns of a draft.
+    pub(crate) remarks: Vec<String>,
+}
+
+impl TableMapping {
+    /// Adds a column. One without a name drops those that are detected for its field.
+    pub(crate) fn add(&mut self, column: ColumnSpec) {
+        if column.text.is_empty() {
+            self.dropped.push(column.field);
+        } else {
+            self.columns.push(column);
+        }
+    }
 }
 
 /// The relation between rows and calls.

@@ -61,9 +61,6 @@ impl Parser<'_> {
         }
         if let Some(node) = root.get("tables") {
             self.check_keys(root, &ROOT_KEYS)?;
-            if !mapping.is_complete {
-                return Err(self.error(node, "a mapping with `tables` needs `detect = false`"));
-            }
             for item in items(node) {
                 let table = self.table(item)?;
                 self.check_keys(table, &TABLE_KEYS)?;
@@ -77,13 +74,14 @@ impl Parser<'_> {
             mapping.rules = self.rules(node)?;
         }
         if let Some(node) = root.get("fax-numbers") {
-            mapping.fax_numbers = self.patterns(node, Comparison::PhoneNumber)?.texts;
+            mapping.fax_numbers = self.patterns(node, Comparison::PhoneNumber, true)?.texts;
         }
         if let Some(node) = root.get("servers") {
             for (name, files) in self.table(node)? {
-                mapping
-                    .servers
-                    .push((name.get_ref().to_string(), self.patterns(files, Comparison::Text)?));
+                mapping.servers.push((
+                    name.get_ref().to_string(),
+                    self.patterns(files, Comparison::Text, true)?,
+                ));
             }
         }
         Ok(mapping)
@@ -102,7 +100,7 @@ impl Parser<'_> {
                 "legs" => mapping.legs = Some(self.choice(node, &LegRule::NAMES)?),
                 "date-order" => mapping.date_order = Some(self.choice(node, &DateOrder::NAMES)?),
                 "has-seconds" => mapping.has_seconds = Some(self.boolean(node)?),
-                "columns" => mapping.columns = self.columns(node)?,
+                "columns" => self.columns(node)?.into_iter().for_each(|column| mapping.add(column)),
                 _ => {}
             }
         }
@@ -112,7 +110,7 @@ impl Parser<'_> {
     fn columns(&self, node: &Node<'_>) -> Result<Vec<ColumnSpec>, CallLogError> {
         let mut columns = Vec::new();
         for (key, names) in self.table(node)? {
-            if ROOT_KEYS.contains(&key.get_ref().as_ref()) {
+            if [ROOT_KEYS, TABLE_KEYS].concat().contains(&key.get_ref().as_ref()) {
                 return Err(self.error(key, "this key belongs above `[columns]`"));
             }
             let field = self.look_up(key, key.get_ref(), &CallField::NAMES)?;
@@ -164,7 +162,8 @@ impl Parser<'_> {
                 name => {
                     let negated = name.strip_prefix("not-");
                     let subject = self.look_up(key, negated.unwrap_or(name), &Subject::NAMES)?;
-                    let patterns = self.patterns(value, subject.comparison())?;
+                    let patterns =
+                        self.patterns(value, subject.comparison(), !table.contains_key("origin"))?;
                     rule.conditions.push(Condition {
                         subject,
                         is_negated: negated.is_some(),
@@ -176,11 +175,16 @@ impl Parser<'_> {
         Ok(rule)
     }
 
-    fn patterns(&self, node: &Node<'_>, comparison: Comparison) -> Result<Patterns, CallLogError> {
+    fn patterns(
+        &self,
+        node: &Node<'_>,
+        comparison: Comparison,
+        is_typed: bool,
+    ) -> Result<Patterns, CallLogError> {
         let mut patterns = Patterns::new(comparison);
         for item in items(node) {
-            patterns
-                .add(&self.text(item)?)
+            let add = if is_typed { Patterns::add_typed } else { Patterns::add };
+            add(&mut patterns, &self.text(item)?)
                 .map_err(|error| self.error(item, &error.to_string()))?;
         }
         if patterns.texts.is_empty() {

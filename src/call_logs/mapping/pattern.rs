@@ -15,6 +15,8 @@ const LOCAL_DIGITS: usize = 7;
 /// Up to this length, text such as `2345-6789` is a number as well as a range.
 const MAX_HYPHENATED_DIGITS: usize = 10;
 const MAX_RANGE_BYTES: usize = 64;
+/// What word processors make of a hyphen.
+const DASHES: [char; 6] = ['\u{2010}', '\u{2011}', '\u{2012}', '\u{2013}', '\u{2014}', '\u{2212}'];
 
 pub(crate) const FAX_WORD: &str = "<fax>";
 pub(crate) const EXTENSION: &str = "<extension>";
@@ -38,7 +40,9 @@ pub(crate) enum PatternError {
     Range(String),
     #[error("`{0}` is not a known class; use {FAX_WORD}, {EXTENSION} or {SUBSCRIBER}")]
     Class(String),
-    #[error("`{0}` has several numbers; write a list, as in [\"5550100\", \"5550101\"]")]
+    #[error(
+        "`{0}` has several numbers; write a list, as in 5550100,5550101, or in a file [\"5550100\", \"5550101\"]"
+    )]
     List(String),
 }
 
@@ -114,6 +118,26 @@ impl Patterns {
             }
             text if is_like_range(text) => self.add_range(text)?,
             text => self.add_value(text),
+        }
+        Ok(())
+    }
+
+    /// Adds a pattern as a person has typed it. Several numbers would pass for one with a long prefix.
+    pub(crate) fn add_typed(&mut self, text: &str) -> Result<(), PatternError> {
+        if self.comparison != Comparison::PhoneNumber
+            || text.starts_with('=')
+            || text.contains(char::is_alphabetic)
+        {
+            return self.add(text);
+        }
+        let (text, known) = (text.replace(DASHES, "-").replace("(0)", ""), self.others.len());
+        self.add(&text)?;
+        let digits = |part: &str| part.bytes().filter(u8::is_ascii_digit).count();
+        let numbers = text.split_whitespace().filter(|part| digits(part) >= LOCAL_DIGITS).count();
+        if self.others.len() == known
+            && (numbers > 1 || digits(&self.key(&text)) > MAX_NUMBER_DIGITS)
+        {
+            return Err(PatternError::List(words::shorten(&text)));
         }
         Ok(())
     }

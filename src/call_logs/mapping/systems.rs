@@ -301,8 +301,16 @@ const AVAYA_DELTA_SERVER: Format = Format {
     ..AVAYA
 };
 
-/// The start of each column in the 80-character SMDR of a Panasonic PBX.
-pub(crate) const PANASONIC_COLUMN_STARTS: [usize; 9] = [0, 9, 17, 23, 26, 52, 57, 66, 77];
+/// Returns the start of each column, if `row` is 80-character SMDR of a Panasonic PBX. The Feature Guide's
+/// pattern B has its duration earlier than pattern A, and no time of ringing.
+pub(crate) fn panasonic_column_starts(row: &str) -> [usize; 9] {
+    let is_pattern_b = row.chars().nth(52) == Some('\'');
+    if is_pattern_b {
+        [0, 9, 17, 23, 26, 46, 47, 56, 77]
+    } else {
+        [0, 9, 17, 23, 26, 52, 57, 66, 77]
+    }
+}
 
 const PANASONIC: Format = Format {
     name: "Panasonic SMDR",

@@ -1,4 +1,5 @@
-//! Formats a mapping as the TOML that `parse` reads.
+//! Formats a mapping as the TOML that `parse` reads. Detected rules fit only their own log, so they
+//! become comments, unless the mapping is complete.
 
 use std::fmt::{self, Display, Formatter, Write as _};
 
@@ -9,23 +10,57 @@ use super::{LegRule, Mapping, TableMapping, name_of};
 const INTRODUCTION: &str = "\
 # How faxsim reads a call log. Edit this file, and pass it with --mapping.
 # In each group, the first rule that matches decides. Yours need no `origin`, and always come first:
-#     { own = [\"5550100-5550119\", \"55502*\"], is = \"fax\" },";
+#     { own = [\"5550100-5550119\", \"55502*\"], is = \"fax\" },
+#     { result = \"Upptaget\", is = \"busy\" },";
+
+const DETECTION: &str = "\
+# What this file does not say is detected in each log. To change a detected rule, remove its `#` and edit it.
+# To leave out a detected column, give its field the value \"\".";
+
+impl Mapping {
+    /// Returns whether `text` is a mapping, or an invalid edit of one that faxsim wrote.
+    pub(crate) fn is_in(text: &str) -> bool {
+        text.lines().next() == INTRODUCTION.lines().next() || Self::parse("", text).is_ok()
+    }
+
+    fn write_rule(&self, f: &mut Formatter<'_>, rule: &Rule) -> fmt::Result {
+        let calls = format!("{} call{}", rule.calls, if rule.calls == 1 { "" } else { "s" });
+        if self.is_complete || matches!(rule.origin, Origin::User | Origin::Confirmed) {
+            return writeln!(f, "    {rule}, # {calls}");
+        }
+        let origin = if rule.origin.is_inferred() { Origin::Confirmed } else { Origin::User };
+        writeln!(
+            f,
+            "    # {}, # {}: {calls}",
+            Rule { origin, ..rule.clone() },
+            name_of(&Origin::NAMES, &rule.origin)
+        )
+    }
+}
+
+/// Formats any `text` as one line of comment.
+pub(crate) fn comment(text: &str) -> String {
+    format!("# {}\n", text.replace(char::is_control, " "))
+}
 
 impl Display for Mapping {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{INTRODUCTION}\n\ndetect = {}\nrules = [", !self.is_complete)?;
+        if self.is_complete {
+            writeln!(f, "{INTRODUCTION}\n\ndetect = false")?;
+        } else {
+            writeln!(f, "{INTRODUCTION}\n{DETECTION}\n")?;
+            if !self.fax_numbers.is_empty() {
+                writeln!(f, "fax-numbers = {}", list(&self.fax_numbers))?;
+            }
+        }
+        writeln!(f, "rules = [")?;
         let titles = ["Rows that are left out", "Direction", "Fax or voice", "Result"];
         for (aspect, title) in Aspect::ALL.into_iter().zip(titles) {
             if !self.rules[aspect].is_empty() {
                 writeln!(f, "    # {title}")?;
             }
             for rule in &self.rules[aspect] {
-                writeln!(
-                    f,
-                    "    {rule}, # {} call{}",
-                    rule.calls,
-                    if rule.calls == 1 { "" } else { "s" }
-                )?;
+                self.write_rule(f, rule)?;
             }
         }
         writeln!(f, "]")?;
@@ -37,11 +72,16 @@ impl Display for Mapping {
                 table.write(f, "tables.columns")?;
             }
         }
-        if !self.servers.is_empty() {
+        let (servers, mark) = if self.servers.is_empty() {
+            (&self.detected_servers, "# ")
+        } else {
+            (&self.servers, "")
+        };
+        if !servers.is_empty() {
             writeln!(f, "\n[servers]")?;
         }
-        for (name, files) in &self.servers {
-            writeln!(f, "{} = {}", quote(name), list(&files.texts))?;
+        for (name, files) in servers {
+            writeln!(f, "{mark}{} = {}", quote(name), list(&files.texts))?;
         }
         Ok(())
     }
@@ -63,12 +103,13 @@ impl TableMapping {
         writeln!(f, "\n[{columns_key}]")?;
         for (name, field) in CallField::NAMES {
             let columns = self.columns.iter().filter(|column| column.field == field);
-            let texts: Vec<_> = columns.map(|column| column.text.clone()).collect();
+            let mut texts = Vec::from_iter(self.dropped.contains(&field).then(String::new));
+            texts.extend(columns.map(|column| column.text.clone()));
             if !texts.is_empty() {
                 writeln!(f, "{name} = {}", list(&texts))?;
             }
         }
-        Ok(())
+        self.remarks.iter().try_for_each(|remark| f.write_str(&comment(remark)))
     }
 }
 

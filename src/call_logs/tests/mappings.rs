@@ -192,7 +192,10 @@ fn errors_have_their_place_in_the_mapping() {
 #[test]
 fn damaged_mappings_never_cause_a_panic() {
     let logs: Vec<_> = generated::layouts().iter().map(|layout| layout.sample(8)).collect();
-    let mappings: Vec<_> = logs.iter().map(|log| read(log).reading.mapping.to_string()).collect();
+    let mappings: Vec<_> = logs
+        .iter()
+        .map(|log| Mapping { is_complete: true, ..read(log).reading.mapping.clone() }.to_string())
+        .collect();
     let samples: Vec<_> = mappings.iter().map(|text| text.clone().into_bytes()).collect();
     let values = [
         "",

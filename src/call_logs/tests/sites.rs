@@ -65,7 +65,11 @@ fn scattered_numbers(random: &mut ChaCha8Rng, count: u64) -> Vec<u64> {
 }
 
 /// Returns the calls of a site with 1 to 500 fax numbers in up to 12 blocks, and 30 telephones.
-fn random_calls(random: &mut ChaCha8Rng, facts: Facts, max_calls: u64) -> Vec<KnownCall> {
+pub(super) fn random_calls(
+    random: &mut ChaCha8Rng,
+    facts: Facts,
+    max_calls: u64,
+) -> Vec<KnownCall> {
     let fax_numbers = pick(random, &[1, 2, 5, 20, 100, 500]);
     let [blocks, frequent, others] =
         [[1, 1, 3, 12], [1, 2, 3, 8], [10, 100, 300, 2_000]].map(|counts| {
@@ -113,7 +117,7 @@ fn random_calls(random: &mut ChaCha8Rng, facts: Facts, max_calls: u64) -> Vec<Kn
 }
 
 /// Divides `calls` into files: by period, by direction, by both or not at all.
-fn split<'c>(
+pub(super) fn split<'c>(
     calls: &'c [KnownCall],
     system: &System,
     random: &mut ChaCha8Rng,
@@ -127,7 +131,7 @@ fn split<'c>(
     lists.iter().flat_map(|list| list.chunks(size)).map(<[_]>::to_vec).collect()
 }
 
-fn read_files(
+pub(super) fn read_files(
     system: &System,
     files: &[Vec<&KnownCall>],
     options: &ReadOptions,
@@ -137,7 +141,7 @@ fn read_files(
 }
 
 /// Describes each call in full, except for its place in the files.
-fn readings(log: &CallLog) -> Vec<String> {
+pub(super) fn readings(log: &CallLog) -> Vec<String> {
     let mut readings = Vec::new();
     for (kind, calls) in [("fax", &log.calls), ("voice", &log.reading.voice_calls)] {
         for Call {
@@ -164,7 +168,7 @@ fn readings(log: &CallLog) -> Vec<String> {
     readings
 }
 
-/// Under the written mapping of `log`, a random subset of the calls and the rest must together read
+/// Under the mapping of `log` without detection, a random subset of the calls and the rest must together read
 /// as the whole did.
 fn check_subsets(
     log: &CallLog,
@@ -172,7 +176,8 @@ fn check_subsets(
     files: &[Vec<&KnownCall>],
     random: &mut ChaCha8Rng,
 ) -> Result<(), String> {
-    let options = with_mapping(&log.reading.mapping.to_string());
+    let options =
+        with_mapping(&Mapping { is_complete: true, ..log.reading.mapping.clone() }.to_string());
     let share = pick(random, &[0.02, 0.2, 0.5]);
     let (mut subset, mut rest) = (Vec::new(), Vec::new());
     for file in files {

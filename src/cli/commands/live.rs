@@ -28,6 +28,7 @@ use crate::report::{format, invariants};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
+use crate::user_files::staging;
 use crate::verify::fuzz::trial::{self, TrialResult};
 
 const EXAMPLES: &str = "  faxsim live office.toml
@@ -177,10 +178,10 @@ impl Live {
         folder: &Path,
     ) -> Result<LiveOutcome, Failure> {
         let path = folder.join(REVISION_FILE);
-        fs::write(&path, format!("{REVISION}\n"))
+        staging::write(&path, &format!("{REVISION}\n"))
             .map_err(|error| Failure::writing(&path, error))?;
         let path = folder.join(SCENARIO_FILE);
-        fs::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
+        staging::write(&path, text).map_err(|error| Failure::writing(&path, error))?;
         let scenario = scenario::parse(SCENARIO_FILE, text, &Overrides::default())?.scenario;
         let program = env::current_exe().map_err(|error| server_start_failure(&error))?;
         let server_command = |server: ServerId, folder: &Path| {

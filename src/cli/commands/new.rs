@@ -106,14 +106,12 @@ impl New {
     /// quality of the fit. Without a file, the scenario goes to standard output and the summary to
     /// standard error.
     fn write_fitted_scenario(&self, fitted: &FittedScenario) -> Result<(), Failure> {
+        fitted.write_files(self.file.as_deref())?;
         let Some(path) = &self.file else {
-            fitted.write_side_files()?;
             screen::print(&fitted.text)?;
             let _ = write!(anstream::stderr(), "{}", fitted.format_report());
             return Ok(());
         };
-        write_new(path, &fitted.text)?;
-        fitted.write_side_files()?;
         let file = format::path_argument(path);
         let next_steps = if fitted.is_replay {
             format!("Wrote {file}. To replay the log: `faxsim run {file}`\n")

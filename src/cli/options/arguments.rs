@@ -9,6 +9,7 @@ use crate::cli::output::scenario_notes;
 use crate::report::origin::{self, file_name, option_args};
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 use crate::study_store::fingerprint::fingerprint;
+use crate::study_store::originals;
 
 /// The scenario file and the overrides to apply to it.
 #[derive(Debug, Args)]
@@ -51,9 +52,19 @@ pub(in crate::cli) fn load(
     path: &Path,
     overrides: &Overrides,
 ) -> Result<LoadedScenario, ScenarioError> {
-    scenario::load(path, overrides).inspect(|loaded| {
-        spelling::adopt_from_scenario(loaded.text());
-        scenario_notes::print_new(loaded.page_notes());
-        scenario_notes::print_new(&loaded.log_notes);
-    })
+    scenario::load(path, overrides).inspect(announce)
+}
+
+/// Like [`load`], for a study. A folder's copy of a scenario stands for its original.
+pub(in crate::cli) fn load_for_study(
+    path: &Path,
+    set: &[String],
+) -> Result<LoadedScenario, ScenarioError> {
+    originals::load(path, &Overrides { seed: None, set: set.to_vec() }).inspect(announce)
+}
+
+fn announce(loaded: &LoadedScenario) {
+    spelling::adopt_from_scenario(loaded.text());
+    scenario_notes::print_new(loaded.page_notes());
+    scenario_notes::print_new(&loaded.log_notes);
 }

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::cli::exit::Failure;
+use crate::user_files::staging;
 
 /// Writes related `files`, given as `(name, contents)`, into `folder` and returns their paths. If
 /// any of the names exists with different contents, all files get the same numeric suffix: `27.log`
@@ -30,7 +31,7 @@ pub(in crate::cli) fn write(
     let paths = numbered_paths(number);
     fs::create_dir_all(folder).map_err(|error| Failure::writing(folder, error))?;
     for (path, (_, text)) in paths.iter().zip(files) {
-        fs::write(path, text).map_err(|error| Failure::writing(path, error))?;
+        staging::write(path, text).map_err(|error| Failure::writing(path, error))?;
     }
     Ok(paths)
 }

@@ -16,12 +16,12 @@ use clap::Args;
 use self::console::Console;
 use super::exit::Failure;
 use super::output::scenario_notes;
-use super::{load, runner};
+use super::runner;
 use crate::analysis::Analysis;
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::RunStore;
 use crate::analysis::store::folder::Storage;
-use crate::scenario::Overrides;
+use crate::cli::options::arguments::load_for_study;
 use crate::study_store::ownership::Outputs;
 use crate::study_store::shard::Shard;
 
@@ -65,7 +65,7 @@ impl StudyArguments {
     ) -> Result<Analysis, Failure> {
         runner::listen_for_interrupts()?;
         let files = ComparedFile::load_all(paths, &|path: &Path| {
-            let loaded = load(path, &Overrides { seed: None, set: set.to_vec() });
+            let loaded = load_for_study(path, set);
             if loaded.is_err() && paths.len() > 1 && !set.is_empty() {
                 scenario_notes::print_new(&[format!(
                     "--set applies to every file; the error is in {}",

@@ -68,9 +68,12 @@ impl Relief {
             ReliefKind::Disturbance => {
                 scenario.disturbances.retain(|disturbance| !self.names.contains(&disturbance.name));
             }
-            ReliefKind::Batch => {
-                for source in &mut scenario.traffic {
-                    source.active &= !self.names.contains(&source.name);
+            ReliefKind::Batch => scenario.withhold_source(&self.names[0]),
+            ReliefKind::SendWindow => {
+                for source in
+                    scenario.traffic.iter_mut().filter(|source| source.name == self.names[0])
+                {
+                    (source.hours, source.send_at) = (None, None);
                 }
             }
             _ => {

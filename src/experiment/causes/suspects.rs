@@ -47,7 +47,7 @@ pub(super) const fn depends_on_load(harm: &Harm) -> bool {
 /// Returns whether `relief` changes no more than when and where calls are made.
 pub(super) fn only_moves_calls(relief: &Relief) -> bool {
     relief.kind.is_capacity()
-        || relief.kind == ReliefKind::Voice
+        || matches!(relief.kind, ReliefKind::Voice | ReliefKind::SendWindow)
         || relief.kind == ReliefKind::Setting && !relief.names[0].starts_with("settings.")
 }
 
@@ -56,9 +56,14 @@ pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
     let (scenario, findings) = (&site.scenario, &results.run.findings);
     let (mut suspects, is_loaded) =
         (incidents(scenario, findings), findings.harms.iter().any(depends_on_load));
-    // Without its only source, a run has no faxes to harm.
-    if is_loaded && scenario.active_traffic().nth(1).is_some() {
-        for source in scenario.active_traffic().filter(|source| has_batches(scenario, source)) {
+    for source in
+        scenario.active_traffic().filter(|source| is_loaded && has_batches(scenario, source))
+    {
+        if source.batch.mean() < 2.0 && (source.hours.is_some() || source.send_at.is_some()) {
+            suspects
+                .push(Relief::of_parts(ReliefKind::SendWindow, &[], scenario).named(&source.name));
+        // Without its only source, a run has no faxes to harm.
+        } else if scenario.active_traffic().nth(1).is_some() {
             suspects.push(Relief::of_parts(ReliefKind::Batch, &[], scenario).named(&source.name));
         }
     }

@@ -120,6 +120,10 @@ impl LogCache {
         if let Value::Text(rows) = &node.value
             && rows.contains('\n')
         {
+            if !rows.contains([',', ';']) && !rows.starts_with("at\t") && !rows.ends_with('\n') {
+                let message = "in double quotes, the `\\n` of this path is a line break; write `/` instead of each `\\`";
+                return Err(source.error_at(&node.location, message));
+            }
             let name = format!("{}, inline log", source.name);
             let cache_key = (vec![PathBuf::from(rows)], String::new());
             let mut read = || {

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::cache::TrafficLog;
 use super::logged_calls::{CallsByRow, FailedCall, LoggedCalls, ReplayDetails, link_to_preceding};
 use super::stand_ins::{self, EndpointMapper};
-use crate::call_logs::{Ambiguity, Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
+use crate::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::ordering::StableSort as _;
 use crate::protocol::CallResult;
@@ -100,15 +100,15 @@ fn arrivals(log: &CallLog, faxes: &[LoggedFax], run_start: Date) -> Vec<(Time, u
     arrivals
 }
 
-/// Returns the warning about the log that `table` replays, if that can be read in two ways.
-pub(in crate::scenario) fn read_warning(
+/// Returns the warnings about the reading of the log that `table` replays.
+pub(in crate::scenario) fn read_warnings(
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<Option<String>, ScenarioError> {
+) -> Result<Vec<String>, ScenarioError> {
     let Some((TrafficLog::Calls(log), _)) = reader.logs.load_for(table, reader.source)? else {
-        return Ok(None);
+        return Ok(Vec::new());
     };
-    Ok(log.reading.ambiguity.as_ref().map(Ambiguity::anonymous_text))
+    Ok(log.reading.caveats())
 }
 
 /// Returns the details of the log that the traffic source `table` replays, if it has one.

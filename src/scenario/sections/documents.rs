@@ -6,11 +6,11 @@ use crate::engine::Distribution;
 use crate::network::page::{PageSizes, Resolution, charts};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{
-    QuantityParser, ValueParser as _, choice, count_distribution, list, page_name, quantity,
-    time_distribution,
+    NamesFiles, QuantityParser, ValueParser as _, choice, count_distribution, list, page_name,
+    quantity, time_distribution,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Section, section};
+use crate::scenario::syntax::section::{FileUse, Section, section};
 use crate::scenario::syntax::tree::Table;
 use crate::units::Octets;
 
@@ -20,7 +20,7 @@ section! {
     pub(in crate::scenario) struct PageKeys => PageSpec, resolve_page {
         /// A TIFF, PDF or PBM file, relative to the scenario file. Page sizes are computed at the
         /// document's `resolution`. A multi-page file adds all its pages to a document, in order.
-        file: Option<Vec<MeasuredPage>> = page_file(), optional;
+        file: Option<Vec<MeasuredPage>> = NamesFiles(FileUse::Path, page_file()), optional;
         /// Size of the bitmap. Without `file`, this and the next three keys are required.
         raw: Option<Octets> = page_size(), optional;
         /// Size with Modified Huffman encoding (T.4 one-dimensional).

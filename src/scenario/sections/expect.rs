@@ -15,10 +15,10 @@ use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{
-    ValueParser, boolean, integer, list, one_or_many, positive_fraction, text,
+    NamesFiles, ValueParser, boolean, integer, list, one_or_many, positive_fraction, text,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
+use crate::scenario::syntax::section::{Extensible as _, FileUse, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::text::{Quantity, QuantityError};
 use crate::units::{Octets, Span};
@@ -40,7 +40,7 @@ section! {
         /// The policies to test. Default: the scenario's own.
         rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// Overrides for its runs, each `path=value` as for `--set`.
-        set: Vec<String> = list(text()), default "[]";
+        set: Vec<String> = NamesFiles(FileUse::Override, list(text())), default "[]";
         /// With `~` and `faxsim test --full`: maximum half-width of the interval, as a fraction of
         /// the exact value. Default: 0.01, or 0.05 for a probability below 0.01.
         within: Option<f64> = positive_fraction(), optional;
@@ -470,6 +470,11 @@ fn suggest_by_title(words: &str) -> String {
 fn parse_limit(unit: &str, text: &str) -> Result<f64, String> {
     if text.is_empty() {
         return Err("the limit is missing; add one after the operator".to_owned());
+    }
+    if text.contains(',') && parse_limit(unit, &text.replace(',', ".")).is_ok() {
+        return Err(format!(
+            "`{text}` has a comma; write decimals with a point, and thousands without a separator"
+        ));
     }
     match unit {
         "s" => parse_quantity::<Span>(text).map(Span::as_secs_f64),

@@ -87,6 +87,8 @@ pub(crate) struct Extensions {
     pub(in crate::scenario) failure_domains: Vec<Named<FailureDomain>>,
     /// Not a key: the windows with traffic, if capacity planning has made this an excerpt.
     pub(in crate::scenario) excerpt: Vec<Window>,
+    /// Not a key: the index of a traffic source whose faxes only use up their numbers.
+    pub(in crate::scenario) withheld_source: Option<usize>,
     /// Filled in once the extensions above have been read.
     pub(in crate::scenario) notes: Notes,
     pub(super) targets: Vec<String>,
@@ -104,7 +106,7 @@ pub(crate) struct Extensions {
 has_content!(struct Extensions {
     replays, server_behaviour, server_v34, facsimile_v34, remote_behaviour, trunk_v34, trunk_quality,
     call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover,
-    call_paths, private_faults, deadlines
+    call_paths, private_faults, deadlines, withheld_source
 } ignoring fit_warnings, notes, targets, assumed_redundant, log_warnings);
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
@@ -133,6 +135,8 @@ impl fmt::Debug for Extensions {
             call_paths,
             private_faults,
             deadlines,
+            // Such runs are never saved.
+            withheld_source: _,
             // No run depends on these.
             assumed_redundant: _,
             log_warnings: _,
@@ -184,7 +188,9 @@ impl Extensions {
         let (mut replays, mut log_warnings) = (CompactMap::new(), Vec::new());
         for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key()))
         {
-            log_warnings.extend(replay::read_warning(table, reader)?.filter(|_| traffic.active));
+            log_warnings.extend(
+                replay::read_warnings(table, reader)?.into_iter().filter(|_| traffic.active),
+            );
             replays
                 .extend(replay::read_details(table, reader)?.map(|it| (traffic.name.clone(), it)));
         }
@@ -216,6 +222,7 @@ impl Extensions {
             call_paths: CallPaths::read(scenario, reader)?,
             private_faults: Vec::new(),
             excerpt: Vec::new(),
+            withheld_source: None,
             notes: Notes::default(),
             targets: TargetKeys::read_fields(root, reader)?.targets.unwrap_or_default(),
         })

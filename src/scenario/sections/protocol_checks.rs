@@ -2,9 +2,11 @@
 
 use super::fault_classes::FaultClass;
 use crate::scenario::syntax::error::ScenarioError;
-use crate::scenario::syntax::parsers::{boolean, choice, integer, one_or_many, table, text};
+use crate::scenario::syntax::parsers::{
+    NamesFiles, boolean, choice, integer, one_or_many, table, text,
+};
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
+use crate::scenario::syntax::section::{Extensible as _, FileUse, section};
 use crate::scenario::syntax::tree::Table;
 
 section! {
@@ -19,7 +21,7 @@ section! {
         fuzz: Option<FuzzCampaign> = table::<FuzzCampaign>(), optional;
         /// Logs of `check` or `fuzz` that must stay fixed, or folders of them, relative to this
         /// file. Each names its own policy and settings.
-        counterexamples: Option<Vec<String>> = one_or_many(text()), optional;
+        counterexamples: Option<Vec<String>> = NamesFiles(FileUse::Path, one_or_many(text())), optional;
     }
 }
 

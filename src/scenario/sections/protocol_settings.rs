@@ -38,6 +38,7 @@ impl<S: DescribedSettings> Section for S {
         let describe_key =
             |SettingInfo { field, description: doc, kind }: SettingInfo| KeyDescription {
                 name: key_for_field(field),
+                file_use: None,
                 doc: doc.to_owned(),
                 presence: presence_for_default(defaults.get(key_for_field(field))),
                 schema: constant(kind.schema()),
@@ -110,6 +111,7 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
         let description = describe_protocol(entry);
         KeyDescription {
             name: entry.name().to_owned(),
+            file_use: None,
             doc: description.doc.clone(),
             presence: Presence::Default("{}"),
             schema: constant(Json::Null),
@@ -127,6 +129,7 @@ fn describe_protocol(entry: &Entry) -> SectionDescription {
         let doc = entry.about_key(key).map(str::to_owned);
         KeyDescription {
             name: key.clone(),
+            file_use: None,
             doc: doc.unwrap_or_else(|| format!("A setting of the policy `{}`.", entry.name())),
             presence: presence_for_default(Some(value)),
             schema: constant(infer_schema(value)),

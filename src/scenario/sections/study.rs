@@ -13,10 +13,10 @@ use crate::record::synonyms::position_of_path;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::parsers::{
-    ValueParser, choice, inline_table, integer, list, one_or_many, text,
+    NamesFiles, ValueParser, choice, inline_table, integer, list, one_or_many, text,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{FileUse, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 
 section! {
@@ -35,7 +35,7 @@ section! {
         /// (batch means).
         batches: Option<u32> = integer(2, 10_000), optional;
         /// The parameters to vary.
-        vary: Vec<Axis> = list(inline_table::<AxisKeys>()), default "[]";
+        vary: Vec<Axis> = NamesFiles(FileUse::Axis, list(inline_table::<AxisKeys>())), default "[]";
         /// How varied parameters are combined: `cartesian` runs every combination; `lockstep` pairs
         /// the first values, then the second, and so on.
         combine: Combine = choice(&COMBINE_MODES), default r#""cartesian""#;

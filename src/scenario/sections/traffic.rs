@@ -12,11 +12,11 @@ use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::logs::cache::LogPathParser;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{
-    Endpoint, ascending_instants, boolean, choice, count_distribution, document_weights, endpoint,
-    inline_table, integer, list, moment, name, one_or_many, probability, quantity, text,
-    time_distribution,
+    Endpoint, NamesFiles, ascending_instants, boolean, choice, count_distribution,
+    document_weights, endpoint, inline_table, integer, list, moment, name, one_or_many,
+    probability, quantity, text, time_distribution,
 };
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{FileUse, section};
 use crate::units::{Date, EventRate, Span, Time};
 
 section! {
@@ -77,12 +77,12 @@ section! {
         /// Call detail records (CDRs) to replay: fax server or PBX logs, or a table with the header
         /// at,from,to,document. Give paths relative to the scenario file, or the table inline. Each
         /// fax is replayed once. `start` and `length` default to those of the log.
-        log: Option<()> = LogPathParser, optional;
+        log: Option<()> = NamesFiles(FileUse::Path, LogPathParser), optional;
         /// Like `log`, for HylaFAX activity logs.
-        xferfaxlog: Option<()> = LogPathParser, optional;
+        xferfaxlog: Option<()> = NamesFiles(FileUse::Path, LogPathParser), optional;
         /// The path of a file that says what the log's columns and values mean, as written by
         /// `faxsim new --write-mapping`. Default: detected.
-        mapping: Option<String> = text(), optional;
+        mapping: Option<String> = NamesFiles(FileUse::Path, text()), optional;
         /// Maps log fields (`start`, `duration`, `caller`, `callee` and others) to a column name or
         /// number from 1, as in "start=1". Default: detected.
         columns: Option<Vec<String>> = one_or_many(text()), optional;

@@ -5,7 +5,7 @@
 //!   table with a `count` into its members. `spelling` resolves the synonyms of keys.
 //! - `section` declares a table's keys. `parsers` reads single values, with the context in `reader`
 //!   and `names`. `error`, `hints` and `shorten` describe mistakes.
-//! - `writer` writes a commented file, and `source_edits` changes values in an existing one.
+//! - `writer` writes a commented file, and `source_edits` changes values in an existing one, and `relocation` its paths.
 //!   `explain` prints a scenario with every key, and `keys` lists all valid keys.
 //! - `equivalence` decides whether two files differ only in wording and layout, and `entity_tables`
 //!   looks up how a part is declared.
@@ -23,6 +23,7 @@ pub(super) mod names;
 pub(super) mod overrides;
 pub(super) mod parsers;
 pub(super) mod reader;
+pub(super) mod relocation;
 pub(super) mod section;
 pub(super) mod shorten;
 pub(super) mod source_edits;

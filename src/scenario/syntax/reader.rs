@@ -114,7 +114,16 @@ impl ScenarioReader<'_> {
                 let list_valid_keys = || format!("valid keys are {}", quoted_list(&words));
                 let both: Vec<_> =
                     words.iter().copied().chain(keys.iter().map(String::as_str)).collect();
-                let hint = hint(&entry.key, &both, list_valid_keys);
+                let is_top_level = !std::ptr::eq(table, self.root)
+                    && crate::scenario::DESCRIPTION.key_in_any_spelling(&entry.key).is_some_and(
+                        |key| matches!(key.content, super::section::KeyContent::Value),
+                    );
+                let mut hint = hint(&entry.key, &both, list_valid_keys);
+                if is_top_level {
+                    hint = format!(
+                        "if it is for the whole scenario, move it above the first table; otherwise {hint}"
+                    );
+                }
                 Err(self.error_at(&entry.location, format!("unknown key `{}`; {hint}", entry.key)))
             }
         }

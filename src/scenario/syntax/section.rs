@@ -59,6 +59,18 @@ pub(in crate::scenario) struct KeyDescription {
     /// Describes the valid values, such as "a whole number from 1 to 10".
     pub(in crate::scenario) expected: String,
     pub(in crate::scenario) content: KeyContent,
+    pub(in crate::scenario) file_use: Option<FileUse>,
+}
+
+/// The way in which a value, or each item of a list, can name a file.
+#[derive(Clone, Copy)]
+pub(in crate::scenario) enum FileUse {
+    /// It is a path from the scenario's folder.
+    Path,
+    /// It sets any key, as `--set` does.
+    Override,
+    /// It gives `values` to the key at its `path`.
+    Axis,
 }
 
 /// Whether a file must set a key, and what applies if it does not.
@@ -150,7 +162,15 @@ impl KeyDescription {
         new_parser: fn() -> S,
     ) -> Self {
         let (parser, schema) = (new_parser(), Box::new(move || new_parser().schema()));
-        Self::from_parts(presence, field, doc, schema, parser.expected(), parser.content())
+        Self::from_parts(
+            presence,
+            field,
+            doc,
+            schema,
+            parser.expected(),
+            parser.content(),
+            parser.file_use(),
+        )
     }
 
     /// The non-generic part of [`Self::new`], split off so that it is compiled only once.
@@ -162,6 +182,7 @@ impl KeyDescription {
         schema: LazySchema,
         expected: String,
         content: KeyContent,
+        file_use: Option<FileUse>,
     ) -> Self {
         Self {
             name: key_for_field(field),
@@ -170,6 +191,7 @@ impl KeyDescription {
             schema,
             expected,
             content,
+            file_use,
         }
     }
 

@@ -3,10 +3,11 @@
 
 use std::path::Path;
 
-use toml_edit::{DocumentMut, Item, TableLike};
+use toml_edit::{DocumentMut, Item};
 
 use super::error::{ScenarioError, SourceLocation};
 use super::kind::EntityKind;
+use super::relocation::Relocation;
 use super::spelling::use_spelling_of_file;
 use super::tree::{Entry, Node, Table, Value};
 use crate::scenario::sections::policy_names::PATENT;
@@ -18,31 +19,19 @@ impl LoadedScenario {
         with_line_endings_of(self.text(), &self.edit(self.text(), self.root()))
     }
 
-    /// Returns the user's file with its overrides and the options `set` written into it, for another
-    /// folder. `way_back` leads from there to the folder of the original, and goes before each
-    /// relative path of a log, mapping or image.
+    /// Returns the user's file with its overrides and the options `set` written into it, to be saved as `path`.
     pub(crate) fn changed_file(
         &self,
         set: &[String],
-        way_back: &Path,
+        path: &Path,
     ) -> Result<String, ScenarioError> {
         let set = [&self.source.set_options, set].concat();
         let changed = parse(&self.source.name, &self.source.text, &Overrides { seed: None, set })?;
-        let mut document = changed.edit(&self.source.text, &changed.root);
-        for (section, keys) in
-            [("traffic", &["log", "xferfaxlog", "mapping"][..]), ("pages", &["file"])]
-        {
-            for table in
-                document.as_table_mut().get_mut(section).map(nested_tables).unwrap_or_default()
-            {
-                for (_, item) in table.iter_mut().filter(|(key, _)| keys.contains(&key.get())) {
-                    if let Some(paths) = item.as_value_mut() {
-                        prefix_paths(paths, way_back);
-                    }
-                }
-            }
-        }
-        Ok(with_line_endings_of(&self.source.text, &document))
+        let text = with_line_endings_of(
+            &self.source.text,
+            &changed.edit(&self.source.text, &changed.root),
+        );
+        Ok(Relocation::between(self.source.name.as_ref(), path).apply(&text))
     }
 
     /// Writes the overrides in `root` into `text`. If that does not give this scenario, the file is
@@ -63,7 +52,7 @@ impl LoadedScenario {
     }
 }
 
-fn with_line_endings_of(original: &str, document: &DocumentMut) -> String {
+pub(super) fn with_line_endings_of(original: &str, document: &DocumentMut) -> String {
     let text = document.to_string().replace("\r\n", "\n");
     if original.contains("\r\n") { text.replace('\n', "\r\n") } else { text }
 }
@@ -188,32 +177,6 @@ fn to_item(node: &Node) -> Item {
         }
     }
     table.into()
-}
-
-/// Returns the tables in a table or list.
-fn nested_tables(item: &mut Item) -> Vec<&mut dyn TableLike> {
-    match item {
-        Item::ArrayOfTables(tables) => tables.iter_mut().map(|table| table as _).collect(),
-        Item::Value(toml_edit::Value::Array(values)) => {
-            values.iter_mut().filter_map(|value| Some(value.as_inline_table_mut()? as _)).collect()
-        }
-        _ => {
-            let entries = item.as_table_like_mut().into_iter().flat_map(TableLike::iter_mut);
-            entries.filter_map(|(_, item)| item.as_table_like_mut()).collect()
-        }
-    }
-}
-
-/// Text with line breaks is no path, but the contents of a file.
-fn prefix_paths(value: &mut toml_edit::Value, folder: &Path) {
-    if let Some(list) = value.as_array_mut() {
-        list.iter_mut().for_each(|path| prefix_paths(path, folder));
-    } else if let Some(path) = value.as_str().filter(|path| !path.contains('\n')) {
-        let moved = folder.join(path).display().to_string().replace(std::path::MAIN_SEPARATOR, "/");
-        if moved != path {
-            replace(value, moved.into());
-        }
-    }
 }
 
 #[cfg(test)]

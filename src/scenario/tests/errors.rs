@@ -389,7 +389,8 @@ fn common_encodings_and_line_endings_are_accepted() {
 fn single_brackets_for_table_array_are_rejected() {
     let message =
         parse_text(&template().replace("[[faults]]", "[faults]")).unwrap_err().to_string();
-    let expected = ":2: expected tables in double brackets, such as [[traffic]], found a table\n";
+    let expected =
+        ":2: expected a header in double brackets, [[faults]], above these keys, found a table\n";
     assert!(message.contains(expected), "{message}");
 }
 

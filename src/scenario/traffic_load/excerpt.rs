@@ -92,9 +92,18 @@ impl Scenario {
         &self.settings.extensions.excerpt
     }
 
+    /// Leaves out the faxes of one source. Unlike an inactive one, it changes no other fax.
+    pub(crate) fn withhold_source(&mut self, name: &str) {
+        self.settings.extensions.withheld_source =
+            self.traffic.iter().position(|source| source.name == name);
+    }
+
     /// Returns whether a fax of `source` that arrives at `now` is part of the run. A deferred one may
     /// become due in any later window.
     pub(crate) fn offers_traffic_at(&self, source: usize, now: Time) -> bool {
+        if self.settings.extensions.withheld_source == Some(source) {
+            return false;
+        }
         let windows = self.excerpt();
         windows.is_empty() || is_deferred(&self.traffic[source]) || {
             let next = windows.partition_point(|window| window.until <= now);

@@ -170,10 +170,12 @@ fn interrupt(child: Child) -> CommandOutput {
 struct CommandOutput {
     code: i32,
     stdout: String,
-    /// Without the notes that `policy_notes` counts.
+    /// Without the notes that the other fields have.
     stderr: String,
     /// The number of notes that `policy` is not set. [`OFFICE`] omits it, so that tests can add it.
     policy_notes: usize,
+    /// The scenarios that `test` names as not checked.
+    unchecked: Vec<String>,
 }
 
 impl From<Output> for CommandOutput {
@@ -182,7 +184,15 @@ impl From<Output> for CommandOutput {
         let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
             .split_inclusive('\n')
             .partition(|line| line.starts_with("note: ") && line.contains("`policy` is not set"));
+        let (unchecked, others): (Vec<&str>, Vec<&str>) = others
+            .into_iter()
+            .partition(|line| line.starts_with("note: not checked: ") && line.contains(".toml "));
         Self {
+            unchecked: unchecked
+                .iter()
+                .filter_map(|line| line.split(' ').nth(3))
+                .map(str::to_owned)
+                .collect(),
             code: output.status.code().expect("the process was not killed by a signal"),
             stdout: String::from_utf8(output.stdout).unwrap(),
             stderr: others.concat(),

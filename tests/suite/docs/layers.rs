@@ -148,6 +148,8 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "report",
             "study_store",
             "trace",
+            "call_logs",
+            "user_files",
         ],
     ),
     (

@@ -14,19 +14,20 @@ use super::compare::OutputFormat;
 use crate::analysis::failover::CaseOptions;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
+use crate::cli::help_footer;
+use crate::cli::options::arguments::load_for_study;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::report_location;
 use crate::cli::study::{StudyArguments, shard};
-use crate::cli::{help_footer, load};
+use crate::experiment::design::path_of;
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::released::SavedProposal;
 use crate::report::origin::Command;
 use crate::report::page;
-use crate::scenario::Overrides;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;
@@ -136,10 +137,10 @@ impl Failover {
         let options = AnalysisOptions::deserialize(&entry.options).map_err(|_| {
             usage(format_args!("{} holds a study of another version of faxsim", folder.display()))
         })?;
-        if let Err(error) = load(&file, &Overrides { seed: None, set: options.set.clone() }) {
+        if let Err(error) = load_for_study(&file, &options.set) {
             return Err(usage(format_args!(
                 "{error}\nthe folder's copy of the scenario cannot be loaded, for example because \
-                 logs are not copied; to combine the shards, repeat `faxsim failover` without --shard"
+                 the folder was moved without its logs; to combine the shards, repeat `faxsim failover` without --shard"
             )));
         }
         let mut files = Vec::new();
@@ -176,6 +177,10 @@ impl Failover {
         }
         let storage = self.study.storage(self.report.as_ref(), Outputs::Report(None), self.shard);
         let analysis = self.study.analysis(&self.files, &self.options.set, storage)?;
+        if self.options.set.iter().any(|option| path_of(option).trim() == "seed") {
+            let note = "--set seed has no effect, since each run has its number as its seed; for further runs, raise --replications";
+            scenario_notes::print_new(&[note.to_owned()]);
+        }
         let mut request = self.request(is_merge);
         let command = request.command_line(&analysis.files);
         let folder = analysis.storage.folder.as_deref();

@@ -1,11 +1,12 @@
 //! Creates the files that `faxsim new` writes.
 
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write};
+use std::fs;
+use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::cli::exit::{Exit, Failure};
 use crate::scenario::is_device;
+use crate::user_files::staging;
 
 /// Returns an error if `path` exists, or cannot name a file.
 pub(super) fn check_new(path: &Path) -> Result<(), Failure> {
@@ -26,15 +27,33 @@ fn already_exists(path: &Path) -> Failure {
     )
 }
 
-/// Creates the file `path`, which must not exist yet. Removes it again if writing fails.
+/// Creates the file `path`, which must not exist yet.
 pub(super) fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
-    check_new(path)?;
-    let mut file = File::create_new(path).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => already_exists(path),
-        _ => Failure::writing(path, error),
-    })?;
-    file.write_all(text.as_bytes()).map_err(|error| {
-        let _ = fs::remove_file(path);
-        Failure::writing(path, error)
-    })
+    write_all_new(&[(path, text.into())])
+}
+
+/// Creates all `files` or none.
+pub(super) fn write_all_new(files: &[(&Path, Vec<u8>)]) -> Result<(), Failure> {
+    let mut staged = Vec::new();
+    for (path, contents) in files {
+        check_new(path)?;
+        staged.push(
+            staging::file_with(path, contents).map_err(|error| Failure::writing(path, error))?,
+        );
+    }
+    for (index, file) in staged.into_iter().enumerate() {
+        let path = files[index].0;
+        if let Err(failure) = file.persist_noclobber(path) {
+            for (written, _) in &files[..index] {
+                let _ = fs::remove_file(written);
+            }
+            let exists = failure.error.kind() == ErrorKind::AlreadyExists;
+            return Err(if exists {
+                already_exists(path)
+            } else {
+                Failure::writing(path, failure.error)
+            });
+        }
+    }
+    Ok(())
 }

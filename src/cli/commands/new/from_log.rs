@@ -7,14 +7,13 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use toml::{Table, Value};
 
-use super::file::{check_new, write_new};
+use super::file::{check_new, write_all_new, write_new};
 use super::{reading, validation};
-use crate::call_logs::{Ambiguity, CallLogError, Mapping, ReadOptions};
+use crate::call_logs::{CallLogError, Mapping, ReadOptions};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::report::format;
-use crate::scenario::{ScenarioError, SiteLog};
-use crate::study_store::manifest::write_atomically;
+use crate::scenario::{Relocation, ScenarioError, SiteLog};
 
 #[derive(Debug, Args)]
 pub(super) struct FromLogArguments {
@@ -37,7 +36,7 @@ pub(super) struct FromLogArguments {
     #[arg(long, requires = "logs", value_name = "FILE")]
     mapping: Option<PathBuf>,
     /// Map fields to columns by name or number if they are not detected, such as
-    /// start=1,duration=3,caller=From,callee=To. A duration may have a unit, such as duration=3:ms
+    /// start=1,duration=3,caller=From,callee=To. A duration may have a unit, such as duration=3:ms. The other detected columns stay; FIELD= drops one
     #[arg(long, requires = "logs", value_name = "FIELD=COLUMN", value_delimiter = ',')]
     columns: Vec<String>,
     /// Give the meaning of result words that are not known: WORD=completed, WORD=busy, WORD=no-answer or WORD=failed.
@@ -60,7 +59,7 @@ pub(super) struct FromLogArguments {
     /// Also write the calls, as faxsim understood them, to this new CSV file
     #[arg(long, requires = "logs", value_name = "CSV")]
     write_calls: Option<PathBuf>,
-    /// Also write the mapping, with the number of calls that each rule took, to this new TOML file
+    /// Also write the mapping, with the number of calls that each rule took, to this new TOML file. A refused log gets a draft
     #[arg(long, requires = "logs", value_name = "FILE")]
     write_mapping: Option<PathBuf>,
 }
@@ -87,14 +86,19 @@ impl FromLogArguments {
             return Ok(None);
         }
         self.check_outputs(file)?;
-        let site_log = SiteLog::open(&self.logs, &self.log_options()?)?;
+        let options = self.log_options()?;
+        let site_log =
+            SiteLog::open(&self.logs, &options).map_err(|error| self.refuse(error, &options))?;
         scenario_notes::print_new(&site_log.log.notes());
         let (text, comparison) = if self.replay {
-            (site_log.replay_scenario(self.traffic_keys(file)), String::new())
+            let relocation = Relocation::between(Path::new(""), file.unwrap_or(Path::new("")));
+            (
+                relocation.apply(&site_log.replay_scenario(self.traffic_keys(&relocation))),
+                String::new(),
+            )
         } else {
             let validation = validation::compare(&site_log, &self.replay_command(&site_log))?;
-            let ambiguity = site_log.log.reading.ambiguity.iter().map(Ambiguity::anonymous_text);
-            let warnings: Vec<_> = ambiguity.chain(validation.warnings).collect();
+            let warnings = [validation.warnings, site_log.log.reading.caveats()].concat();
             (
                 site_log.fit_scenario(self.keep_names, &warnings),
                 validation.report + &self.server_legend(&site_log),
@@ -108,6 +112,22 @@ impl FromLogArguments {
             text,
             is_replay: self.replay,
         }))
+    }
+
+    /// Writes a draft of the mapping, if one is wanted, and returns the failure for `error`.
+    fn refuse(&self, error: ScenarioError, options: &ReadOptions) -> Failure {
+        if let Some(path) = &self.write_mapping
+            && let Some(draft) = options.draft_mapping(&self.logs, &error.to_string())
+        {
+            if let Err(failure) = write_new(path, &draft) {
+                return failure;
+            }
+            let path = format::path_argument(path);
+            scenario_notes::print_new(&[format!(
+                "wrote a draft to {path}; complete it, and pass it with --mapping {path}"
+            )]);
+        }
+        error.into()
     }
 
     /// Checks, before anything is written, that the files beside the scenario `file` can be created.
@@ -160,14 +180,10 @@ impl FromLogArguments {
         lists.into_iter().chain(values).filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
-    /// Returns the keys of a traffic source in `file` that replays the logs.
-    fn traffic_keys(&self, file: Option<&Path>) -> Table {
-        // A scenario's paths are relative to its own folder.
-        let is_elsewhere = file.and_then(Path::parent).is_some_and(|it| it != "" && it != ".");
-        let path = |log: &PathBuf| {
-            let absolute = std::path::absolute(log).ok().filter(|_| is_elsewhere);
-            absolute.as_ref().unwrap_or(log).to_string_lossy().into_owned()
-        };
+    /// Returns the keys of a traffic source that replays the logs, as they are before the `relocation`.
+    fn traffic_keys(&self, relocation: &Relocation) -> Table {
+        let path =
+            |log: &PathBuf| relocation.relative_if_nearby(log).to_string_lossy().into_owned();
         let logs = ("log", Value::from(self.logs.iter().map(path).collect::<Vec<_>>()));
         let mapping = self.mapping.as_ref().map(|file| ("mapping", Value::from(path(file))));
         let keys = [logs].into_iter().chain(mapping).chain(self.reading_options());
@@ -237,15 +253,21 @@ impl FromLogArguments {
 }
 
 impl FittedScenario {
-    /// Writes the mapping and the interpreted calls, if they are wanted.
-    pub(super) fn write_side_files(&self) -> Result<(), Failure> {
-        if let Some(path) = &self.mapping_path {
-            write_new(path, &self.site_log.log.reading.mapping.to_string())?;
+    /// Writes the `scenario`, the mapping and the interpreted calls, as far as they are wanted.
+    pub(super) fn write_files(&self, scenario: Option<&Path>) -> Result<(), Failure> {
+        let log = &self.site_log.log;
+        let mut files = Vec::from_iter(scenario.map(|path| (path, self.text.clone().into_bytes())));
+        files.extend(
+            self.mapping_path
+                .as_deref()
+                .map(|path| (path, log.reading.mapping.to_string().into_bytes())),
+        );
+        if let Some(path) = &self.calls_path {
+            let mut calls = Vec::new();
+            log.write_calls(&mut calls).map_err(|error| Failure::writing(path, error))?;
+            files.push((path, calls));
         }
-        let Some(path) = &self.calls_path else { return Ok(()) };
-        // The scenario may have been written under the same name.
-        check_new(path)?;
-        Ok(write_atomically(path, |file| self.site_log.log.write_calls(file))?)
+        write_all_new(&files)
     }
 
     /// Formats a summary of the log and a comparison of the scenario with it.

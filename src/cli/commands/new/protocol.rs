@@ -9,6 +9,7 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::options::policy_names::check_new_name;
 use crate::cli::output::folder::absolute_path;
 use crate::report::format;
+use crate::user_files::staging;
 
 /// The example programs that a new project starts from.
 const RUST_EXAMPLE: &str = include_str!("../../../../examples/own-protocol.rs");
@@ -202,7 +203,7 @@ fn write_folder(folder: &Path, files: &[(&str, String)]) -> Result<(), Failure> 
     for (file, text) in files {
         let path = folder.join(file);
         let written = fs::create_dir_all(path.parent().unwrap_or(folder))
-            .and_then(|()| fs::write(&path, text));
+            .and_then(|()| staging::write(&path, text));
         if let Err(error) = written {
             let _ = fs::remove_dir_all(folder);
             return Err(Failure::writing(&path, error));

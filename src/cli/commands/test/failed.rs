@@ -8,6 +8,7 @@ use std::path::Path;
 use crate::cli::exit::{Exit, Failure};
 use crate::ordering::CompactSet;
 use crate::record::verdict::{CheckRecord, CheckVerdict, belongs_to_file};
+use crate::user_files::staging;
 
 const FILE: &str = ".faxsim-failed";
 
@@ -45,6 +46,10 @@ pub(super) fn update(
         return Ok(());
     }
     let lines: String = new_names.into_iter().map(|name| name + "\n").collect();
-    let written = if lines.is_empty() { fs::remove_file(FILE) } else { fs::write(FILE, lines) };
+    let written = if lines.is_empty() {
+        fs::remove_file(FILE)
+    } else {
+        staging::write(FILE.as_ref(), &lines)
+    };
     written.map_err(|error| Failure::writing(Path::new(FILE), error))
 }

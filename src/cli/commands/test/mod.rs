@@ -155,13 +155,26 @@ impl Test {
     /// all checks, selected or not.
     fn select_suites(&self) -> Result<(Vec<TestSuite>, CompactSet<String>), Failure> {
         let failed = if self.rerun_failed { Some(failed::read_names()?) } else { None };
-        let discovered = test_runner::find_scenarios(&self.paths)?;
+        let (outputs, discovered): (Vec<_>, Vec<_>) =
+            test_runner::find_scenarios(&self.paths)?.into_iter().partition(|file| file.is_output);
+        for file in outputs {
+            scenario_notes::print_new(&[format!(
+                "not checked: {} is in a folder of results; name it to check it",
+                file.path.display()
+            )]);
+        }
         let mut suites: Vec<_> = discovered
             .iter()
             .map(|discovered| {
                 TestSuite::new(&self.host(), discovered, self.bless, self.full, &self.set)
             })
             .collect();
+        for suite in suites.iter().filter(|suite| suite.names().next().is_none()) {
+            scenario_notes::print_new(&[format!(
+                "not checked: {} has no [[expect]] or golden record that applies; `plan` and `failover` check its targets",
+                suite.path.display()
+            )]);
+        }
         if !self.bless {
             test_runner::add_situations(&mut suites);
         }

@@ -196,7 +196,12 @@ impl<S: Section> ValueParser for SectionParser<S, Array> {
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError> {
         let Value::List(items) = &node.value else {
-            return Err(reader.type_error(node, &self.expected()));
+            let entry =
+                reader.root.entries.iter().find(|entry| std::ptr::eq(&raw const entry.node, node));
+            let header = entry.map(|entry| {
+                format!("a header in double brackets, [[{}]], above these keys", entry.key)
+            });
+            return Err(reader.type_error(node, &header.unwrap_or_else(|| self.expected())));
         };
         let read_item = |item: &Node| match &item.value {
             Value::Table(table) => S::read(table, reader),

@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 use super::error::ScenarioError;
 use super::hints::hint;
 use super::reader::ScenarioReader;
-use super::section::KeyContent;
+use super::section::{FileUse, KeyContent};
 use super::tree::{Node, Value};
 
 mod container;
@@ -52,6 +52,36 @@ pub(in crate::scenario) trait ValueParser {
     /// default it is a plain value, which contains none.
     fn content(&self) -> KeyContent {
         KeyContent::Value
+    }
+
+    fn file_use(&self) -> Option<FileUse> {
+        None
+    }
+}
+
+/// Declares that the values of a parser can name files.
+pub(in crate::scenario) struct NamesFiles<S>(
+    pub(in crate::scenario) FileUse,
+    pub(in crate::scenario) S,
+);
+
+impl<S: ValueParser> ValueParser for NamesFiles<S> {
+    type Output = S::Output;
+
+    fn schema(&self) -> Json {
+        self.1.schema()
+    }
+
+    fn expected(&self) -> String {
+        self.1.expected()
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<S::Output, ScenarioError> {
+        self.1.read(node, reader)
+    }
+
+    fn file_use(&self) -> Option<FileUse> {
+        Some(self.0)
     }
 }
 

@@ -534,7 +534,10 @@ fn run_names_the_failure_domain_of_the_part_to_blame() {
     };
     let run = |part| TestDir::new(&site(2, 4, &faults(part))).faxsim("run office.toml").stdout;
     let text = run("east");
-    assert!(text.contains("in the outage of east.") && text.contains("the rest of east"), "{text}");
+    assert!(
+        text.contains("Without the outage of east,") && text.contains("the rest of east"),
+        "{text}"
+    );
     assert!(!run("fax1").contains("of east"));
 }
 

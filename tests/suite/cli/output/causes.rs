@@ -187,3 +187,30 @@ fn observations_name_no_outage_that_merely_coincides() {
     assert!(text.lines().all(|line| !(line.contains("drained") && line.contains("fax"))), "{text}");
     assert!(text.contains("Without the outage of trunk sip, "), "{text}");
 }
+
+#[test]
+fn batch_changes_no_fax_of_an_unrelated_server() {
+    let dir = fixture("resort");
+    for seed in 1..=3 {
+        let found = run(&dir, &format!("--seed {seed}"));
+        let mut reruns = found["causes"]["reruns"].as_array().unwrap().iter();
+        let batch = reruns.find(|rerun| rerun["changes"][0]["kind"] == "batch").unwrap();
+        // Only the other server has callers.
+        for effect in batch["effects"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|effect| effect["direction"] == "incoming")
+        {
+            assert_eq!(effect["before"], effect["after"], "{batch}");
+        }
+        assert!(causes(&found).contains(&"batch".to_owned()), "{batch}");
+    }
+}
+
+#[test]
+fn send_window_is_blamed_instead_of_its_steady_traffic() {
+    let site = "start = 'Mon 08:00'\nlength = '8 h'\nservers.fax.lines = 6\n\
+        traffic = [{ rate = '40 /h', hours = '14:00-16:00' }, { from = 'remote', rate = '30 /h' }]";
+    assert_eq!(causes(&run(&TestDir::new(site), ""))[0], "send_window");
+}

@@ -59,7 +59,8 @@ fn headings_reflect_the_results() {
         // `office.toml` is in the test directory; the other paths are relative to the repository.
         let folder = if path_and_options.starts_with("office.toml") { Path::new("") } else { root };
         let arguments = folder.join(path_and_options);
-        dir.faxsim(&format!("run {} --report page --force", arguments.display())).expect_success();
+        dir.faxsim(&format!("run {} --report page --force --causes none", arguments.display()))
+            .expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
         let actual =
             page.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());

@@ -131,8 +131,6 @@ fn scenarios_in_output_folders_are_not_tested() {
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
     assert!(dir.path("studies/one/study/office.toml").exists());
     assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
-    // An output folder is still tested if it is named explicitly. The result is "invalid", because
-    // the folder's copy of the scenario refers to `../calls.csv`, which does not resolve from
-    // there.
-    dir.faxsim("test studies/one/study").expect_verdict(2);
+    // An output folder is still tested if it is named explicitly.
+    dir.faxsim("test studies/one/study").expect_verdict(0);
 }

@@ -99,6 +99,7 @@ fn options_for(change: &Value) -> Vec<String> {
         "call_rate" => "max-calls-per-minute=100000",
         "rendering" => "imaging-rate=1 Gbit/s",
         "network" => "rate=100 Gbit/s",
+        "far_end" => "lines=10000",
         "lines" => "lines=200",
         "channels" => "channels=500",
         "disk" => "disk=1000 GiB",

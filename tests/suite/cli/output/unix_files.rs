@@ -57,3 +57,26 @@ fn study_may_have_more_shards_than_open_files() {
     in_shell(&dir, "ulimit -n 20", "merge study --report").expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/runs.csv")).unwrap().lines().count(), 1 + 24);
 }
+
+#[test]
+fn full_disk_destroys_no_record_and_leaves_no_part_of_a_result() {
+    let dir = TestDir::new(SITE);
+    dir.faxsim("test office.toml --bless").expect_success();
+    let record = fs::read(dir.path("office.golden")).unwrap();
+    fs::write(dir.path("office.toml"), format!("load = 2\n{SITE}")).unwrap();
+    fs::copy(crate::support::repository().join("tests/fixtures/Master.csv"), dir.path("log.csv"))
+        .unwrap();
+    let files = dir.file_names();
+    for (blocks, command) in [
+        (0, "test office.toml --bless"),
+        (8, "new a.toml --replay --from-log log.csv --write-mapping b.toml --write-calls c.csv"),
+    ] {
+        assert_ne!(
+            in_shell(&dir, &format!("trap '' 25; ulimit -f {blocks}"), command).code,
+            0,
+            "{command}"
+        );
+        assert_eq!(dir.file_names(), files);
+    }
+    assert_eq!(fs::read(dir.path("office.golden")).unwrap(), record);
+}

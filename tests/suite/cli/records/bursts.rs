@@ -189,7 +189,7 @@ fn plan(dir: &TestDir, options: &str) -> (usize, bool) {
     let output = dir.run(arguments.into_iter().chain(options.split_whitespace()));
     let answer = output.stdout.split_once("lines = ").unwrap_or_else(|| panic!("{output:?}")).1;
     let digits = answer.split(|c: char| !c.is_ascii_digit()).next().unwrap();
-    (digits.parse().unwrap(), output.stdout.contains("\nWarning: "))
+    (digits.parse().unwrap(), super::without_inference(&output.stdout).contains("\nWarning: "))
 }
 
 const SIZE_INCOMING: &str = "model.toml --set traffic.1.redials=0 --choose server1.lines=1..60";

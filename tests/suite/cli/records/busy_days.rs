@@ -147,7 +147,11 @@ fn weekend_that_the_earlier_days_lack_is_not_compared() {
             output.contains("For the other 48 h, the earlier days have no weekend"),
             "{output}"
         );
-        assert!(!output.contains("differs") && !model.contains("fit-warnings"), "{output}");
+        assert!(
+            !output.contains("differs")
+                && !super::without_inference(&model).contains("fit-warnings"),
+            "{output}"
+        );
     }
 }
 

@@ -269,7 +269,9 @@ fn same_calls_give_the_same_model_in_every_record_format() {
         fs::write(dir.path(name), text).unwrap();
         let stdout = dir.faxsim(&format!("new {name}.toml --from-log {name}")).expect_success();
         assert!(stdout.contains("): 78 faxes, 10 calls to a busy number\n"), "{name}: {stdout}");
-        models.push(fs::read_to_string(dir.path(&format!("{name}.toml"))).unwrap());
+        models.push(super::without_inference(
+            &fs::read_to_string(dir.path(&format!("{name}.toml"))).unwrap(),
+        ));
     }
     assert!(models.iter().all(|model| *model == models[0]), "{models:#?}");
 }
@@ -665,7 +667,7 @@ fn written_calls_give_the_same_model() {
         let without_profile: String = lines.filter(|it| !it.starts_with("profile = ")).collect();
         assert_eq!(
             (model.code, again.code, &again.stdout),
-            (0, 0, &without_profile),
+            (0, 0, &super::without_inference(&without_profile)),
             "{}",
             again.stderr
         );

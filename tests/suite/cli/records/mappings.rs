@@ -45,7 +45,7 @@ fn warning_comes_first_reaches_plan_and_ends_with_its_rule() {
     }
     let rule = summary.lines().find(|line| line.ends_with("},")).unwrap();
     let mapping = read(&dir, "map.toml").replace("rules = [", &format!("rules = [\n{rule}"));
-    assert!(mapping.contains("origin = \"guessed\" }, # 30 calls"), "{mapping}");
+    assert!(mapping.contains("# guessed: 30 calls"), "{mapping}");
     // As Windows saves it.
     let windows_text = format!("\u{feff}{}", mapping.replace('\n', "\r\n"));
     fs::write(

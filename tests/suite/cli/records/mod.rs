@@ -7,3 +7,13 @@ mod from_log;
 mod hylafax_logs;
 mod log_replay;
 mod mappings;
+mod projects;
+
+/// Removes the warning that fax or voice was inferred, which depends on the format of a log and not on its calls.
+fn without_inference(text: &str) -> String {
+    let others: String = text
+        .split_inclusive('\n')
+        .filter(|line| !line.contains("Fax or voice was inferred"))
+        .collect();
+    others.replace("fit-warnings = [\n]\n", "")
+}

@@ -1,0 +1,160 @@
+//! Turns the user's fax numbers into rules for fax or voice.
+//!
+//! A PBX may log the public number in one direction and the extension in the other. A list speaks only of the
+//! forms that it has, and of the numbers that a row pairs with such a form. Other calls keep what their
+//! records say.
+
+use super::kinds;
+use crate::call_logs::assembly::leg::Leg;
+use crate::call_logs::assembly::table::CdrTable;
+use crate::call_logs::input::values::{self, INCOMING, OUTGOING};
+use crate::call_logs::input::words::shorten;
+use crate::call_logs::mapping::pattern::{EXTENSION, SUBSCRIBER};
+use crate::call_logs::mapping::rule::Meaning::{Fax, Voice};
+use crate::call_logs::mapping::rule::{Origin, Rule, Subject};
+use crate::ordering::{CompactMap, CompactSet};
+
+const MAX_NAMED_NUMBERS: usize = 5;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum NumberForm {
+    Extension,
+    LongExtension,
+    Public,
+}
+
+/// Returns the site's numbers in `call`.
+fn own_numbers<'t>(table: &'t CdrTable, call: &Leg) -> Vec<(&'t str, NumberForm)> {
+    let device = kinds::own_device(table, call).map(|name| table.texts.resolve(name));
+    let extension = device
+        .filter(|name| values::is_extension_device(name))
+        .and_then(|name| name.rsplit('/').next());
+    let mut numbers = Vec::new();
+    for number in call.own_numbers().map(|id| table.texts.resolve(id)).chain(extension) {
+        if values::is_subscriber_number(number) {
+            numbers.push((number, NumberForm::Public));
+        } else if values::is_extension_number(number) {
+            numbers.push((number, NumberForm::Extension));
+        } else if values::is_digits(number) {
+            numbers.push((number, NumberForm::LongExtension));
+        }
+    }
+    numbers
+}
+
+/// Replaces the detected `rules`. Returns a note if the `numbers` leave some calls open.
+pub(crate) fn add_rules(
+    table: &CdrTable,
+    numbers: &[String],
+    rules: &mut Vec<Rule>,
+) -> Option<String> {
+    rules.retain(|rule| matches!(rule.origin, Origin::User | Origin::Vendor));
+    kinds::add_inferred(table, rules);
+    // Without marks, detection takes all calls for faxes, which a list denies.
+    let is_unmarked = rules
+        .pop_if(|rule| {
+            rule.conditions.is_empty() && rule.meaning == Fax && rule.origin.is_inferred()
+        })
+        .is_some();
+    let index = rules.partition_point(|rule| rule.origin == Origin::User);
+    rules.splice(index..index, listed_rules(table, numbers));
+    if !is_unmarked {
+        return None;
+    }
+    let numbered = table.tables_where(&|call| !own_numbers(table, call).is_empty());
+    let unnumbered = table.tables_where(&|call| !numbered.contains(&table.layout_of(call).table));
+    rules.extend(table.confine(Rule::new([], Fax, Origin::Inferred), &unnumbered));
+
+    // The directions in which a call has only a listed number need no other form.
+    let (listed, mut served, mut open) =
+        (Subject::Own.like(numbers).patterns, Vec::new(), Vec::new());
+    for (call, rule) in
+        table.legs.iter().zip(table.match_all(rules)).filter(|(call, _)| !call.is_internal())
+    {
+        if rule.is_none() {
+            open.push(call);
+        } else if !served.contains(&call.direction)
+            && own_numbers(table, call).iter().any(|own| listed.matches(own.0))
+        {
+            served.push(call.direction);
+        }
+    }
+    let serves_both = served.contains(&Some(INCOMING)) && served.contains(&Some(OUTGOING));
+    let is_doubtful = !serves_both && open.iter().any(|call| !served.contains(&call.direction));
+    rules.push(Rule::new(
+        [],
+        Voice,
+        if is_doubtful { Origin::Guessed } else { Origin::FaxNumbers },
+    ));
+    (!open.is_empty()).then(|| describe_open(table, &open))
+}
+
+/// Returns the rules for the calls of which the `numbers` speak.
+fn listed_rules(table: &CdrTable, numbers: &[String]) -> Vec<Rule> {
+    let listed = Subject::Own.like(numbers);
+    let mut rows: CompactMap<_, u32> = CompactMap::new();
+    for call in table.legs.iter().filter(|call| !call.is_internal()) {
+        *rows.entry(own_numbers(table, call)).or_default() += 1;
+    }
+    let forms: CompactSet<_> = rows
+        .keys()
+        .flatten()
+        .filter(|own| listed.patterns.matches(own.0))
+        .map(|own| own.1)
+        .collect();
+    // For each number, the rows that pair it with an unlisted number of another form, and with a listed one.
+    let mut pairings: CompactMap<_, [u32; 2]> = CompactMap::new();
+    for (row, count) in &rows {
+        let is_listed = row.iter().any(|own| listed.patterns.matches(own.0));
+        for own in row.iter().filter(|own| !listed.patterns.matches(own.0)) {
+            let is_paired = row.iter().any(|other| other.1 != own.1 && forms.contains(&other.1));
+            if is_paired || own.1 == NumberForm::LongExtension && forms.contains(&own.1) {
+                pairings.entry(*own).or_default()[usize::from(is_listed)] +=
+                    if is_paired { *count } else { 0 };
+            }
+        }
+    }
+    let classes = [(NumberForm::Public, SUBSCRIBER), (NumberForm::Extension, EXTENSION)];
+    let classes: Vec<_> =
+        classes.iter().filter(|class| forms.contains(&class.0)).map(|class| class.1).collect();
+    // A call may be passed on to another device, and a main number serves both kinds.
+    let [mut always, mut mostly, mut others] = [const { Vec::new() }; 3];
+    for ((number, form), [voice, faxes]) in pairings {
+        if faxes > 0 && voice == 0 {
+            always.push(number);
+        } else if faxes > voice {
+            mostly.push(number);
+        } else if !forms.contains(&form) || form == NumberForm::LongExtension {
+            others.push(number);
+        }
+    }
+    let conditions = [
+        (listed, Fax),
+        (Subject::Own.is(always), Fax),
+        (Subject::Own.like(&classes), Voice),
+        (Subject::Own.is(others), Voice),
+        (Subject::Own.is(mostly), Fax),
+    ];
+    let conditions =
+        conditions.into_iter().filter(|(condition, _)| !condition.patterns.texts.is_empty());
+    conditions
+        .map(|(condition, meaning)| Rule::new([condition], meaning, Origin::FaxNumbers))
+        .collect()
+}
+
+fn describe_open(table: &CdrTable, calls: &[&Leg]) -> String {
+    let directed = calls.iter().filter(|call| call.direction.is_some());
+    let numbers: CompactSet<_> =
+        directed.flat_map(|call| own_numbers(table, call)).map(|own| shorten(own.0)).collect();
+    let named: Vec<_> = numbers.into_iter().take(MAX_NAMED_NUMBERS).collect();
+    let examples = if named.is_empty() {
+        String::new()
+    } else {
+        format!(", such as those of {}", named.join(", "))
+    };
+    format!(
+        "calls that do not show your number in the form that `fax-numbers` has count as voice: {}{examples}; if some are faxes, \
+         list both the public numbers and the extensions",
+        calls.len()
+    )
+}
