@@ -131,6 +131,9 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
         return output::window::run_prompt();
     }
     runner::install_panic_hook();
+    if let Some(text) = help_for_words(&arguments) {
+        return screen::print(&text).map_or_else(Failure::report, |()| Exit::Fine);
+    }
     let result = match parse(arguments) {
         Ok((cli, matches)) => {
             let command = || policy_option::run(cli.command, &matches);
@@ -144,6 +147,17 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
         Err(help) => screen::print(&help.render().ansi().to_string()),
     };
     result.map_or_else(Failure::report, |()| Exit::Fine)
+}
+
+/// Answers `faxsim help WORDS`, unless the first word is a command.
+fn help_for_words(arguments: &[OsString]) -> Option<String> {
+    let [_, command, first, ..] = arguments else { return None };
+    if command != "help" || first == "help" || definition().find_subcommand(first).is_some() {
+        return None;
+    }
+    keys::Keys::help(
+        arguments[2..].iter().map(|word| word.to_string_lossy().into_owned()).collect(),
+    )
 }
 
 /// Prints the error of an invalid command line, in colour unless it has to be shortened.

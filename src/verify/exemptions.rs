@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn manual_lists_every_exemption() {
-        let manual = include_str!("../../docs/protocol-testing.md");
+        let manual = include_str!("../../docs/invariants.md");
         for (name, reason) in TABLE {
             let row = format!("| `{name}` | {reason} |");
             assert!(manual.contains(&row), "the manual lacks:\n{row}");

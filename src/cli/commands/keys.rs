@@ -1,25 +1,26 @@
 //! `faxsim keys`: lists the keys of scenario files.
 
-use std::io::{IsTerminal, stdout};
+use std::io::{IsTerminal, Write as _, stderr, stdout};
 
 use clap::Args;
 
 use crate::cli::exit::Failure;
 use crate::cli::help_footer;
 use crate::cli::options::search_terms::SearchTerms;
-use crate::cli::output::screen;
+use crate::cli::output::{recipes, screen};
 use crate::report::lists;
 use crate::scenario::{self, ScenarioKey};
 
 const EXAMPLES: &str = "  faxsim keys
   faxsim keys disk
   faxsim keys MTBF
-  faxsim keys servers. lines";
+  faxsim keys servers.lines
+  faxsim keys sbc";
 
 /// List or search the scenario keys, with their meanings, values and defaults
 ///
 /// NAME in a table's name stands for a name of your choice. When the output is not a terminal, columns are separated by
-/// tabs.
+/// tabs. Words such as sbc, office or nightly also find recipes.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Keys {
@@ -29,10 +30,29 @@ pub(in crate::cli) struct Keys {
 
 impl Keys {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        let Some(recipes) = recipes::find(&self.search.words) else {
+            return screen::print(&self.list()?);
+        };
+        match self.list() {
+            Ok(keys) if stdout().is_terminal() => screen::print(&format!("{keys}\n{recipes}")),
+            // Programs read the list.
+            Ok(keys) => screen::print(&keys).inspect(|()| drop(write!(stderr(), "\n{recipes}"))),
+            Err(_) => screen::print(&recipes),
+        }
+    }
+
+    /// Returns the recipes or else the keys for `faxsim help WORDS`, if there are any.
+    pub(in crate::cli) fn help(words: Vec<String>) -> Option<String> {
+        recipes::find(&words).or_else(|| Self { search: SearchTerms { words } }.list().ok())
+    }
+
+    fn list(&self) -> Result<String, Failure> {
         let qualified_name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
         let both_names = |key: &ScenarioKey| {
-            format!("{} {}", qualified_name(&key.in_preferred_words()), qualified_name(key))
+            let names =
+                format!("{} {}", qualified_name(&key.in_preferred_words()), qualified_name(key));
+            format!("{names} {}", names.replace(".NAME", ""))
         };
         let keys = self.search.filter(scenario::keys(), both_names, |key| key.about.clone())?;
         if stdout().is_terminal() {
@@ -42,13 +62,13 @@ impl Keys {
                 [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
             };
             let rows: Vec<_> = keys.iter().map(row).collect();
-            return screen::print(&lists::keys(&rows, screen::width()));
+            return Ok(lists::keys(&rows, screen::width()));
         }
         let line = |key: &ScenarioKey| {
             let ScenarioKey { table, name, value, about, .. } = key;
             format!("{table}\t{name}\t{}\t{value}\t{about}\n", key.default_label())
         };
         let lines: String = keys.iter().map(line).collect();
-        screen::print(&format!("table\tkey\tdefault\tvalue\tmeaning\n{lines}"))
+        Ok(format!("table\tkey\tdefault\tvalue\tmeaning\n{lines}"))
     }
 }

@@ -10,7 +10,7 @@ use crate::scenario::hint;
 pub(in crate::cli) struct SearchTerms {
     /// List only the entries whose name or description contains all of these words
     #[arg(value_name = "WORD")]
-    words: Vec<String>,
+    pub(in crate::cli) words: Vec<String>,
 }
 
 impl SearchTerms {

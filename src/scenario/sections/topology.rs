@@ -197,7 +197,7 @@ section! {
         count: Option<u32> = integer(1, 10_000), optional;
         /// The client's LAN. Default: that of its server.
         lan: Name<LanId> = name(), filled;
-        /// The only server that the client uses. With the policy `hardened` it can be a failover
+        /// The server that the client uses, and without `failover` the only one. With the policy `hardened` it can be a failover
         /// list: if the first is down or drained, the client uses the next available one. Default:
         /// the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;

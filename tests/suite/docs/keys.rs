@@ -1,6 +1,6 @@
 //! Tests of three commands that print lists: `faxsim keys` (scenario keys), `faxsim metrics`, and
 //! `faxsim facts` (the values by which a custom policy can rank peers). Covers filtering by
-//! keyword, and the tables that `reports/regenerate` writes into `docs/reference.md`.
+//! keyword, and the tables that `reports/regenerate` writes into the reference.
 
 use std::fmt::Write as _;
 
@@ -59,6 +59,15 @@ fn published_reference_lists_every_key_and_metric() {
         }
         (row[0], row[1]) = (key.table, key.name);
     }
+    // Tables that most files have come first, and the settings of policies last.
+    let common =
+        ["", "[servers.NAME]", "[[traffic]]", "[clients.NAME]", "[trunks.NAME]", "[[faults]]"];
+    keys.sort_by_key(|key| {
+        (
+            common.iter().position(|table| *table == key[0]).unwrap_or(common.len()),
+            key[0].starts_with("[settings"),
+        )
+    });
     for table_keys in keys.chunk_by(|left, right| left[0] == right[0]) {
         let table =
             if table_keys[0][0].is_empty() { "Top level" } else { &as_code(&table_keys[0][0]) };
@@ -70,14 +79,14 @@ fn published_reference_lists_every_key_and_metric() {
             writeln!(text, "| `{}` | {default} | {value} | {meaning} |", key[1]).unwrap();
         }
     }
-    doc_figures::check_section("docs/reference.md", "keys", text.trim());
+    doc_figures::check_section("docs/keys.md", "keys", text.trim());
     // The columns are: metric, unit, and meaning.
     let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
     for (row, metric) in list_rows(&["metrics"]).iter().zip(faxsim::record::metrics::all()) {
         writeln!(text, "| `{}` | {} | {} |", metric.preferred_name(), row[1], escape(&row[2]))
             .unwrap();
     }
-    doc_figures::check_section("docs/reference.md", "metrics", text.trim());
+    doc_figures::check_section("docs/metrics.md", "metrics", text.trim());
 }
 
 #[test]
@@ -86,7 +95,7 @@ fn published_reference_lists_every_fact_for_policies() {
     for fact in list_rows(&["facts"]) {
         writeln!(text, "| `{}` | {} | {} |", fact[0], fact[1], fact[2]).unwrap();
     }
-    doc_figures::check_section("docs/reference.md", "facts", text.trim());
+    doc_figures::check_section("docs/keys.md", "facts", text.trim());
 }
 
 #[test]
@@ -95,5 +104,5 @@ fn published_reference_lists_every_limit() {
     for Limit { maximum, subject, remedy, .. } in limits::all() {
         writeln!(text, "| {maximum} | {subject} | {remedy} |").unwrap();
     }
-    doc_figures::check_section("docs/reference.md", "limits", text.trim());
+    doc_figures::check_section("docs/keys.md", "limits", text.trim());
 }

@@ -8,5 +8,6 @@ mod keys;
 mod layers;
 #[cfg(unix)]
 mod readme;
+mod recipes;
 mod reports;
 mod studies;

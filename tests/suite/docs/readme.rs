@@ -100,6 +100,17 @@ impl Shell {
             fs::write(self.working_folder.join(name), scenario)
                 .expect("the scenario can be written");
         }
+        for (index, section) in text.split("```toml\n# Add to ").enumerate() {
+            if index > 0 {
+                let (name, lines) = section.split("```").next().unwrap().split_once('\n').unwrap();
+                let path = self.working_folder.join(name);
+                fs::write(&path, fs::read_to_string(&path).unwrap() + lines).unwrap();
+            }
+            self.run_commands(page, section);
+        }
+    }
+
+    fn run_commands(&mut self, page: &Path, text: &str) {
         for (command, expected) in parse_commands(&text.replace("\\\n", "")) {
             if let Some(folder) = command.strip_prefix("cd ") {
                 self.working_folder.push(folder);
@@ -151,6 +162,7 @@ const FIRST_CHART: &str = "load-balance.svg";
 fn published_readme_and_tutorial_work_in_one_empty_folder() {
     let mut shell = Shell::in_empty_folder();
     shell.follow(Path::new("docs/tutorial.md"));
+    shell.check_picture("site.svg", "docs/two-offices.svg");
     shell.check_picture("decision/00-proposed.svg", "docs/proposed.svg");
     shell.follow(Path::new("README.md"));
     shell.check_picture("../balance/load-balance.svg", "docs/load-balance.svg");

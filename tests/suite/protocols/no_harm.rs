@@ -14,6 +14,9 @@
 //! - Both baselines keep lines free by leaving faxes until the callers have gone. Each fax that
 //!   `hardened` sends meanwhile, beyond those of the better baseline, excuses one caller. This is no
 //!   excuse for a second copy.
+//!
+//! At full size, load sharing needs these conditions in 261 of 4,733 cases, and two copies in 80. The sites have
+//! no slow links or disks, no drains, and no batch for a number with one line.
 
 use std::fmt::Write;
 use std::ops::Range;

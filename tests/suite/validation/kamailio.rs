@@ -211,5 +211,5 @@ fn a_silent_trunk_loses_as_many_calls_as_under_kamailio_except_just_before_its_r
             misses.push(name.as_str());
         }
     }
-    assert_eq!(misses, ["no-probing", "no-probing-few-lines"], "see docs/accuracy.md");
+    assert_eq!(misses, ["no-probing", "no-probing-few-lines"], "see tests/kamailio/README.md");
 }

@@ -44,6 +44,7 @@ macro_rules! example {
 
 /// The built-in examples, with the most useful first.
 const EXAMPLES: &[Example] = &[
+    example!("one-office"),
     example!("two-data-centres"),
     example!("three-offices"),
     example!("three-departments"),

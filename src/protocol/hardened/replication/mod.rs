@@ -1,4 +1,4 @@
-//! Ownership with two copies. `docs/hardened.md` states the rule in full:
+//! Ownership with two copies. `../README.md` states the rule in full:
 //!
 //! 1. Each fax has a [`Record`]. Only its *owner* changes it, and a change is *committed* once one
 //!    other server has voted for it. A server votes for no term older than the latest it has seen.

@@ -209,6 +209,10 @@ fn published_hylafax_crashes() {
             let link = format!("[{name}](../tests/hylafax/{kind}/{name}/scenario.toml)");
             writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
         }
-        doc_figures::check_section("docs/accuracy.md", &format!("crash-{kind}"), &table);
+        let (page, table) = match kind {
+            "calibration" => ("tests/hylafax/README.md", table.replace("../tests/hylafax/", "")),
+            _ => ("docs/accuracy.md", table),
+        };
+        doc_figures::check_section(page, &format!("crash-{kind}"), &table);
     }
 }

@@ -81,7 +81,11 @@ fn compare_today(run: &RecordedRun) -> Comparison<'_> {
 #[test]
 #[ignore = "checks the docs"]
 fn published_hylafax_tables() {
-    doc_figures::check_section(PAGE, "calibration", &table(&calibration_runs(), compare_today));
+    doc_figures::check_section(
+        "tests/hylafax/README.md",
+        "calibration",
+        &table(&calibration_runs(), compare_today).replace("../tests/hylafax/", ""),
+    );
     let validation = table(&validation_runs(), RecordedRun::compare_as_predicted);
     doc_figures::check_section(PAGE, "validation", &validation);
 }

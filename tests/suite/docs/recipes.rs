@@ -1,0 +1,82 @@
+//! Each recipe is found by a user's words, and does what it says.
+
+use std::fs;
+
+use toml::{Table, Value};
+
+use crate::support::{programs, repository};
+
+const NOON_BATCH: &str = "traffic = [{ from = 'desks', at = '12:00', batch = 200 }]";
+
+/// The words that find a recipe, a part that is down all day or further lines, and a claim that then holds.
+const CASES: [(&str, &str, &str); 8] = [
+    ("office branches location", "wan", "branch-faxes.within(1 h) < 1 %"),
+    ("sbc gateway", "sbc-appliance", "delivered == 0"),
+    ("carrier provider", "main", "outgoing.within(1 h) > 99 %"),
+    ("pri E1", "pri", "delivered == 0"),
+    ("nightly deadline batch", "", "invoices.within(2 h) > 99 %"),
+    ("voice pbx", "load = 2", "calls.busy > 0.5 %"),
+    ("receive-only", NOON_BATCH, "incoming.within(10 min) > 99 %"),
+    ("standby spare", "fax", "outgoing.within(10 min) > 99 %"),
+];
+
+fn merge(site: &mut Table, more: Table) {
+    for (key, value) in more {
+        match (site.get_mut(&key), value) {
+            (Some(Value::Table(old)), Value::Table(new)) => merge(old, new),
+            (Some(Value::Array(old)), Value::Array(new)) => old.extend(new),
+            (_, value) => assert!(site.insert(key, value).is_none()),
+        }
+    }
+}
+
+/// Runs `command` on the example, with the one recipe that each of the `words` finds and with `more` lines.
+fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
+    let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
+    let mut recipes: Vec<_> =
+        manual.split("```").filter_map(|block| block.strip_prefix("toml\n")).collect();
+    assert_eq!(recipes.len(), CASES.len() + 1);
+    for word in words.split(' ') {
+        for search in ["keys", "help"] {
+            let output = programs::faxsim().args([search, word]).output().unwrap();
+            let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+            recipes.retain(|recipe| output.status.success() && text.contains(recipe));
+        }
+    }
+    assert_eq!(recipes.len(), 1, "{words}");
+    let mut site = Table::new();
+    for text in [include_str!("../../../scenarios/one-office.toml"), recipes[0], more] {
+        merge(&mut site, text.parse().unwrap());
+    }
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("site.toml"), site.to_string()).unwrap();
+    let output = programs::faxsim().args(command.split(' ')).current_dir(&folder).output().unwrap();
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+#[test]
+fn recipes_have_their_effect() {
+    for (words, situation, claim) in CASES {
+        let fault = format!("faults = [{{ part = '{situation}', at = '08:00' }}]");
+        let situation =
+            if situation.is_empty() || situation.contains('=') { situation } else { &fault };
+        let text = run_with_recipe(
+            words,
+            &format!("{situation}\nexpect = [{{ that = '{claim}' }}]"),
+            "test site.toml",
+        );
+        assert!(text.ends_with("\n3 passed\n"), "{words}: {text}");
+    }
+    let table =
+        run_with_recipe("raid mirror", "", "failover site.toml --at 10:00 --replications 2");
+    assert!(
+        table.contains("of 2 failures") && table.contains("Assumed to be redundant"),
+        "{table}"
+    );
+}
+
+#[test]
+fn help_finds_a_key_by_its_path() {
+    let output = programs::faxsim().args(["help", "servers.lines"]).output().unwrap();
+    assert!(String::from_utf8(output.stdout).unwrap().contains("[servers.NAME]\tlines\t"));
+}
