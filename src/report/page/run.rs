@@ -339,7 +339,11 @@ impl RunReport<'_> {
             @for (chart, heading, caption) in full_width { (captioned_chart(chart, heading, caption, &chart.legend)) }
             // Four charts make two rows of two.
             div.grid.pairs[in_grid.len() == 3] {
-                @for (chart, heading, caption) in in_grid { (captioned_chart(chart, heading, caption, &chart.legend)) }
+                @for (chart, heading, caption) in in_grid {
+                    @let figure = captioned_chart(chart, heading, caption, &chart.legend);
+                    // It is about twice as tall as the others.
+                    @if caption == causes::CAPTION { div style="grid-row:span 2;min-width:0" { (figure) } } @else { (figure) }
+                }
                 (utilisation_table(record))
             }
             @if let Some(diagram) = self.diagram { section { figure #site {
