@@ -71,6 +71,9 @@ impl CallLog {
         }
         restore_answers(rules, &answers, Aspect::Kind);
         table.apply_kinds(&rules[Aspect::Kind]);
+        if !fax_numbers.is_empty() {
+            self.reading_mut().warnings.extend(fax_numbers::check_extensions(&table));
+        }
         table.count_calls(rules);
         self.note_overruled_types(&table, &rules[Aspect::Kind]);
 

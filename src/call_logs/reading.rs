@@ -146,7 +146,9 @@ impl CallLog {
             return Ok(());
         };
         let remedy = match *reason {
-            UNCLEAR_CALLS => "list your fax numbers in `fax-numbers`",
+            UNCLEAR_CALLS => {
+                "list your fax numbers in `fax-numbers`, as the columns of the caller and callee have them"
+            }
             _ if self.reading.layouts.is_empty() => "correct or remove them",
             _ if message.contains("`results`") => "each unknown word needs one",
             STRAY_DATES => "correct or remove them, or set `date-order`",

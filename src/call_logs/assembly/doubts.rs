@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use super::leg::Leg;
 use super::matcher::Matcher;
 use super::table::CdrTable;
+use crate::call_logs::detection::fax_numbers;
 use crate::call_logs::detection::layout::TableLayout;
 use crate::call_logs::input::duration_unit::{self, DurationUnit};
 use crate::call_logs::input::values::{self, INCOMING, OUTGOING};
@@ -162,7 +163,7 @@ impl CallLog {
             if let [first @ .., last] = &parts[..]
                 && !first.is_empty()
                 && parts.iter().all(|part| values::is_digits(part) && part.len() == last.len())
-                && has_call_with(table, first)
+                && fax_numbers::unmatched(table, first).len() < first.len()
             {
                 let message = format!(
                     "`{}` in `fax-numbers` seems to be several numbers; separate them with commas, or write one without spaces",
@@ -171,7 +172,8 @@ impl CallLog {
                 return Err(CallLogError::in_file(&self.files.join(", "), message));
             }
         }
-        if has_call_with(table, numbers) {
+        let unmatched = fax_numbers::unmatched(table, numbers);
+        if unmatched.len() < numbers.len() {
             let swapped = [Rule::new(
                 [Subject::Remote.like(numbers), Subject::Own.like(numbers).negated()],
                 Meaning::Fax,
@@ -185,16 +187,15 @@ impl CallLog {
                      map it as `own`, and the other party's as `remote`"
                 ));
             }
-            // A public number may just have had no calls, but any other entry may be mistyped.
-            let mut others = numbers.iter().filter(|entry| {
-                !values::is_subscriber_number(entry.trim().trim_start_matches('+'))
-            });
-            if let Some(entry) =
-                others.find(|entry| !has_call_with(table, std::slice::from_ref(entry)))
-            {
+            if let [entry, others @ ..] = &unmatched[..] {
+                let more = if others.is_empty() {
+                    String::new()
+                } else {
+                    format!(" and {} more", others.len())
+                };
                 let verb = if entry.ends_with('*') { "starts with" } else { "matches" };
                 let note = format!(
-                    "no number {verb} `{}` of `fax-numbers`; write it as the log has it",
+                    "no number {verb} `{}`{more} of `fax-numbers`; if it had faxes, add it as the log has it, such as its extension or its public number",
                     shorten(entry)
                 );
                 self.reading_mut().warnings.push(note);
@@ -276,11 +277,4 @@ impl CallLog {
             ));
         }
     }
-}
-
-fn has_call_with(table: &CdrTable, numbers: &[String]) -> bool {
-    let rules = [Subject::Caller, Subject::Callee, Subject::Own]
-        .map(|party| Rule::new([party.like(numbers)], Meaning::Fax, Origin::User));
-    let mut matcher = Matcher::new(&rules, &table.texts);
-    table.legs.iter().any(|call| matcher.find(call).is_some())
 }

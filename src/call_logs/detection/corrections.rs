@@ -17,7 +17,7 @@ pub(crate) struct Corrections<'a> {
 enum Fit {
     Absent,
     Present,
-    /// It is a position, at which its field was detected.
+    /// Its field was detected there.
     Confirmed,
 }
 
@@ -36,6 +36,13 @@ impl<'a> Corrections<'a> {
         let entry = binding::best_entry(self.texts[position], self.tables);
         let mut table = self.tables[entry].clone();
         if let Some(Some(layout)) = self.detected.get(position) {
+            if !layout.format.is_unknown()
+                && table.system.is_some_and(|name| name != layout.format.name)
+            {
+                // The entry was saved for another list, such as the outbox of the same service.
+                table.columns.retain(|spec| spec.location.is_none());
+                table.legs = None;
+            }
             table.columns.retain(|spec| self.applies(spec, layout, is_json));
         }
         (entry, table)
@@ -46,6 +53,13 @@ impl<'a> Corrections<'a> {
         if is_saved && (is_json && own == Fit::Absent || self.tables.len() > 1) {
             return !is_json || own != Fit::Absent;
         }
+        // A heading may correct an unknown table, whatever the others have.
+        if own == Fit::Present
+            && layout.format.is_unknown()
+            && spec.resolve(&[], layout.width).is_none()
+        {
+            return true;
+        }
         self.detected.iter().flatten().all(|other| {
             fit(spec, other) <= own || other.header == layout.header && other.width == layout.width
         })
@@ -54,8 +68,7 @@ impl<'a> Corrections<'a> {
 
 fn fit(spec: &ColumnSpec, layout: &TableLayout) -> Fit {
     let Some(column) = spec.resolve(&layout.header, layout.width) else { return Fit::Absent };
-    let is_position = spec.resolve(&[], layout.width).is_some();
-    if is_position && layout.columns.iter().any(|detected| column.confirms(detected)) {
+    if layout.columns.iter().any(|detected| column.confirms(detected)) {
         Fit::Confirmed
     } else {
         Fit::Present

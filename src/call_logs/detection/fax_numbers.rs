@@ -4,6 +4,8 @@
 //! forms that it has, and of the numbers that a row pairs with such a form. Other calls keep what their
 //! records say.
 
+use std::collections::HashSet;
+
 use super::kinds;
 use crate::call_logs::assembly::leg::Leg;
 use crate::call_logs::assembly::table::CdrTable;
@@ -23,12 +25,56 @@ enum NumberForm {
     Public,
 }
 
+/// Returns the site's device in `call` with its extension, if it is named after that.
+fn extension_device<'t>(table: &'t CdrTable, call: &Leg) -> Option<(&'t str, &'t str)> {
+    let name = table.texts.resolve(kinds::own_device(table, call)?);
+    values::is_extension_device(name).then_some((name, name.rsplit('/').next()?))
+}
+
+/// Returns those of the `numbers` that no call has.
+pub(crate) fn unmatched<'n>(table: &CdrTable, numbers: &'n [String]) -> Vec<&'n String> {
+    let (listed, mut logged) = (Subject::Own.like(numbers).patterns, HashSet::new());
+    for call in &table.legs {
+        let ids =
+            call.parties().into_iter().chain(call.final_callee).chain(call.did).chain(call.own);
+        logged.extend(
+            ids.map(|id| table.texts.resolve(id))
+                .chain(extension_device(table, call).map(|device| device.1)),
+        );
+    }
+    logged.retain(|number| listed.matches(number));
+    let mut unmatched = Vec::new();
+    for entry in numbers.iter().filter(|entry| !logged.contains(entry.as_str())) {
+        let patterns = Subject::Own.like(&[entry]).patterns;
+        if !logged.iter().any(|number| patterns.matches(number)) {
+            unmatched.push(entry);
+        }
+    }
+    unmatched
+}
+
+/// Checks the finished reading, whatever its rules. Returns a note if calls count as voice although they share
+/// an extension with faxes.
+pub(crate) fn check_extensions(table: &CdrTable) -> Option<String> {
+    let mut counts: CompactMap<&str, [usize; 2]> = CompactMap::new();
+    for call in table.legs.iter().filter(|call| !call.is_internal()) {
+        if let Some((extension, _)) =
+            own_numbers(table, call).into_iter().find(|own| own.1 != NumberForm::Public)
+        {
+            counts.entry(extension).or_default()[usize::from(call.is_fax)] += 1;
+        }
+    }
+    counts.retain(|_, kinds| !kinds.contains(&0));
+    let named: Vec<_> = counts.keys().take(MAX_NAMED_NUMBERS).copied().collect();
+    (!named.is_empty()).then(|| format!(
+        "calls that count as voice although their extension also has faxes: {}, such as those of {}; if they are faxes, add it to `fax-numbers`",
+        counts.values().map(|kinds| kinds[0]).sum::<usize>(), named.join(", ")
+    ))
+}
+
 /// Returns the site's numbers in `call`.
 fn own_numbers<'t>(table: &'t CdrTable, call: &Leg) -> Vec<(&'t str, NumberForm)> {
-    let device = kinds::own_device(table, call).map(|name| table.texts.resolve(name));
-    let extension = device
-        .filter(|name| values::is_extension_device(name))
-        .and_then(|name| name.rsplit('/').next());
+    let extension = extension_device(table, call).map(|(_, extension)| extension);
     let mut numbers = Vec::new();
     for number in call.own_numbers().map(|id| table.texts.resolve(id)).chain(extension) {
         if values::is_subscriber_number(number) {
@@ -128,8 +174,12 @@ fn listed_rules(table: &CdrTable, numbers: &[String]) -> Vec<Rule> {
             others.push(number);
         }
     }
+    let mut devices: CompactMap<_, _> =
+        table.legs.iter().filter_map(|call| extension_device(table, call)).collect();
+    devices.retain(|_, extension| listed.patterns.matches(extension));
     let conditions = [
         (listed, Fax),
+        (Subject::OwnDevice.is(devices.into_keys().collect()), Fax),
         (Subject::Own.is(always), Fax),
         (Subject::Own.like(&classes), Voice),
         (Subject::Own.is(others), Voice),

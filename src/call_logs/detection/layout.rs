@@ -430,6 +430,7 @@ impl<'t> Detector<'t> {
     fn explain_failure(&self) -> String {
         if let Some(mut layout) = self.closest()
             && let Some(given) = self.mapped_columns(&layout.header, layout.width)
+            && !self.text[layout.data_start.offset..].trim().is_empty()
             && !(given.is_empty() && self.given.dropped.is_empty())
         {
             layout.columns.retain(|column| !self.given.dropped.contains(&column.field));
@@ -438,7 +439,7 @@ impl<'t> Detector<'t> {
                 return format!("no column has {missing}; map it with `columns`");
             }
         }
-        if !self.given.columns.is_empty() {
+        if !self.given.columns.is_empty() && self.text.trim().contains('\n') {
             let requested: Vec<_> =
                 self.given.columns.iter().map(|spec| words::shorten(&spec.text)).collect();
             return format!(

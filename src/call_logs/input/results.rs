@@ -59,6 +59,11 @@ const NEGATIONS: &str = "not no non never nicht kein keine pas niet não sin";
 /// a SIP response code. If `is_success_flag` is set, `text` may be a yes/no value that tells
 /// whether the call succeeded. Returns `None` if the cell says nothing.
 pub(crate) fn parse_status(text: &str, is_success_flag: bool) -> Option<CallStatus> {
+    // East Asian input methods write ASCII in full width.
+    let narrow = |c: char| {
+        if ('！'..='～').contains(&c) { char::from((u32::from(c) - 0xFEE0) as u8) } else { c }
+    };
+    let text = &*text.chars().map(narrow).collect::<String>();
     let text = text.trim();
     if is_success_flag && let Some(succeeded) = super::values::parse_bool(text) {
         return Some(if succeeded { CallStatus::Success } else { CallStatus::Failed });

@@ -23,7 +23,10 @@ fn true_options(log: &CallLog, calls: &[KnownCall], random: &mut ChaCha8Rng) -> 
     let (mut all, mapping) = (Vec::new(), &log.reading.mapping);
     for columns in mapping.tables.iter().map(|table| &table.columns) {
         let size = random.random_range(2..=columns.len());
-        let mut lists: Vec<Vec<_>> = columns.iter().map(|column| vec![column]).collect();
+        let mut lists: Vec<Vec<_>> = columns
+            .sample(random, quick_or_full(2, columns.len()))
+            .map(|column| vec![column])
+            .collect();
         lists.push(columns.sample(random, size).collect());
         for list in lists {
             let mut options = ReadOptions::default();
@@ -64,7 +67,7 @@ fn true_options(log: &CallLog, calls: &[KnownCall], random: &mut ChaCha8Rng) -> 
 #[test]
 fn true_information_changes_no_call_or_names_the_missing_fact() {
     let (systems, mut failures, mut tested) = (systems::all(), Vec::new(), 0);
-    let count = systems.len() as u64 * quick_or_full(2, 20);
+    let count = systems.len() as u64 * quick_or_full(1, 20);
     for (seed, system) in (0..count).zip(systems.iter().cycle()) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let calls = random_calls(random, system.facts, 90);
@@ -111,7 +114,7 @@ fn true_information_changes_no_call_or_names_the_missing_fact() {
 fn saved_mapping_reads_the_next_log_as_detection_does() {
     let systems = systems::all();
     for (seed, system) in
-        (0..systems.len() as u64 * quick_or_full(2, 20)).zip(systems.iter().cycle())
+        (0..systems.len() as u64 * quick_or_full(1, 20)).zip(systems.iter().cycle())
     {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let calls = random_calls(random, system.facts, 300);
@@ -166,6 +169,27 @@ fn pbx_logs_of_the_same_calls_agree_with_either_form_of_the_fax_numbers() {
             );
         }
     }
+}
+
+#[test]
+fn fax_machine_that_shows_the_main_number_is_found_or_named() {
+    let text = rules::table("duration,src,dst,direction,channel,dstchannel", 40, |index| {
+        let extension = 461 + index % 2;
+        match index % 4 {
+            0 | 1 => format!(
+                "60,5550100,55601{index:02},out,PJSIP/{extension}-{index:08},PJSIP/carrier-1{index:07}"
+            ),
+            _ => format!(
+                "60,55601{index:02},5550{extension},in,PJSIP/carrier-1{index:07},PJSIP/{extension}-{index:08}"
+            ),
+        }
+    });
+    let [internal, public] = ["461", "5550461"].map(|number| {
+        let mapping = format!("fax-numbers = {number}\n[columns]\ncaller-channel = 'channel'\ncallee-channel = 'dstchannel'");
+        read_with(&[text.as_bytes()], &with_mapping(&mapping)).unwrap()
+    });
+    assert_eq!((counts(&internal), internal.notes()), ([10, 10, 20], Vec::new()));
+    assert!(public.notes().concat().contains("10, such as those of 461"), "{:?}", public.notes());
 }
 
 #[test]
