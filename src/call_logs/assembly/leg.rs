@@ -430,6 +430,7 @@ impl<'l> LegParser<'l> {
             CallField::TimedFrom => leg.includes_setup = Some(text == "start"),
             CallField::Caller if leg.caller == self.empty => leg.caller = number()?,
             CallField::Callee if leg.callee == self.empty => leg.callee = number()?,
+            CallField::LocalNumber if text.is_empty() && leg.own.is_some() => {}
             CallField::LocalNumber => leg.own = Some(number()?),
             CallField::RemoteNumber => leg.remote = Some(number()?),
             CallField::Did => leg.did = intern_if_number(text, interner),

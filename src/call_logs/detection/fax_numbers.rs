@@ -127,11 +127,12 @@ pub(crate) fn add_rules(
     }
     let serves_both = served.contains(&Some(INCOMING)) && served.contains(&Some(OUTGOING));
     let is_doubtful = !serves_both && open.iter().any(|call| !served.contains(&call.direction));
-    rules.push(Rule::new(
-        [],
-        Voice,
-        if is_doubtful { Origin::Guessed } else { Origin::FaxNumbers },
-    ));
+    if is_doubtful {
+        // The user's answer to this guess must not cover the other numbers of a later log.
+        let numbers = table.texts.resolve_all(open.iter().map(|call| call.near()));
+        rules.push(Rule::new([Subject::Own.is(numbers)], Voice, Origin::Guessed));
+    }
+    rules.push(Rule::new([], Voice, Origin::FaxNumbers));
     (!open.is_empty()).then(|| describe_open(table, &open))
 }
 
@@ -174,14 +175,23 @@ fn listed_rules(table: &CdrTable, numbers: &[String]) -> Vec<Rule> {
             others.push(number);
         }
     }
-    let mut devices: CompactMap<_, _> =
+    // Several devices may show one number, so a row's own device comes before what other rows say of its number.
+    let devices: CompactMap<_, _> =
         table.legs.iter().filter_map(|call| extension_device(table, call)).collect();
-    devices.retain(|_, extension| listed.patterns.matches(extension));
+    let [mut fax_devices, mut phones] = [Vec::new(), Vec::new()];
+    for (name, extension) in devices {
+        if listed.patterns.matches(extension) {
+            fax_devices.push(name);
+        } else if forms.contains(&NumberForm::Extension) && !always.contains(&extension) {
+            phones.push(name);
+        }
+    }
     let conditions = [
         (listed, Fax),
-        (Subject::OwnDevice.is(devices.into_keys().collect()), Fax),
+        (Subject::OwnDevice.is(fax_devices), Fax),
         (Subject::Own.is(always), Fax),
         (Subject::Own.like(&classes), Voice),
+        (Subject::OwnDevice.is(phones), Voice),
         (Subject::Own.is(others), Voice),
         (Subject::Own.is(mostly), Fax),
     ];
@@ -203,7 +213,7 @@ fn describe_open(table: &CdrTable, calls: &[&Leg]) -> String {
         format!(", such as those of {}", named.join(", "))
     };
     format!(
-        "calls that do not show your number in the form that `fax-numbers` has count as voice: {}{examples}; if some are faxes, \
+        "calls that do not show your number in the form that `fax-numbers` has count as voice, unless you have confirmed them as faxes: {}{examples}; if some are faxes, \
          list both the public numbers and the extensions",
         calls.len()
     )

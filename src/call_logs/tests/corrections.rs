@@ -189,6 +189,14 @@ fn fax_machine_that_shows_the_main_number_is_found_or_named() {
         read_with(&[text.as_bytes()], &with_mapping(&mapping)).unwrap()
     });
     assert_eq!((counts(&internal), internal.notes()), ([10, 10, 20], Vec::new()));
+    // Most calls from the main number are now faxes.
+    let text = text.replacen("out,PJSIP/462", "out,PJSIP/461", 5);
+    let mapping =
+        "fax-numbers = 461\n[columns]\ncaller-channel = 'channel'\ncallee-channel = 'dstchannel'";
+    assert_eq!(
+        counts(&read_with(&[text.as_bytes()], &with_mapping(mapping)).unwrap()),
+        [15, 10, 15]
+    );
     assert!(public.notes().concat().contains("10, such as those of 461"), "{:?}", public.notes());
 }
 
