@@ -31,7 +31,7 @@ pub(crate) struct RunFindings {
     pub(crate) disks_filled_by: Option<Cause>,
     /// The parts that went down only with a failure domain, and its name.
     pub(crate) failed_domains: Vec<(Part, String)>,
-    /// What reruns have shown. A run makes none by itself.
+    /// The results of reruns. Empty after a plain run.
     pub(crate) causes: TestedCauses,
     /// The sentences that should accompany the results.
     pub(crate) caveats: Vec<String>,

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::events::Direction;
 use super::findings::{Component, Harm, HarmKind};
 
-/// What a rerun does without, or has plenty of. Of two that help equally, the first is the better explanation.
+/// The cause that a rerun removes, or the resource that it enlarges. Of two that help equally, the first is the better explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ReliefKind {
     Fault,

@@ -15,7 +15,7 @@ const LOCAL_DIGITS: usize = 7;
 /// Up to this length, text such as `2345-6789` is a number as well as a range.
 const MAX_HYPHENATED_DIGITS: usize = 10;
 const MAX_RANGE_BYTES: usize = 64;
-/// What word processors make of a hyphen.
+/// The dashes with which word processors replace a hyphen.
 const DASHES: [char; 6] = ['\u{2010}', '\u{2011}', '\u{2012}', '\u{2013}', '\u{2014}', '\u{2212}'];
 
 pub(crate) const FAX_WORD: &str = "<fax>";

@@ -341,7 +341,7 @@ impl RunReport<'_> {
             div.grid.pairs[in_grid.len() == 3] {
                 @for (chart, heading, caption) in in_grid {
                     @let figure = captioned_chart(chart, heading, caption, &chart.legend);
-                    // It is about twice as tall as the others.
+                    // The chart of causes is about twice as tall as the others.
                     @if caption == causes::CAPTION { div style="grid-row:span 2;min-width:0" { (figure) } } @else { (figure) }
                 }
                 (utilisation_table(record))

@@ -65,11 +65,11 @@ pub(in crate::scenario) struct KeyDescription {
 /// The way in which a value, or each item of a list, can name a file.
 #[derive(Clone, Copy)]
 pub(in crate::scenario) enum FileUse {
-    /// It is a path from the scenario's folder.
+    /// A path relative to the scenario's folder.
     Path,
-    /// It sets any key, as `--set` does.
+    /// An override of any key, as in `--set`.
     Override,
-    /// It gives `values` to the key at its `path`.
+    /// An axis of a study, with the `path` of a key and its `values`.
     Axis,
 }
 

@@ -23,7 +23,7 @@ pub struct BaseNetwork {
     pub name: String,
     /// The scenario as TOML, without `REPLACED_KEYS`.
     table: Table,
-    /// What random plans leave out.
+    /// The faults and settings that random plans omit.
     pub(crate) omissions: Omissions,
 }
 

@@ -20,7 +20,7 @@ pub(crate) const START_CLOCK: Action = Action::Elapse(ServerId(u32::MAX - 1), Ti
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Deadline {
     In(Span),
-    /// It passed while the server was paused.
+    /// The deadline passed while the server was paused.
     Missed,
 }
 
