@@ -164,9 +164,7 @@ fn timed_counterexample_replays_with_its_times_and_stays_fixed() {
 fn fuzzing_keeps_to_the_stated_assumptions() {
     let Some(dir) = project(PAIR, LEASE) else { return };
     let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(20, 500));
-    // The spooler keeps a needless copy of an internal fax if it crashes while accepting it, as in seed 271.
-    run(&dir, &format!("{fuzz} --without clock-skew,crash-within-step"), "lossy").expect_success();
-    let text = run(&dir, &format!("{fuzz} --without clock-skew"), "").expect_success();
+    let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
     assert!(text.contains("Left out: clock-skew."), "{text}");
     assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
     for (arguments, assumption) in [("", "--set s.clock=1"), ("pair", "--without added-server")] {
