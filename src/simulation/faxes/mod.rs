@@ -34,7 +34,7 @@ use std::collections::BTreeSet;
 use std::ops::{Deref, DerefMut};
 
 use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::ids::{JobId, TerminalId};
+use crate::ids::{JobId, ServerId, TerminalId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use jobs::JobTable;
@@ -52,6 +52,8 @@ pub(crate) struct Faxes {
     suspended: client_outages::SuspendedWork,
     /// The faxes of polling clients that failover may have left on another server than usual.
     diverted: BTreeSet<(TerminalId, JobId)>,
+    /// The servers that have announced an unread internal fax before another server did.
+    earlier_notifiers: Vec<(JobId, ServerId)>,
 }
 
 /// Random streams keyed by job, so that a job gets the same samples whatever the servers do with
@@ -80,6 +82,7 @@ impl Faxes {
         Self {
             jobs: JobTable::default(),
             diverted: BTreeSet::new(),
+            earlier_notifiers: Vec::new(),
             suspended: client_outages::SuspendedWork::default(),
             stats: JobStats::default(),
             flows: scenario

@@ -8,8 +8,9 @@ use super::Faxes;
 use super::client_outages;
 use super::jobs::ReadState;
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::protocol::{Message, Node};
+use crate::protocol::{Input, Message, Node};
 use crate::record::causes::Cause;
+use crate::record::events::Direction;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
@@ -77,7 +78,16 @@ impl Core<'_, '_> {
         self.mark_client_notified(id);
         let previous_server = retrieval_server(self, id);
         let job = self.faxes.get_mut(id);
-        job.notified_by = notifier.or(job.notified_by);
+        // An internal fax whose acceptance was interrupted is submitted again, so two servers may
+        // hold it. Only a protocol that is told of the resubmission can find that out by itself.
+        if let Some(earlier) = notifier.and_then(|server| job.notified_by.replace(server))
+            && Some(earlier) != notifier
+            && job.direction == Direction::Internal
+            && self.context.clients_know_jobs()
+            && !self.context.assumptions.clients_mark_resubmissions
+        {
+            self.faxes.earlier_notifiers.push((id, earlier));
+        }
         let has_server_changed = retrieval_server(self, id) != previous_server;
         match &self.faxes.get(id).read_state {
             ReadState::Unaware => {}
@@ -133,6 +143,12 @@ impl Core<'_, '_> {
             return;
         }
         self.record_delivery(id, None);
+        // A server that is down announces its copy again after the restart.
+        for (_, server) in self.faxes.earlier_notifiers.extract_if(.., |(job, _)| *job == id) {
+            if self.servers[server].is_up() {
+                self.context.enqueue_input(server, Input::Shown(id));
+            }
+        }
         let reader = self.faxes.get(id).terminal;
         // If the document circulates (passes from one recipient to the next), forward it. `true`
         // means that it was delivered.

@@ -196,3 +196,18 @@ fn strict_fencing_saves_isolated_sites_and_run_names_it() {
         assert!(text.contains(STRICT), "{text}");
     }
 }
+
+#[test]
+fn internal_fax_that_two_servers_accept_leaves_no_copy() {
+    let Some(dir) = project(PAIR, LEASE) else { return };
+    for output in 1..=10 {
+        let log = format!(
+            "scenario = 'office.toml'\nset = ['rules=backup']\nseed = 271\nlength = '11 h'\n---\n\
+             traffic at = '5 s', from = 'pc', to = 'far'\ntraffic at = '6 s', from = 'pc', to = 'pc'\n\
+             fault part = 's1', repair-after = '1 s', before-output = {output}\n"
+        );
+        fs::write(dir.path("crash.log"), log).unwrap();
+        let replay = run(&dir, "replay crash.log", "lossy");
+        assert_eq!(replay.code, 0, "{output}: {replay:?}");
+    }
+}
