@@ -158,6 +158,6 @@ pub(super) fn inferred_kinds(calls: &[Leg], rules: &Rules) -> Option<String> {
     };
     (inferred_time * CALLS_PER_GUESS as f64 > fax_time).then(|| format!(
         "Fax or voice was inferred for calls whose records do not state it: {reading}. If that is wrong, so is the load. \
-         To settle it, read the log with `fax-numbers`, or with a rule in its mapping."
+         To settle it, list the public numbers and the extensions in `fax-numbers`, or add a rule to the log's mapping."
     ))
 }

@@ -73,6 +73,7 @@ impl CallLog {
         table.apply_kinds(&rules[Aspect::Kind]);
         if !fax_numbers.is_empty() {
             self.reading_mut().warnings.extend(fax_numbers::check_extensions(&table));
+            self.reading_mut().warnings.extend(fax_numbers::check_directions(&table));
         }
         table.count_calls(rules);
         self.note_overruled_types(&table, &rules[Aspect::Kind]);

@@ -210,7 +210,7 @@ impl CallLog {
         }
         let numbers: Vec<_> = numbers.iter().map(|number| shorten(number)).collect();
         let message = format!(
-            "no call is from or to {}; give the site's fax numbers as they appear in the call records, and both ends of a range in full. If a column that is not read has them, map it as `own`",
+            "no call is from or to {}; give the site's fax numbers as they appear in the call records, and both ends of a range in full. If a column that is not read has them, map it as `own`, or as `did` if it has them only for incoming calls",
             numbers.join(" or ")
         );
         Err(CallLogError::in_file(&self.files.join(", "), message))
@@ -219,21 +219,25 @@ impl CallLog {
     /// Notes the calls for which the user's fax numbers contradict the record. `rules` are those for the kind.
     pub(crate) fn note_overruled_types(&mut self, table: &CdrTable, rules: &[Rule]) {
         let stated: Vec<_> = rules.iter().filter(|rule| rule.origin.is_stated()).cloned().collect();
-        let (mut matcher, mut counts) = (Matcher::new(&stated, &table.texts), [0; 2]);
+        let (mut matcher, mut overruled) =
+            (Matcher::new(&stated, &table.texts), [Vec::new(), Vec::new()]);
         for call in &table.legs {
             if let Some(rule) = call.rule_for(Aspect::Kind).map(|index| &rules[index])
                 && rule.origin == Origin::FaxNumbers
                 && matcher.find(call).is_some_and(|index| stated[index].meaning != rule.meaning)
             {
-                counts[usize::from(call.is_fax)] += 1;
+                overruled[usize::from(call.is_fax)].push(call);
             }
         }
         let notes = [
             "calls marked as faxes count as voice, because `fax-numbers` lacks their number",
             "calls marked as voice count as faxes, because `fax-numbers` has their number",
         ];
-        for (note, count) in notes.into_iter().zip(counts).filter(|entry| entry.1 > 0) {
-            self.reading_mut().warnings.push(format!("{note}: {count}"));
+        for (note, calls) in notes.into_iter().zip(overruled).filter(|entry| !entry.1.is_empty()) {
+            let (count, examples) = (calls.len(), fax_numbers::name_examples(table, &calls));
+            self.reading_mut().warnings.push(format!(
+                "{note}: {count}{examples}; if the marks are right, leave out `fax-numbers`"
+            ));
         }
     }
 

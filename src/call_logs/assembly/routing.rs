@@ -90,7 +90,8 @@ impl Routing {
             labels.add(Subject::Context, context);
         }
         if did.is_some_and(|did| did != numbers[CALLER]) {
-            types[CALLER] = Some(TRUNK);
+            // The same column may have the dialled number of an extension's call.
+            types[CALLER].get_or_insert(TRUNK);
         }
         for end in [CALLER, CALLEE] {
             let (device, peer) = parse_channel(channels[end]);

@@ -154,15 +154,14 @@ pub(crate) fn add_fax_numbers(numbers: &[String], rules: &mut Vec<Rule>) {
     );
 }
 
-/// Completes `rules`. The site's numbers are inferred only if there are no `fax_numbers`.
+/// Completes `rules`. The `fax_numbers` come before inference, but do not replace it, since the calls of one
+/// direction may have them in another form.
 pub(crate) fn add_inferred(table: &CdrTable, fax_numbers: &[String], rules: &mut Vec<Rule>) {
     let mut routes = Routes::new(table, rules);
     add_originated_calls(table, &routes, rules);
     routes.update(table, rules);
-    if fax_numbers.is_empty() {
-        divide_two_way_routes(table, &routes, rules);
-        routes.update(table, rules);
-    }
+    divide_two_way_routes(table, &routes, rules);
+    routes.update(table, rules);
     trunks::add_stated(table, &routes, rules);
     routes.update(table, rules);
     add_originated_calls(table, &routes, rules);
@@ -183,8 +182,7 @@ pub(crate) fn add_inferred(table: &CdrTable, fax_numbers: &[String], rules: &mut
         CompactSet::new()
     };
     open.retain(|leg| !leg.routing.continues(&first_legs));
-    let known = fax_numbers.is_empty().then(|| routes.known_numbers(table));
-    rules.extend(infer(table, open, known.as_ref()));
+    rules.extend(infer(table, open, &routes.known_numbers(table)));
     routes.update(table, rules);
     question_contexts(table, &routes, rules);
     if fax_numbers.is_empty() {
@@ -193,11 +191,11 @@ pub(crate) fn add_inferred(table: &CdrTable, fax_numbers: &[String], rules: &mut
     }
 }
 
-/// Returns rules for `legs`: by their devices, and then by their numbers if some are `known`.
-fn infer(table: &CdrTable, mut legs: Vec<&Leg>, known: Option<&KnownNumbers>) -> Vec<Rule> {
+/// Returns rules for `legs`: by their devices, and then by their numbers.
+fn infer(table: &CdrTable, mut legs: Vec<&Leg>, known: &KnownNumbers) -> Vec<Rule> {
     let mut rules = trunks::infer(table, &legs);
     let mut matcher = Matcher::new(&rules, &table.texts);
-    let Some(mut known) = known.cloned() else { return rules };
+    let mut known = known.clone();
     legs.retain(|leg| {
         let Some(index) = matcher.find(leg) else { return true };
         let near = near_end(rules[index].meaning).unwrap_or(CALLER);
@@ -254,7 +252,7 @@ fn divide_two_way_routes(table: &CdrTable, routes: &Routes<'_>, rules: &mut Vec<
         if contradictions == 0 || contradictions < calls_in_reverse(routes, rule.meaning, &own) {
             continue;
         }
-        let inferred = infer(table, legs.clone(), Some(&KnownNumbers::new(table)));
+        let inferred = infer(table, legs.clone(), &KnownNumbers::new(table));
         let mut matcher = Matcher::new(&inferred, &table.texts);
         let (mut reversed, mut internal, mut is_guessed) = (0, 0, false);
         for found in legs.iter().filter_map(|leg| matcher.find(leg)).map(|index| &inferred[index]) {

@@ -4,6 +4,7 @@
 //! forms that it has, and of the numbers that a row pairs with such a form. Other calls keep what their
 //! records say.
 
+use std::cmp::Reverse;
 use std::collections::HashSet;
 
 use super::kinds;
@@ -14,7 +15,7 @@ use crate::call_logs::input::words::shorten;
 use crate::call_logs::mapping::pattern::{EXTENSION, SUBSCRIBER};
 use crate::call_logs::mapping::rule::Meaning::{Fax, Voice};
 use crate::call_logs::mapping::rule::{Origin, Rule, Subject};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 
 const MAX_NAMED_NUMBERS: usize = 5;
 
@@ -72,6 +73,44 @@ pub(crate) fn check_extensions(table: &CdrTable) -> Option<String> {
     ))
 }
 
+/// Checks the finished reading, whatever its rules. Returns a note if a direction has calls but no fax.
+pub(crate) fn check_directions(table: &CdrTable) -> Option<String> {
+    for (direction, name) in [(INCOMING, "incoming"), (OUTGOING, "outgoing")] {
+        let calls: Vec<_> =
+            table.legs.iter().filter(|call| call.direction == Some(direction)).collect();
+        if !calls.is_empty() && calls.iter().all(|call| !call.is_fax) {
+            return Some(format!(
+                "no {name} call counts as a fax, since they show other numbers than `fax-numbers`: {}{}; if some are faxes, \
+                 add their number, such as that of a hunt group. If it also has voice calls, tell them apart by a rule in the mapping",
+                calls.len(),
+                name_examples(table, &calls)
+            ));
+        }
+    }
+    None
+}
+
+/// Names the site's most frequent numbers in `calls`, as a clause.
+pub(crate) fn name_examples(table: &CdrTable, calls: &[&Leg]) -> String {
+    let mut counts: CompactMap<&str, usize> = CompactMap::new();
+    for (number, _) in calls
+        .iter()
+        .filter(|call| call.direction.is_some())
+        .flat_map(|call| own_numbers(table, call))
+    {
+        *counts.entry(number).or_default() += 1;
+    }
+    let mut counts: Vec<_> = counts.into_iter().collect();
+    counts.stable_sort_by_key(|&(_, count)| Reverse(count));
+    let named: Vec<_> =
+        counts.iter().take(MAX_NAMED_NUMBERS).map(|(number, _)| shorten(number)).collect();
+    if named.is_empty() {
+        String::new()
+    } else {
+        format!(", such as those of {}", named.join(", "))
+    }
+}
+
 /// Returns the site's numbers in `call`.
 fn own_numbers<'t>(table: &'t CdrTable, call: &Leg) -> Vec<(&'t str, NumberForm)> {
     let extension = extension_device(table, call).map(|(_, extension)| extension);
@@ -104,9 +143,24 @@ pub(crate) fn add_rules(
         .is_some();
     let index = rules.partition_point(|rule| rule.origin == Origin::User);
     rules.splice(index..index, listed_rules(table, numbers));
-    if !is_unmarked {
-        return None;
+    if is_unmarked {
+        add_default_rules(table, numbers, rules);
     }
+    let is_open = |rule: &Rule| {
+        rule.meaning == Voice
+            && (rule.origin.is_inferred()
+                || rule.conditions.is_empty() && rule.origin != Origin::User)
+    };
+    let calls = table.legs.iter().zip(table.match_all(rules));
+    let open = calls.filter(|(call, index)| {
+        !call.is_internal() && index.is_some_and(|index| is_open(&rules[index]))
+    });
+    let open: Vec<_> = open.map(|(call, _)| call).collect();
+    (!open.is_empty()).then(|| describe_open(table, &open))
+}
+
+/// Completes the `rules` of a log that marks no faxes.
+fn add_default_rules(table: &CdrTable, numbers: &[String], rules: &mut Vec<Rule>) {
     let numbered = table.tables_where(&|call| !own_numbers(table, call).is_empty());
     let unnumbered = table.tables_where(&|call| !numbered.contains(&table.layout_of(call).table));
     rules.extend(table.confine(Rule::new([], Fax, Origin::Inferred), &unnumbered));
@@ -133,7 +187,6 @@ pub(crate) fn add_rules(
         rules.push(Rule::new([Subject::Own.is(numbers)], Voice, Origin::Guessed));
     }
     rules.push(Rule::new([], Voice, Origin::FaxNumbers));
-    (!open.is_empty()).then(|| describe_open(table, &open))
 }
 
 /// Returns the rules for the calls of which the `numbers` speak.
@@ -203,15 +256,7 @@ fn listed_rules(table: &CdrTable, numbers: &[String]) -> Vec<Rule> {
 }
 
 fn describe_open(table: &CdrTable, calls: &[&Leg]) -> String {
-    let directed = calls.iter().filter(|call| call.direction.is_some());
-    let numbers: CompactSet<_> =
-        directed.flat_map(|call| own_numbers(table, call)).map(|own| shorten(own.0)).collect();
-    let named: Vec<_> = numbers.into_iter().take(MAX_NAMED_NUMBERS).collect();
-    let examples = if named.is_empty() {
-        String::new()
-    } else {
-        format!(", such as those of {}", named.join(", "))
-    };
+    let examples = name_examples(table, calls);
     format!(
         "calls that do not show your number in the form that `fax-numbers` has count as voice, unless you have confirmed them as faxes: {}{examples}; if some are faxes, \
          list both the public numbers and the extensions",

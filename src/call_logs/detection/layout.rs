@@ -480,7 +480,13 @@ fn known_columns(format: &Format, names: &[impl AsRef<str>], header: &[String]) 
         let is_free = |index: usize| columns.iter().all(|column| column.index != index);
         let index = (0..names.len()).find(|it| names[*it].as_ref() == wanted && is_free(*it));
         let Some(index) = index else { continue };
-        if field.takes_list() || columns.iter().all(|column| column.field != field) {
+        let lacks = |field| columns.iter().all(|column| column.field != field);
+        let field = if field == CallField::FinalCallee && lacks(CallField::Callee) {
+            CallField::Callee
+        } else {
+            field
+        };
+        if field.takes_list() || lacks(field) {
             let mut column =
                 Column::new(field, index, header.get(index).map_or(heading, String::as_str));
             column.set_option(option);

@@ -200,6 +200,78 @@ fn fax_machine_that_shows_the_main_number_is_found_or_named() {
     assert!(public.notes().concat().contains("10, such as those of 461"), "{:?}", public.notes());
 }
 
+/// Each bit of a variant decides one thing that a PBX logs.
+#[test]
+fn list_in_any_form_finds_all_faxes_or_asks_for_the_other_form() {
+    for variant in 0..32 {
+        let [is_public_in, is_public_out, has_direction, has_name, has_dialled] =
+            [1, 2, 4, 8, 16].map(|bit| variant & bit != 0);
+        let text = rules::table("duration,src,dst,direction,label,dialled", 120, |index| {
+            // The first three extensions are fax machines, of which the third only sends.
+            let (extension, remote) =
+                (410 + index / 2 % 6, format!("312555{:04}", 1000 + index * 37));
+            let is_incoming = index % 2 == 0 && extension != 412;
+            let public = format!("5155550{}", extension - 240);
+            let is_public = if is_incoming { is_public_in } else { is_public_out };
+            let own = if is_public { public.clone() } else { extension.to_string() };
+            let (ends, direction) = if is_incoming {
+                (format!("{remote},{own}"), "in")
+            } else {
+                (format!("{own},{remote}"), "out")
+            };
+            let cells = [
+                (has_direction, direction),
+                (has_name && extension == 410, "Fax"),
+                (has_dialled && is_incoming, &public),
+            ];
+            format!(
+                "60,{ends},{}",
+                cells.map(|(is_logged, cell)| if is_logged { cell } else { "" }).join(",")
+            )
+        });
+        for numbers in
+            ["'410-412'", "'5155550170-5155550172'", "'410-412', '5155550170-5155550172'"]
+        {
+            let mapping =
+                format!("fax-numbers = [{numbers}]\n[columns]\nname = 'label'\ndid = 'dialled'");
+            let message = match read_with(&[text.as_bytes()], &with_mapping(&mapping)) {
+                Ok(log) if counts(&log) == [40, 20, 60] => continue,
+                Ok(log) => format!("{:?} {:?}", counts(&log), log.notes()),
+                Err(error) => error,
+            };
+            let asks = [
+                "both the public numbers and the extensions",
+                "as they appear in the call records",
+            ];
+            assert!(
+                !numbers.contains(',') && asks.iter().any(|words| message.contains(words)),
+                "{variant}, {numbers}: {message}"
+            );
+        }
+    }
+}
+
+#[test]
+fn direction_whose_faxes_show_an_unlisted_number_is_named() {
+    for (shown, hidden) in [("600", "in"), ("5550100", "in"), ("600", "out"), ("5550100", "out")] {
+        let text = rules::table("duration,src,dst,direction", 40, |index| {
+            let direction = if index % 2 == 0 { "in" } else { "out" };
+            let listed = if index % 4 < 2 { "471" } else { "5550171" };
+            let own = if direction == hidden { shown } else { listed };
+            if direction == "in" {
+                format!("60,55601{index:02},{own},in")
+            } else {
+                format!("60,{own},55601{index:02},out")
+            }
+        });
+        let notes = read_with(&[text.as_bytes()], &with_mapping("fax-numbers = [471, 5550171]"))
+            .unwrap()
+            .notes()
+            .concat();
+        assert!(notes.contains(&format!("no {hidden}")) && notes.contains(shown), "{notes}");
+    }
+}
+
 #[test]
 fn list_with_other_separators_is_refused() {
     for prefix in ["", "50", "5550", "555-0", "4155550"] {

@@ -77,7 +77,9 @@ pub(super) fn summarize(log: &CallLog) -> String {
 
 /// Says how directions were found, and how faxes were told from voice calls.
 fn describe_rules(reading: &Reading) -> String {
-    let inferred_kind = if reading.has_voice_calls() {
+    let inferred_kind = if !reading.mapping.fax_numbers.is_empty() {
+        "inferred, since they show none of your fax numbers"
+    } else if reading.has_voice_calls() {
         "inferred from the marked calls; to correct that, pass --fax-numbers"
     } else {
         "taken to be faxes; if some are voice, pass --fax-numbers"
