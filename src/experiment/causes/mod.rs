@@ -36,7 +36,7 @@ pub(crate) const DEFAULT_BUDGET: u64 = 1_500_000;
 const OTHER_SEEDS: usize = 4;
 /// Changes are combined unless one of them removes this fraction of a harm.
 const EXPLAINED: f64 = 0.5;
-/// Fewer faxes would not tell one combination from another.
+/// Fewer faxes would not tell one combination from another, unless they are all of a harm.
 const MIN_COMBINED_FAXES: u64 = 5;
 /// A shortage of more parts is not narrowed down.
 const MAX_NARROWED_PARTS: usize = 12;
@@ -166,8 +166,8 @@ impl<E> CauseSearch<'_, E> {
     }
 
     fn is_further_gain(&self, [known, after]: [&Tally; 2], class: HarmClass) -> bool {
-        let least =
-            (MIN_RELIEF * self.runs.original.count(class) as f64).max(MIN_COMBINED_FAXES as f64);
+        let count = self.runs.original.count(class);
+        let least = (MIN_RELIEF * count as f64).max(count.clamp(1, MIN_COMBINED_FAXES) as f64);
         known.gain(after, class) >= least
     }
 
@@ -182,7 +182,7 @@ impl<E> CauseSearch<'_, E> {
             self.add(both.into_iter().filter_map(|kind| Relief::ample(kind, scenario)).collect())?;
         }
         let mut classes: Vec<_> = HarmClass::all().collect();
-        classes.retain(|&class| self.runs.original.count(class) >= MIN_COMBINED_FAXES);
+        classes.retain(|&class| self.runs.original.count(class) > 0);
         classes.stable_sort_by_key(|&class| Reverse(self.runs.original.count(class)));
         for class in classes {
             let mut all: Vec<_> =

@@ -212,6 +212,9 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
             );
         }
     }
+    if run.findings.has_failure(FailureReason::CallerBusy) && record.outgoing.offered > 0 {
+        settings.extend([4, 2].map(|divisor| with_reserved_lines(site, divisor)));
+    }
     if run.findings.harms.iter().any(depends_on_load) {
         settings.extend(without_reservations(site));
         settings.extend(
@@ -222,6 +225,21 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
     settings.dedup();
     settings.retain(|set| !set.is_empty() && set.iter().all(|option| site.permits(option)));
     settings
+}
+
+/// Returns the options that keep one line in `divisor` of the smallest server for callers.
+fn with_reserved_lines(site: &LoadedScenario, divisor: u32) -> Vec<String> {
+    let servers = &site.scenario.servers;
+    let count = servers.iter().map(|server| server.lines / divisor).min().unwrap_or(0);
+    let lower = servers
+        .iter()
+        .enumerate()
+        .filter(|&(index, _)| site.scenario.line_use(index.into()).incoming_only < count);
+    let names: Vec<_> = lower.map(|(_, server)| server.name.clone()).collect();
+    site.tables_for("servers", &names)
+        .iter()
+        .map(|table| format!("servers.{table}.incoming-only={count}"))
+        .collect()
 }
 
 /// Returns the options that free the lines and channels which only callers can use, and those which they cannot.

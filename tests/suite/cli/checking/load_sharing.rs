@@ -200,7 +200,7 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
                     &format!("{command} --set {}", change["names"][0].as_str().unwrap()),
                 );
                 assert!(after < before && after == stated, "{after}: {rerun}");
-                has_advice = true;
+                has_advice |= change["names"][0].as_str().unwrap().contains("own-lines");
             } else if change["kind"] == "fault" || change["kind"] == "drain" {
                 assert_eq!(stated, count_undelivered(&healthy, &command), "{rerun}");
                 has_outage = true;

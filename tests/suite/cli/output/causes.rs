@@ -214,3 +214,16 @@ fn send_window_is_blamed_instead_of_its_steady_traffic() {
         traffic = [{ rate = '40 /h', hours = '14:00-16:00' }, { from = 'remote', rate = '30 /h' }]";
     assert_eq!(causes(&run(&TestDir::new(site), ""))[0], "send_window");
 }
+
+#[test]
+fn overlapping_outages_are_blamed_together_for_any_number_of_faxes() {
+    for count in 2..8 {
+        let dir = TestDir::new(&format!(
+            "length = '4 h'\nservers.fax.lines = 4\ntrunks.sip.channels = 4\n\
+             traffic = [{{ at = '65 min', batch = {count}, from = 'remote' }}]\n\
+             faults = [{{ part = 'fax', at = '1 h', repair-after = '1 h' }}, {{ part = 'sip', at = '1 h', repair-after = '1 h' }}]\n"
+        ));
+        let found = causes(&run(&dir, ""));
+        assert!(found.contains(&"fault+fault".to_owned()), "{count}: {found:?}");
+    }
+}
