@@ -5,6 +5,7 @@ use super::capacity::{TargetResult, keep_worse_results};
 use super::events::Direction;
 use super::lateness::LateLimits;
 use super::sizing::TargetVerdict;
+use super::synonyms::preferred_part;
 use super::window::Window;
 use crate::ordering::CompactSet;
 use crate::statistics::interval::MeanEstimate;
@@ -167,6 +168,10 @@ impl FailureFinding {
         failure_name(&self.parts)
     }
 
+    pub(crate) fn title(&self) -> String {
+        failure_title(&self.name())
+    }
+
     pub(crate) const fn is_pair(&self) -> bool {
         self.parts.len() > 1
     }
@@ -180,6 +185,11 @@ impl FailureFinding {
 /// Returns the name of the failure of `parts`, such as "fax1" or "fax1 + trunk".
 pub(crate) fn failure_name(parts: &[String]) -> String {
     parts.join(" + ")
+}
+
+/// Returns the name of a failure as people read it, such as "fax1.disk" for "fax1.storage".
+pub(crate) fn failure_title(name: &str) -> String {
+    failure_name(&name.split(" + ").map(preferred_part).collect::<Vec<_>>())
 }
 
 /// The option of the remedy that keeps a second copy of each fax.

@@ -331,6 +331,15 @@ pub(crate) fn with_older_names(text: &str) -> String {
     text.split(' ').map(older_name).collect::<Vec<_>>().join(" ")
 }
 
+/// Gives each metric in a text such as `refused < 1` the name that people read.
+pub(crate) fn with_preferred_names(text: &str) -> String {
+    let respell = |word: &str| match MetricSpec::find(word) {
+        Some(_) => synonyms::respell_metric(word, WordKind::preferred),
+        None => word.to_owned(),
+    };
+    text.split(' ').map(respell).collect::<Vec<_>>().join(" ")
+}
+
 /// The delivery time limits that every run reports. A scenario can name further limits.
 pub const DEFAULT_LIMITS: [Span; 4] =
     [Span::from_secs(60), Span::from_secs(300), Span::from_secs(900), Span::from_secs(3_600)];

@@ -1,4 +1,4 @@
-//! The words that pages and guides use for some keys, parts and metrics. Input may have either such a
+//! The words that text, pages and guides use for some keys, parts and metrics. Input may have either such a
 //! word or the older one. The code and machine-readable output have only the older one.
 
 /// The category of a synonym.

@@ -15,13 +15,14 @@ use super::format;
 use super::format::policy_name;
 use super::json::round_portably;
 pub use super::json::verdict_name;
-use super::metric_labels::{direction_hint, prose_term};
+use super::metric_labels::direction_hint;
 use super::tables::render_table;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::FindingsTable;
 pub use crate::record::conclusion::constant_value;
 use crate::record::file_changes::FileChanges;
+use crate::record::metrics::with_preferred_names;
 use crate::record::metrics::{Better, population_suffix};
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
@@ -106,7 +107,7 @@ fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String 
     };
     let (variation, policy) =
         (&plan.variations[*variation].name, policy_name(plan.policy(*variation, *policy)));
-    let (metric, value) = (&plan.metrics[*metric].name, correlation.value);
+    let (metric, value) = (with_preferred_names(&plan.metrics[*metric].name), correlation.value);
     let others = match correlated.len() {
         1 => String::new(),
         2 => " One other result is also affected.".to_owned(),
@@ -128,16 +129,16 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
         "1" => String::new(),
         unit => format!(" in {unit}{}", population_suffix(&study_metric.name)),
     };
+    let name = with_preferred_names(&study_metric.name);
     let preference = direction_hint(study_metric.better);
     let findings: Vec<_> = study.table.for_metric(metric).collect();
     if let Some(value) = constant_value(&findings) {
         let [value, _] = format_estimate(value, None, "");
-        return format!("{bold}{}{bold:#}{unit}: {value} in every run\n", study_metric.name);
+        return format!("{bold}{name}{bold:#}{unit}: {value} in every run\n");
     }
-    let term = prose_term(&study_metric.name).map_or_else(String::new, |it| format!(" ({it})"));
+    let term = if name == "given_up" { " (outcome unknown)" } else { "" };
     let per_run = format::per_run_note(&study_metric.name);
-    let mut text =
-        format!("{bold}{}{bold:#}{unit}{preference}{term}{per_run}\n", study_metric.name);
+    let mut text = format!("{bold}{name}{bold:#}{unit}{preference}{term}{per_run}\n");
     let mut headings = ["variation", "policy", "mean", ""].map(str::to_owned).to_vec();
     let mut rows = CompactMap::new();
     for &Finding { at: [variation, policy, _], mean, .. } in findings {

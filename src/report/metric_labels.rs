@@ -28,7 +28,9 @@ pub(super) fn metric_title(name: &str) -> String {
 pub(super) fn describe_late_limits(limits: &LateLimits) -> String {
     let mut text = format::short_span(limits.late_after.as_secs_f64());
     let mut others = Vec::new();
-    for (_, source, deadline) in &limits.deadlines {
+    for (_, source, deadline) in
+        limits.deadlines.iter().filter(|(.., deadline)| *deadline != limits.late_after)
+    {
         others.push(format!("{} for {source}", format::short_span(deadline.as_secs_f64())));
     }
     if !others.is_empty() {
@@ -46,18 +48,6 @@ pub(super) const fn direction_hint(better: Option<Better>) -> &'static str {
         Some(Better::Less) => ": lower is better",
         Some(Better::More) => ": higher is better",
         None => "",
-    }
-}
-
-/// Returns the term that prose uses for a metric with an obscure name, or `None` for any other
-/// metric.
-pub(crate) fn prose_term(name: &str) -> Option<&'static str> {
-    match name {
-        "refused" => Some("rejected faxes"),
-        "abandoned" => Some("failed faxes"),
-        "given_up" => Some("outcome unknown"),
-        "doubled" => Some("duplicates"),
-        _ => None,
     }
 }
 

@@ -7,6 +7,8 @@ use anstyle::Style;
 use super::comparison::format_estimate;
 use super::format;
 use super::tables::render_table;
+use crate::record::failover::failure_title;
+use crate::record::metrics::with_preferred_names;
 use crate::record::sizing::{
     AnalyticEstimates, POOLED_SUFFIX, ServerOutage, Sizing, SizingTrial, TargetVerdict,
 };
@@ -65,6 +67,7 @@ fn describe_minimum(sizing: &Sizing) -> String {
     let Sizing {
         target, path, answer: min_sufficient, undecided, misses: max_insufficient, ..
     } = sizing;
+    let target = with_preferred_names(target);
     let mut means = sizing.tried.iter().filter_map(|trial| trial.mean).peekable();
     let confidence = if means.peek().is_some() && means.all(MeanEstimate::is_exact) {
         "exact for this traffic".to_owned()
@@ -108,18 +111,24 @@ fn describe_limiting_targets(
     let mut text = String::new();
     for SizingTrial { value, target, without: failed_server, met: verdict, .. } in tried {
         if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
-            let outage_clause =
-                failed_server.as_ref().map_or_else(String::new, |it| format!(" when {it} is down"));
+            let outage_clause = failed_server
+                .as_ref()
+                .map_or_else(String::new, |part| format!(" when {} is down", failure_title(part)));
             let _ = writeln!(
                 text,
-                "Limiting target: {target}, missed with {path} = {value}{outage_clause}."
+                "Limiting target: {}, missed with {path} = {value}{outage_clause}.",
+                with_preferred_names(target)
             );
         }
     }
     for SizingTrial { value, target, without: failed_server, .. } in tried {
         if let (true, Some(server)) = (Some(value) == min_sufficient.as_ref(), failed_server) {
-            let _ =
-                writeln!(text, "Worst case for {target} with {path} = {value}: {server} fails.");
+            let _ = writeln!(
+                text,
+                "Worst case for {} with {path} = {value}: {} fails.",
+                with_preferred_names(target),
+                failure_title(server)
+            );
         }
     }
     text
@@ -171,10 +180,18 @@ fn tried_values_table(
         let mut row = if is_single_target {
             vec![value, mean_text, margin, runs, verdict]
         } else {
-            vec![value, trial.target.clone(), mean_text, margin, unit.to_owned(), runs, verdict]
+            vec![
+                value,
+                with_preferred_names(&trial.target),
+                mean_text,
+                margin,
+                unit.to_owned(),
+                runs,
+                verdict,
+            ]
         };
         // `without` is the server whose failure is the worst case.
-        row.extend(trial.without.clone());
+        row.extend(trial.without.as_deref().map(failure_title));
         row
     });
     let (mut headings, numeric_columns) = if is_single_target {

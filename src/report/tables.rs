@@ -16,6 +16,7 @@ use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
+use crate::record::synonyms::WordKind;
 use crate::record::{
     BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
 };
@@ -270,13 +271,13 @@ impl MetricTables {
         let direction_columns: [(&str, &str, FormatFn); 6] = [
             ("offered", "offered", format::count),
             ("delivered", "delivered", format::count),
-            ("refused", "refused", format::count),
-            ("abandoned", "abandoned", format::count),
+            ("rejected", "refused", format::count),
+            ("failed", "abandoned", format::count),
             ("lost", "lost", format::count),
             ("in flight", "in_flight", format::count),
         ];
         let mut total_columns = direction_columns.to_vec();
-        total_columns.push(("doubled", "doubled", format::count));
+        total_columns.push(("duplicates", "doubled", format::count));
         total_columns.push(("late result", "late", format::count));
         let mut rows: Vec<_> = self
             .directions()
@@ -284,7 +285,7 @@ impl MetricTables {
             .collect();
         rows.push(self.row("all", "", &total_columns));
         Self::table("Faxes", &total_columns, rows)
-            + "refused = rejected; abandoned = failed after acceptance; doubled = duplicates;\n\
+            + "rejected = never accepted; failed = given up after acceptance;\n\
                late result = no result within `late-after` or `deadline`; incoming faxes are in flight until read\n"
     }
 
@@ -506,9 +507,15 @@ impl MetricTables {
         let max_rows = if allows_long_table { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
         let rows = combinations.iter().take(max_rows).map(|combination| {
             let count = combination.count.to_string();
-            [&combination.asker, combination.cause, &combination.helper, combination.way, &count]
-                .map(str::to_owned)
-                .to_vec()
+            [
+                &combination.asker,
+                WordKind::Part.preferred(combination.cause),
+                &combination.helper,
+                combination.way,
+                &count,
+            ]
+            .map(str::to_owned)
+            .to_vec()
         });
         let headings = ["Takeovers from", "reason", "to", "via", "count"];
         let mut text = render_table(headings, |column| column == 4, rows, None);
@@ -523,7 +530,7 @@ impl MetricTables {
         };
         let _ = writeln!(
             text,
-            "total {}: storage {}, line {}, unit {}, imaging {}{cost_note}; via LAN {}, via PSTN {}",
+            "total {}: disk {}, line {}, modem {}, imaging {}{cost_note}; via LAN {}, via PSTN {}",
             format_count("takeovers"),
             format_count("takeovers.storage"),
             format_count("takeovers.line"),
@@ -676,7 +683,7 @@ mod tests {
         assert!(rows[1].starts_with("server30 ") && rows[1].ends_with(" 30"), "{text}");
         assert!(rows[20].starts_with("server11 "), "{text}");
         assert_eq!(rows[21], "and 10 less frequent rows");
-        assert!(rows[22].starts_with("total 465: storage 0, line 465,"), "{text}");
+        assert!(rows[22].starts_with("total 465: disk 0, line 465,"), "{text}");
     }
 
     #[test]

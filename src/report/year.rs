@@ -8,6 +8,7 @@ use super::format::{self, availability};
 use super::headline::format_thousands;
 use super::text_table::render_table;
 use crate::record::events::Direction;
+use crate::record::failover::failure_title;
 use crate::record::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
 
 pub(super) const HEADING: &str = "An average year";
@@ -139,7 +140,7 @@ pub(super) fn rows(year: &Year) -> impl Iterator<Item = Vec<String>> {
     };
     year.parts.iter().map(move |part| {
         vec![
-            part.part.clone(),
+            failure_title(&part.part),
             amount(part.failures),
             downtime(part.downtime),
             share(&|it| it.downtime, part),

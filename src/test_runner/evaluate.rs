@@ -10,6 +10,7 @@ use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
 use super::{Host, TestError};
 use super::{golden, violations};
 use crate::ids::JobId;
+use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format::{self, shell_quote};
@@ -258,8 +259,10 @@ fn check_claim<'r>(
     let policy = options.iter().find_map(|option| option.strip_prefix("rules="));
     let policy_text =
         policy.map_or(String::new(), |policy| format!(", under {}", format::policy_name(policy)));
-    let mut lines =
-        vec![format!("expected  {claim}{mean_text}{policy_text}"), format!("seen      {summary}")];
+    let mut lines = vec![
+        format!("expected  {}{mean_text}{policy_text}", with_preferred_names(&claim.to_string())),
+        format!("seen      {summary}"),
+    ];
     if let Some((seed, value)) = worst {
         lines.push(format!("worst     {}, with seed {seed}", format_value(claim, value)));
     }

@@ -137,7 +137,7 @@ impl TargetLabels {
         let ServiceTarget { metric, text, .. } = target;
         let time_label = time_metric_label(metric);
         let article = if time_label.is_some() { "the " } else { "" };
-        let name = time_label.unwrap_or_else(|| metric.clone());
+        let name = time_label.unwrap_or_else(|| metrics::with_preferred_names(metric));
         Self {
             heading: capitalise(&name),
             short_label: name.clone(),
@@ -178,7 +178,7 @@ impl TargetLabels {
         let rounded = if more_is_better {
             (basis_points + 1e-6).floor()
         } else {
-            (basis_points - 1e-6).ceil()
+            (basis_points - 1e-6).ceil().abs()
         };
         if rounded >= 10_000.0 { "100 %".to_owned() } else { format!("{:.2} %", rounded / 100.0) }
     }
@@ -267,7 +267,7 @@ impl TargetResult {
             Some(span) if metric.starts_with("outgoing.") => format!("sent in {span}"),
             Some(span) if metric.starts_with("incoming.") => format!("received in {span}"),
             _ if metric.starts_with("calls.incoming.answered") => "answered".to_owned(),
-            _ => metric.clone(),
+            _ => metrics::with_preferred_names(metric),
         };
         if self.mean.is_none() && self.verdict == TargetVerdict::No {
             return Some(format!("{name}: most never arrive ({text})"));

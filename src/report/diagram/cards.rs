@@ -85,7 +85,6 @@ fn describe(groups: &Groups<'_>, group: usize) -> String {
         Kind::Queue => ("shared queue", ""),
         Kind::Trunk => ("trunk", "channel"),
         Kind::Pstn => ("telephone network", ""),
-        Kind::Balancer if members[0].note == Some("ordered") => ("hunt group", ""),
         Kind::Balancer => ("load balancer", ""),
         Kind::Domain => ("failure domain", ""),
     };

@@ -1,6 +1,7 @@
 //! Says in plain words what to change, from what to what, and why.
 
 use super::{MAX_LISTED, list};
+use crate::record::failover::failure_title;
 use crate::record::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
@@ -49,7 +50,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             format!("Run {server} as an active server instead of a standby{}.", clause(", and add it to", hunt_groups))
         }
         ChangeKind::SharedNumber { hunt_groups, is_new: true, servers, clients } => format!(
-            "Let {} share one number (a hunt group at the carrier, {}, which is taken to be free and never to fail), and send the calls for {} there instead of to one server.",
+            "Let {} share one number (through {}, a load balancer at the carrier, which is taken to be free and never to fail), and send the calls for {} there instead of to one server.",
             names(servers), hunt_groups[0], names(clients)
         ),
         ChangeKind::SharedNumber { hunt_groups, servers, clients, .. } => {
@@ -81,12 +82,24 @@ pub(in crate::report) fn describe(change: &Change) -> String {
 
 /// Returns what to order for a new part, without its wiring. Other changes have no shorter form.
 pub(in crate::report) fn describe_order(change: &Change) -> Option<String> {
-    let ChangeKind::NewPart(NewPart { item, domains, lans, numbers, size, standby_for, .. }) =
-        &change.kind
+    let ChangeKind::NewPart(NewPart {
+        item,
+        domains,
+        lans,
+        numbers,
+        size,
+        standby_for,
+        independent_of,
+        ..
+    }) = &change.kind
     else {
         return None;
     };
-    let place = if domains.is_empty() { clause(" on", lans) } else { clause(" in", domains) };
+    let place = if domains.is_empty() {
+        clause(" on", lans) + &clause(" outside", independent_of)
+    } else {
+        clause(" in", domains)
+    };
     let size = u64::from(*size);
     Some(match item {
         Item::Server => {
@@ -156,7 +169,7 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
         let state = if result.verdict == TargetVerdict::No { "is missed" } else { "is in doubt" };
         let case = failure.as_ref().map_or_else(
             || "even without a failure".to_owned(),
-            |name| format!("when {name} fails"),
+            |name| format!("when {} fails", failure_title(name)),
         );
         let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
         let value = interval.map(|interval| format!(" (estimated at {interval})"));
@@ -171,7 +184,7 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
         ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
             sentences.push("A fax that is accepted with one copy is lost if the disk that holds it fails.".to_owned());
         }
-        ChangeKind::Policy { to: "shared-queue", .. } => sentences.push("This policy needs a central queue, which the cost leaves out.".to_owned()),
+        ChangeKind::Policy { to: "shared-queue", .. } => sentences.push("This policy needs a central queue, which the cost leaves out. It fails with its LAN: that of the first server, unless `[queues.NAME]` has another `lan`.".to_owned()),
         _ => {}
     }
     sentences.join(" ")

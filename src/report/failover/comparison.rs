@@ -2,13 +2,13 @@
 
 use std::fmt::Write as _;
 
-use super::pair::{explain_part, heading};
+use super::pair::heading;
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
 use crate::record::capacity::TargetResult;
-use crate::record::failover::{FailoverFindings, Impact};
+use crate::record::failover::{FailoverFindings, Impact, failure_title};
 use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
 use crate::record::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
@@ -122,7 +122,7 @@ impl<'a> FailoverComparison<'a> {
         let time = failure
             .time
             .map(|time| format!(" at {}", clock(self.last_findings()).format_instant(time.from)));
-        explain_part(tried) + &time.unwrap_or_default()
+        failure_title(tried) + &time.unwrap_or_default()
     }
 
     /// Returns the first `limit` failures, and the runs without a failure.

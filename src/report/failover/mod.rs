@@ -26,7 +26,7 @@ use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
     ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings,
-    failure_name, is_above_zero,
+    failure_name, failure_title, is_above_zero,
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -36,13 +36,13 @@ const EXACT_VALUES: &str = "exact values, which hold only for this very traffic"
 /// Longer lists of names end in "and N more".
 pub(super) const MAX_LISTED: usize = 8;
 
-/// Joins `names` as in "a, b and c", shortening a list of more than `limit`.
+/// Joins the titles of `names` as in "a, b and c", shortening a list of more than `limit`.
 pub(super) fn list(mut names: Vec<String>, limit: usize) -> String {
     if names.len() > limit {
         let omitted = names.split_off(limit - 1).len();
         names.push(format!("{omitted} more"));
     }
-    join_with_and(&names)
+    join_with_and(&names.iter().map(|name| failure_title(name)).collect::<Vec<_>>())
 }
 
 /// Returns the sentence that names the single points of failure.
@@ -60,7 +60,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
     if findings.policies.iter().any(|policy| names_under(policy) != names) {
         let clause = |policy: &PolicyFindings| {
             let names = names_under(policy);
-            let names = if names.is_empty() { "none".to_owned() } else { join_with_and(&names) };
+            let names = if names.is_empty() { "none".to_owned() } else { list(names, usize::MAX) };
             format!("{names} under {}", format::policy_name(policy.policy))
         };
         let clauses: Vec<_> = findings.policies.iter().map(clause).collect();
@@ -69,7 +69,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
     let scope = if findings.has_chosen_parts { " among the parts tried" } else { "" };
     match &names[..] {
         [] => format!("There is no single point of failure{scope}."),
-        [name] => format!("{name} is a single point of failure."),
+        [name] => format!("{} is a single point of failure.", failure_title(name)),
         _ => format!("{} are single points of failure.", list(names, MAX_LISTED)),
     }
 }
@@ -99,7 +99,7 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         Some(worst) => {
             format!(
                 "The worst failure{under} is {}: {}.",
-                worst.name(),
+                worst.title(),
                 describe_harm(&worst.impact)
             )
         }
@@ -137,7 +137,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
             return Some(format!(
                 "With {} down {}, a target is missed after the repair, when the batches that have \
                  waited go out together.",
-                failure.name(),
+                failure.title(),
                 clock(findings).format_window(impact.outage)
             ));
         }
@@ -169,7 +169,7 @@ fn describe_redundant(findings: &FailoverFindings) -> Option<String> {
         several => names.push(format!("the load balancers {}", join_with_and(several))),
     }
     (!names.is_empty())
-        .then(|| format!("Assumed to be redundant, and not tested: {}.", join_with_and(&names)))
+        .then(|| format!("Assumed to be redundant, and not tested: {}.", list(names, usize::MAX)))
 }
 
 fn describe_moved_numbers(policies: &[PolicyFindings]) -> Option<String> {
@@ -247,7 +247,7 @@ fn policy_clause(findings: &FailoverFindings, policy: &PolicyFindings) -> String
 fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
     let in_failures = |verdict| match (&policy.names_with(verdict)[..], policy.failure_count()) {
         ([], _) => None,
-        ([name], _) => Some(format!("in the failure of {name}")),
+        ([name], _) => Some(format!("in the failure of {}", failure_title(name))),
         (names, total) => Some(format!("in {} of {total} failures", names.len())),
     };
     let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(in_failures);
@@ -280,7 +280,7 @@ fn backlog_clause(policy: &PolicyFindings) -> String {
     let notable = largest.filter(|it| peak(it) > 2.0 * policy.baseline.peak_backlog.value + 10.0);
     notable.map_or_else(String::new, |failure| {
         let faxes = tables::number(peak(failure));
-        format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.name())
+        format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.title())
     })
 }
 
@@ -317,14 +317,14 @@ pub(super) fn label(failure: &FailureFinding) -> String {
         _ => failure_name(parts),
     };
     let others: Vec<_> = failure.identical.iter().map(owner).collect();
-    if let Some(source) = &failure.copied_from {
+    if let Some(source) = failure.copied_from.as_deref().map(failure_title) {
         return format!("{} (like {source})", list(failure.all_names().collect(), MAX_IN_ROW));
     }
     match others.len() {
-        0 => failure.name(),
-        count if failure.is_pair() => format!("{} (and {count} like it)", failure.name()),
-        1..=MAX_IN_ROW => format!("{} (= {})", failure.name(), others.join(", ")),
-        _ => format!("{} (= {})", failure.name(), list(others, MAX_IN_ROW)),
+        0 => failure.title(),
+        count if failure.is_pair() => format!("{} (and {count} like it)", failure.title()),
+        1..=MAX_IN_ROW => format!("{} (= {})", failure.title(), others.join(", ")),
+        _ => format!("{} (= {})", failure.title(), list(others, MAX_IN_ROW)),
     }
 }
 
@@ -392,12 +392,11 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
     }
     if failures.iter().any(|it| it.loses_data) {
         notes.push(
-            "A disk (.storage) loses its data at once, and is back empty when the outage ends."
-                .to_owned(),
+            "A disk loses its data at once, and is back empty when the outage ends.".to_owned(),
         );
     }
     if failures.iter().any(|failure| kind_name(failure) == "modem") {
-        notes.push("A server whose modem (.unit) is down can neither call nor answer.".to_owned());
+        notes.push("A server whose modem is down can neither call nor answer.".to_owned());
     }
     notes.extend(failures.iter().any(|it| it.lacks_second_copy).then(explain_second_copy));
 

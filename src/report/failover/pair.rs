@@ -3,7 +3,7 @@
 use super::tables::{self, COUNT_HEADINGS};
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::{CompactSet, StableSort as _};
-use crate::record::failover::Impact;
+use crate::record::failover::{Impact, failure_title};
 use crate::record::failure_changes::{
     FailureChange, PairComparison, Respect, Trend, tried_failure,
 };
@@ -38,15 +38,6 @@ pub(super) const fn heading(respect: Respect) -> &'static str {
         Respect::Targets | Respect::Target(_) => "targets",
         Respect::Service => "service",
         Respect::Count(count) => COUNT_HEADINGS[count],
-    }
-}
-
-/// Adds the usual word to the name of a modem or disk.
-pub(super) fn explain_part(name: &str) -> String {
-    match name.split_once('.') {
-        Some((_, "unit")) => format!("{name} (modem)"),
-        Some((_, "storage")) => format!("{name} (disk)"),
-        _ => name.to_owned(),
     }
 }
 
@@ -85,7 +76,7 @@ impl<'a> PairComparison<'a> {
 
     /// Names the failure of `change`, with its time if another time gives another result.
     fn name_failure(&self, change: &FailureChange<'_>) -> Option<String> {
-        let name = tried_failure(&change.names, &self.designs)?.clone();
+        let name = failure_title(tried_failure(&change.names, &self.designs)?);
         let depends_on_time = self
             .failures
             .iter()
@@ -111,9 +102,9 @@ impl<'a> PairComparison<'a> {
     fn describe_situation(&self, change: &FailureChange<'_>) -> String {
         let time = self.time_suffix(change);
         match tried_failure(&change.names, &self.designs) {
-            Some(name) => format!("If {} fails{time}", explain_part(name)),
+            Some(name) => format!("If {} fails{time}", failure_title(name)),
             None if change.is_worst => {
-                let [before, after] = self.designs.map(|design| design.failures[0].name());
+                let [before, after] = self.designs.map(|design| design.failures[0].title());
                 format!("In its worst failure ({after}, against {before}){time}")
             }
             None => "Without a failure".to_owned(),

@@ -5,7 +5,10 @@ use super::tables::{self, TextTable};
 use super::{clock, describe_count, policy_clause};
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
-use crate::record::failover::{DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings};
+use crate::record::failover::{
+    DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
+};
+use crate::record::metrics;
 use crate::record::proposal::{ChangeKind, Item, Miss, PolicyGain, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
@@ -150,6 +153,15 @@ fn clear_rise(before: MeanEstimate, after: MeanEstimate) -> f64 {
         - libm::hypot(first.high - before.value, second.high - after.value)
 }
 
+/// Returns whether a server is down for longer than a time limit that is missed.
+fn delays_accepted_faxes(FailureFinding { kind, impact, .. }: &FailureFinding) -> bool {
+    let missed = impact.targets.iter().filter(|result| result.verdict == TargetVerdict::No);
+    let mut limits = missed
+        .filter(|result| !result.target.metric.contains("incoming."))
+        .filter_map(|result| metrics::span(&result.target.metric));
+    *kind == "server" && limits.any(|limit| limit <= impact.outage.length())
+}
+
 fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<String> {
     let mut sentences = Vec::new();
     for (index, normal) in outcome.baseline.targets.iter().enumerate() {
@@ -175,6 +187,16 @@ fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<Stri
     };
     if outcome.failures.iter().any(cuts_off) {
         sentences.push("New parts go only on the LANs that the file declares, and clients are cut off with theirs.".to_owned());
+    }
+    if ["conventional", "seed"].contains(&outcome.policy)
+        && outcome.baseline.verdict() != Some(TargetVerdict::No)
+        && outcome.failures.iter().any(delays_accepted_faxes)
+    {
+        sentences.push(format!(
+            "Under {}, the faxes that a server has accepted wait for its repair, however large the others are. \
+             `policies = [\"shared-queue\"]` in `[design]` allows a common queue, which outlasts a server, but not its own LAN.",
+            format::policy_name(outcome.policy)
+        ));
     }
     if !sentences.is_empty() && !kept.is_empty() {
         sentences.push(format!("`keep` rules out changes to {}.", names(kept)));
@@ -275,7 +297,7 @@ pub(in crate::report) fn describe_result(
     format!(
         "{}{verdict} ({})",
         value.unwrap_or_default(),
-        failure.as_deref().unwrap_or("no failure")
+        failure.map_or_else(|| "no failure".to_owned(), |name| failure_title(&name) + " down")
     )
 }
 

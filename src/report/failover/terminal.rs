@@ -103,7 +103,7 @@ pub(crate) fn render_text(
     }
     if let Some(worst) = main.failures.first() {
         let (runs, command) = (findings.runs, replay_command(file, worst));
-        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());
+        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.title());
         let _ = writeln!(text, "  {command}");
     }
     text + &render_proposal(findings, decision)
@@ -118,7 +118,7 @@ fn render_remedies(findings: &FailoverFindings, decision: Option<&Decision>) -> 
         let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
             continue;
         };
-        let _ = writeln!(text, "\n{BOLD}Remedies for {}{BOLD:#}", failure.name());
+        let _ = writeln!(text, "\n{BOLD}Remedies for {}{BOLD:#}", failure.title());
         text += &render(tables::remedies(findings, failure, remedies, decision));
         for remedy in remedies {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));

@@ -9,6 +9,7 @@ use super::{
     collapsible, page_header, provenance, render_figure, render_page, sequence_chart, status_icon,
 };
 use crate::ordering::StableSort as _;
+use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::csv::text_cell;
 use crate::report::figure::{Figure, deviations};
@@ -118,7 +119,7 @@ pub fn html(
         @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
             @for check in collapsed {
-                (collapsible(&format!("{} {}", check.verdict.word(), check.full_name()), &check.seen, &render_failure(check, chart_of(check))))
+                (collapsible(&format!("{} {}: {}", check.verdict.word(), check.file, with_preferred_names(&check.name)), &check.seen, &render_failure(check, chart_of(check))))
             }
         }
         @for figure in figures { (render_figure(figure)) }
@@ -154,7 +155,12 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     };
     [
         headline,
-        format!("{}: {}. Observed: {}.", first.file, first.name, first.seen.trim_end_matches('.')),
+        format!(
+            "{}: {}. Observed: {}.",
+            first.file,
+            with_preferred_names(&first.name),
+            first.seen.trim_end_matches('.')
+        ),
     ]
 }
 
@@ -162,7 +168,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
 fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
     let line_suffix = check.line.map_or_else(String::new, |line| format!(":{line}"));
     let caption = format!("{}{line_suffix}. Observed: {}.", check.file, check.seen);
-    let heading = format!("{} {}", check.verdict.word(), check.name);
+    let heading = format!("{} {}", check.verdict.word(), with_preferred_names(&check.name));
     html! {
         @match chart {
             Some(FailureChart { svg, file, .. }) => (sequence_chart(svg, &heading, &caption, &[file])),
@@ -181,7 +187,7 @@ fn render_scenario_checks(checks: &[CheckRecord]) -> Markup {
             div.wide { table {
                 thead { tr { th { "check" } th { "verdict" } th { "observed" } } }
                 tbody { @for check in checks { tr {
-                    td { (check.name) }
+                    td { (with_preferred_names(&check.name)) }
                     td class=[(check.verdict != CheckVerdict::Passed).then_some("sign bad")] { (check.verdict.word()) }
                     td { (check.seen) }
                 } } }

@@ -194,7 +194,7 @@ impl StudyPage<'_> {
                 }
             }
             @if plan.rules.iter().any(|name| name == IDEAL_POLICY) {
-                (IDEAL_POLICY) " is an idealised reference that pools all lines and storage at no cost. It is not a bound on every metric. "
+                (IDEAL_POLICY) " is an idealised reference that pools all lines and disks at no cost. It is not a bound on every metric. "
             }
             @if plan.variations.len() > MAX_SHOWN {
                 "Tables and charts show at most " (MAX_SHOWN) " alternatives or conditions; " (SUMMARY_FILE) " has all of them."

@@ -22,6 +22,7 @@ use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args};
 use crate::external;
 use crate::ordering::CompactSet;
+use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::report::origin::Command;
@@ -276,14 +277,24 @@ fn format_names(suites: &[TestSuite]) -> String {
 /// Formats one line for each check, then the details of those that did not pass, then the totals.
 fn format_results(checks: &[CheckRecord]) -> String {
     let summary_line = |check: &CheckRecord| {
-        format!("{:<4}  {}: {}", check.verdict.word(), check.full_name(), check.seen)
+        format!(
+            "{:<4}  {}: {}: {}",
+            check.verdict.word(),
+            check.file,
+            with_preferred_names(&check.name),
+            check.seen
+        )
     };
     let mut lines: Vec<_> = checks.iter().map(summary_line).collect();
     let mut previous_report = "";
     for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
         let CheckRecord { file, line, name, verdict, report, .. } = check;
         let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
-        lines.push(format!("\n{} {file}{line_suffix}: {name}", verdict.word()));
+        lines.push(format!(
+            "\n{} {file}{line_suffix}: {}",
+            verdict.word(),
+            with_preferred_names(name)
+        ));
         // A crash fails every check of its run.
         if std::mem::replace(&mut previous_report, report) == report
             && *verdict == CheckVerdict::Failed

@@ -2,7 +2,7 @@
 
 use super::anchor;
 use crate::ordering::CompactMap;
-use crate::record::failover::{FailureFinding, PolicyFindings, is_above_zero};
+use crate::record::failover::{FailureFinding, PolicyFindings, failure_title, is_above_zero};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
 use crate::report::failover::{describe_harm, tables};
@@ -85,7 +85,7 @@ impl HarmByPart<'_> {
             figure: format!("{sign}{undelivered} / {late}"),
             shade: impact.is_harmful().then_some((colour, opacity)),
             is_outlined: impact.stops_service(),
-            tooltip: Some(format!("{name}: {}", describe_harm(impact))),
+            tooltip: Some(format!("{}: {}", failure_title(name), describe_harm(impact))),
             anchor: self.has_charts.then(|| anchor(rank)),
         })
     }

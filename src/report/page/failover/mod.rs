@@ -159,7 +159,7 @@ fn remedies(
         }
     };
     html! { section {
-        h2 { "Remedies for " (failure.name()) }
+        h2 { "Remedies for " (failure.title()) }
         p { (tables::REMEDY_CAPTION) " Each changed design is compared with its own runs without the failure." }
         (table(&tables::remedies(findings, failure, remedies, decision), &first_cell))
         @for note in text::remedy_notes(failure) { p.pale { (note) } }
@@ -169,7 +169,7 @@ fn remedies(
 fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Markup {
     let identical: Vec<_> = failure.all_names().skip(1).collect();
     html! { figure id=(anchor(rank)) {
-        h2 { (rank + 1) ". " (failure.name()) " " span.kind { (text::kind_name(failure)) } }
+        h2 { (rank + 1) ". " (failure.title()) " " span.kind { (text::kind_name(failure)) } }
         p {
             (format::capitalise(&text::describe_harm(&failure.impact))) "."
             @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }

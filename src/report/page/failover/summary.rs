@@ -56,9 +56,9 @@ fn price_list(proposal: &Proposal) -> Markup {
         _ => proposal::amount(change.cost),
     };
     let label = match (proposal.prices.given.is_empty(), proposal.has_assumed_prices()) {
-        (true, _) => "Total, in relative units",
-        (false, true) => "Total, with some prices assumed",
-        (false, false) => "Total",
+        (true, _) => "Total cost, in relative units",
+        (false, true) => "Total cost, with some prices assumed",
+        (false, false) => "Total cost",
     };
     html! { div.order {
         ol.changes { @for change in &proposal.changes { li { div { span { (changes::describe_order(change).unwrap_or_else(|| changes::describe(change))) } " " b { (price(change)) } } } } }

@@ -27,9 +27,8 @@ fn counterexample_can_be_kept_as_a_regression_test() {
     let scenario_path = log_path.replace(".log", ".toml");
     let output = dir.faxsim(&format!("test {scenario_path}"));
     assert_eq!(output.code, 1, "{output:?}");
-    // The metric `doubled` counts duplicates.
     assert!(
-        output.stdout.starts_with(&format!("FAIL  {scenario_path}: doubled == 0: ")),
+        output.stdout.starts_with(&format!("FAIL  {scenario_path}: duplicates == 0: ")),
         "{output:?}"
     );
 }

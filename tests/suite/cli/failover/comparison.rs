@@ -198,7 +198,7 @@ fn policies_and_files_get_the_same_view() {
         }
         views.push(view.replace("old.toml", "conventional").replace("new.toml", "patent"));
     }
-    assert!(views[0].starts_with("patent is better than conventional in the failure of s1.unit"));
+    assert!(views[0].starts_with("patent is better than conventional in the failure of s1.modem"));
     assert_eq!(views[0], views[1]);
     browser::assert_page_is_readable(&dir.path("policies/index.html"));
 }

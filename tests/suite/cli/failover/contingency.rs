@@ -137,7 +137,7 @@ fn failures_are_ranked_and_agree_with_erlang_b() {
 fn second_sentence_names_every_single_point() {
     let output = failover(&TestDir::new(&format!("{OUTBOUND}\n[lans.lan]")), "--replications|2");
     let line = output.stdout.lines().nth(1).unwrap();
-    for part in ["fax", "fax.storage", "fax.unit", "sip", "lan"] {
+    for part in ["fax", "fax.disk", "fax.modem", "sip", "lan"] {
         assert!(line.split([' ', ',']).any(|word| word == part), "{line}");
     }
 }
@@ -443,7 +443,7 @@ fn policies_are_analysed_as_they_would_be_alone() {
     assert_eq!(failure(&alone, "queue")["kind"], "shared queue");
     assert!(failures(&findings).iter().all(|it| it["part"] != "queue"));
     let text = failover(&dir, &both).stdout;
-    let row = text.lines().find(|line| line.starts_with("queue.storage")).unwrap();
+    let row = text.lines().find(|line| line.starts_with("queue.disk")).unwrap();
     assert_eq!(
         row.split_whitespace().skip_while(|cell| *cell != "conventional").nth(1),
         Some("-"),

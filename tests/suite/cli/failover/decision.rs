@@ -98,6 +98,7 @@ fn changes_hold_when_their_command_is_run() {
         let page = read_page(&dir);
         let after = rerun(&dir, &page);
         for name in failures(&after, Some("inconclusive")) {
+            let name = name.replace(".storage", ".disk").replace(".unit", ".modem");
             assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
         }
         assert!(failures(&after, Some("missed")).is_empty(), "{servers} servers: {after}");

@@ -16,3 +16,4 @@ mod trace;
 #[cfg(unix)]
 mod unix_files;
 mod user_files;
+mod words;
