@@ -288,12 +288,15 @@ pub(crate) struct PriceList {
 
 impl PriceList {
     /// An item without a price gets its weight, in proportion to the first price above zero.
+    /// A load balancer follows the last instead, since it is more like a server than like a line.
     pub(crate) fn new(given_price: &dyn Fn(Item) -> Option<f64>) -> Self {
-        let mut scales =
+        let scales =
             Item::WEIGHTS.iter().filter_map(|&(item, weight)| Some(given_price(item)? / weight));
-        let scale = scales.find(|scale| *scale > 0.0).unwrap_or(1.0);
+        let scales: Vec<_> = scales.filter(|scale| *scale > 0.0).collect();
         let mut list = Self { prices: [0.0; 7], given: Vec::new() };
         for (item, weight) in Item::WEIGHTS {
+            let scale =
+                if item == Item::Balancer { scales.last() } else { scales.first() }.unwrap_or(&1.0);
             list.prices[item as usize] = given_price(item).unwrap_or(weight * scale);
             list.given.extend(given_price(item).and(Some(item)));
         }

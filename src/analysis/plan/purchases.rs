@@ -5,11 +5,12 @@ use crate::analysis::error::AnalysisError;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::failover::proposal::RemedyList;
 use crate::ordering::CompactMap;
-use crate::record::capacity::CapacityPlan;
+use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::format_capacity;
 use crate::report::failover::set_options;
 use crate::report::format::join_with_and;
+use crate::scenario::LoadedScenario;
 
 fn minimum(plan: &Plan) -> Option<u32> {
     plan.minimum()?[0].parse().ok()
@@ -21,14 +22,65 @@ impl PlanSearch<'_> {
         let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) else {
             return Ok(Vec::new());
         };
-        let mut warnings = Vec::from_iter(self.reservation(capacity, minimum(plan))?);
+        let is_order_enough = self.is_order_enough(plan)?;
+        let mut warnings =
+            Vec::from_iter(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
         if let Some(needed) = minimum(plan).or(capacity.situations[0].needed.min_sufficient) {
-            warnings.extend(self.next_sizes(needed));
+            for (next, names) in &self.next_sizes(needed) {
+                let advice = match next {
+                    None => "no listed size is enough, so add a part, as `faxsim failover --propose` does".to_owned(),
+                    Some(next) if is_order_enough => format!("the next size is {next}"),
+                    Some(next) => format!("the next size, {next}, misses a target, although it is larger"),
+                };
+                warnings.push(format!(
+                    "{needed} {} cannot be bought for {}: {advice}.",
+                    capacity.resource,
+                    join_with_and(names)
+                ));
+            }
         }
         Ok(warnings)
     }
 
-    /// Names the first way of keeping lines or channels for callers with which fewer than `needed` are enough.
+    /// Returns the brief plan of a changed `site`.
+    fn plan_of(&self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
+        let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
+        let search = PlanSearch { site, request, is_brief: true, ..*self };
+        let Ok(resource) = SizedResource::from_scenario(&site.scenario) else { return Ok(None) };
+        Ok(Some(Plan::new(search.capacity(&resource, &mut &self.analysis.store)?)))
+    }
+
+    /// Runs the next listed sizes, because more channels can let a batch take more lines from callers.
+    fn is_order_enough(&self, plan: &Plan) -> Result<bool, AnalysisError> {
+        let (Answer::Capacity(capacity), Some(needed)) = (&plan.answer, minimum(plan)) else {
+            return Ok(true);
+        };
+        let (key, mut set) = (capacity.resource, Vec::new());
+        let section = if key == "lines" { "servers" } else { "trunks" };
+        // Parts without a list get just what is needed.
+        for (part, present) in
+            self.sized_parts().into_iter().filter(|(_, present)| *present < needed)
+        {
+            let size = self.next_size(part, present, needed).unwrap_or(needed);
+            set.push((size, format!("{section}.{part}.{key}={size}")));
+        }
+        if set.iter().all(|(size, _)| *size == needed) {
+            return Ok(true);
+        }
+        let options: Vec<_> = set.into_iter().map(|(_, option)| option).collect();
+        let Some(Plan { answer: Answer::Capacity(ordered), .. }) =
+            self.plan_of(&self.site.with_overrides(&options)?)?
+        else {
+            return Ok(true);
+        };
+        let mut required = ordered
+            .situations
+            .iter()
+            .filter(|situation| !matches!(situation.kind, SituationKind::BusyDay(_)));
+        Ok(required.all(|situation| situation.at_current_capacity.verdict != TargetVerdict::No))
+    }
+
+    /// Names the way of keeping lines or channels for callers that needs the least, if that is less than `needed`.
     fn reservation(
         &self,
         plan: &CapacityPlan,
@@ -41,62 +93,63 @@ impl PlanSearch<'_> {
         {
             return Ok(None);
         }
-        let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
-        for remedy in RemedyList::default().reservations(self.site) {
-            let site = &self.site.with_overrides(&remedy.set)?;
-            let search = PlanSearch { site, request, is_brief: true, ..*self };
-            let Ok(resource) = SizedResource::from_scenario(&site.scenario) else { continue };
-            let changed = Plan::new(search.capacity(&resource, &mut &self.analysis.store)?);
-            if let Answer::Capacity(capacity) = &changed.answer
-                && let Some(size) =
-                    minimum(&changed).filter(|&size| size < needed.unwrap_or(u32::MAX))
+        let (mut least, mut advice) = (needed.unwrap_or(u32::MAX), None);
+        let list = RemedyList::default();
+        let full = list.reservations(self.site);
+        // The full ones may leave too little for the batch.
+        let smaller = list.smaller_reservations(self.site);
+        for (index, remedy) in full.iter().chain(&smaller).enumerate() {
+            if advice.is_some() && least <= plan.current || index >= full.len() && least < u32::MAX
             {
-                return Ok(Some(format!(
+                break;
+            }
+            let site = &self.site.with_overrides(&remedy.set)?;
+            if let Some(changed) = self.plan_of(site)?
+                && let Answer::Capacity(capacity) = &changed.answer
+                && let Some(size) = minimum(&changed).filter(|&size| size < least)
+                && (PlanSearch { site, ..*self }).is_order_enough(&changed)?
+            {
+                least = size;
+                advice = Some(format!(
                     "Batches take the lines that callers need. With {}, {} are enough: `{}`.",
                     remedy.description,
                     format_capacity(capacity, size),
                     set_options(&remedy.set)
-                )));
+                ));
             }
         }
-        Ok(None)
+        Ok(advice)
     }
 
-    /// Names the next listed size of the parts for which `needed` is neither that nor their present one.
-    fn next_sizes(&self, needed: u32) -> Vec<String> {
+    /// Returns the name and present size of each part of the kind that is sized.
+    fn sized_parts(&self) -> Vec<(&String, u32)> {
         let scenario = &self.site.scenario;
-        let Ok(resource) = SizedResource::from_scenario(scenario) else { return Vec::new() };
-        let parts: Vec<_> = match &resource {
-            SizedResource::Lines(_) => {
+        match SizedResource::from_scenario(scenario) {
+            Ok(SizedResource::Lines(_)) => {
                 scenario.servers.iter().map(|server| (&server.name, server.lines)).collect()
             }
-            _ => scenario.trunks.iter().map(|trunk| (&trunk.name, trunk.channels)).collect(),
-        };
-        let mut names = CompactMap::<_, Vec<_>>::new();
+            Ok(_) => scenario.trunks.iter().map(|trunk| (&trunk.name, trunk.channels)).collect(),
+            Err(_) => Vec::new(),
+        }
+    }
+
+    /// Returns the least size from `needed` on that `part` has or can be bought in.
+    fn next_size(&self, part: &str, present: u32, needed: u32) -> Option<u32> {
+        let Some(listed) = self.site.listed_sizes(part) else { return Some(needed) };
+        listed.iter().copied().chain([present]).filter(|&size| size >= needed).min()
+    }
+
+    /// Groups the parts that cannot have the `needed` size by their next one.
+    fn next_sizes(&self, needed: u32) -> CompactMap<Option<u32>, Vec<String>> {
+        let (parts, mut names) = (self.sized_parts(), CompactMap::<_, Vec<_>>::new());
+        let smallest = parts.iter().map(|&(_, present)| present).min();
         for (part, present) in parts {
-            let Some(listed) = self.site.listed_sizes(part) else { continue };
-            let next = listed.iter().copied().chain([present]).filter(|&size| size >= needed).min();
+            let next = self.next_size(part, present, needed);
             // A larger trunk keeps its size in the search.
-            if next != Some(needed) && (present < needed || present == resource.capacity(scenario))
-            {
+            if next != Some(needed) && (present < needed || Some(present) == smallest) {
                 names.entry(next).or_default().push(part.clone());
             }
         }
-        let mut warnings = Vec::new();
-        for (next, names) in &names {
-            let advice = next.map_or_else(
-                || {
-                    "no listed size is enough, so add a part, as `faxsim failover --propose` does"
-                        .to_owned()
-                },
-                |next| format!("the next size is {next}"),
-            );
-            warnings.push(format!(
-                "{needed} {} cannot be bought for {}: {advice}.",
-                resource.noun(),
-                join_with_and(names)
-            ));
-        }
-        warnings
+        names
     }
 }

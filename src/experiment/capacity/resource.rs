@@ -30,11 +30,11 @@ has_content!(struct SizedTrunk { name, floor });
 #[derive(Clone, Debug, thiserror::Error)]
 pub(crate) enum AmbiguousResource {
     #[error(
-        "the servers have different numbers of lines; specify what to size, such as --choose {example}"
+        "the servers have different numbers of lines; let `faxsim failover --propose` size all parts, or specify what to size, such as --choose {example}"
     )]
     UnequalLines { example: String },
     #[error(
-        "some servers have a trunk, but {server} has none; specify what to size, such as --choose {example}"
+        "some servers have a trunk, but {server} has none; let `faxsim failover --propose` size all parts, or specify what to size, such as --choose {example}"
     )]
     ServerWithoutTrunk { server: String, example: String },
 }

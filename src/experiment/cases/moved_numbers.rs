@@ -3,6 +3,7 @@
 
 use crate::ids::parts::Part;
 use crate::ids::{ServerId, TrunkId};
+use crate::ordering::CompactSet;
 use crate::record::failover::MovedNumber;
 use crate::scenario::{FaxNumber, Scenario};
 use crate::simulation::{Access, TrunkAccess};
@@ -26,7 +27,9 @@ pub(crate) fn moved_numbers(scenario: &Scenario, down: &[Part]) -> Vec<MovedNumb
         for server in answering_servers(scenario, &members, down) {
             open.extend(open_trunks(&access, number, server));
         }
-        if let Some(trunk) = open.first().filter(|_| !open.contains(&first)) {
+        // The results count on the channels of each.
+        let open: CompactSet<_> = open.into_iter().collect();
+        for trunk in open.iter().filter(|_| !open.contains(&first)) {
             moved.push(MovedNumber {
                 number: number.owner().owner(scenario).to_owned(),
                 trunk: scenario.trunks[trunk.index()].name.clone(),

@@ -89,6 +89,12 @@ impl Search<'_, '_> {
                 goals.stable_sort_by_key(|goal| goal.failure != failure);
             }
         }
+        // Without a new part, the others are too small even on an ordinary day, but larger ones would cure that.
+        if let ChangeKind::NewPart(part) = change {
+            goals.stable_sort_by_key(|goal| {
+                (goal.failure.as_ref() != Some(&part.model), goal.failure.is_none())
+            });
+        }
         let Some(mut miss) = self.clearest_miss(reverted, design, goals)? else { return Ok(None) };
         // Without its only change, the site has the results that the page shows for it.
         if reverted.options().is_empty()

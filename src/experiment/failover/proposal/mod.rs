@@ -23,7 +23,7 @@ mod runs;
 mod sizing;
 mod structure;
 
-use self::acceptance::{Goal, Tolerance};
+use self::acceptance::{GROSS_SLACK, Goal, Tolerance};
 use self::actions::Action;
 pub(crate) use self::bottlenecks::{add_changes, change_for};
 use self::candidate::{Candidate, Site, Structure};
@@ -177,7 +177,18 @@ impl Search<'_, '_> {
             }
             self.best_so_far = design.clone();
             match self.rejection(&design)? {
-                Some(goal) if self.rejections.len() < MAX_REJECTIONS => self.rejections.push(goal),
+                Some(goal) if self.rejections.len() < MAX_REJECTIONS => {
+                    // Chance does not hide a gross miss from screening, but another outage time does.
+                    if self
+                        .runs
+                        .unmet(&design, &goal)?
+                        .iter()
+                        .any(|(_, result)| result.slack < GROSS_SLACK)
+                    {
+                        self.add_times_of(&design)?;
+                    }
+                    self.rejections.push(goal);
+                }
                 _ => break design,
             }
         };
@@ -205,7 +216,11 @@ impl Search<'_, '_> {
 
     /// Returns the best design under any permitted policy. The site's own wins a tie.
     fn best_design(&mut self) -> Result<Candidate, SearchError> {
-        let ample = self.choose_structure(None)?;
+        let mut ample = self.choose_structure(None)?;
+        // What is gained towards an unreachable target is paid for, so it must hold at the worst time.
+        if self.grade(&ample)?[0] > 0 && self.add_times_of(&ample)? {
+            ample = self.choose_structure(None)?;
+        }
         let mut policies = self.site.loaded.design.policies.clone().unwrap_or_default();
         policies
             .retain(|&policy| policy != self.findings.policy && self.site.loaded.permits("rules"));
@@ -227,29 +242,43 @@ impl Search<'_, '_> {
         self.without_needless_settings(&best)
     }
 
-    /// Reports the misses of `ample`, unless one of the other `policies` has none.
+    /// Like [`Runs::add_times_of`]. What was decided at a single time no longer counts, since another may be worse.
+    fn add_times_of(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
+        let has_new = self.runs.add_times_of(candidate)?;
+        if has_new {
+            (self.needed_for, self.sizing_goals) = (CompactMap::new(), Vec::new());
+        }
+        Ok(has_new)
+    }
+
+    /// Reports the misses of `ample`, or those under the one of the other `policies` that has fewest.
     fn report_unreachable(
         &mut self,
         ample: &Candidate,
         policies: &[&'static str],
     ) -> Result<(), SearchError> {
-        let mut misses = Vec::new();
-        for goal in self.goals(&ample.structure) {
-            let mut unmet =
-                self.runs.unmet(ample, &goal)?.into_iter().map(|(_, result)| goal.miss(result));
-            misses.extend(unmet.find(|miss| miss.result.verdict == TargetVerdict::No));
-        }
-        let Some(report) = self.on_unreachable.take().filter(|_| !misses.is_empty()) else {
-            return Ok(());
-        };
+        let Some(report) = self.on_unreachable.take() else { return Ok(()) };
+        let mut misses = self.misses(ample)?;
         for &policy in policies {
-            let other = self.choose_structure(Some(policy))?;
-            if let [0, _] = self.grade(&other)? {
-                return Ok(());
+            if !misses.is_empty() {
+                let other = self.choose_structure(Some(policy))?;
+                misses = std::cmp::min_by_key(misses, self.misses(&other)?, Vec::len);
             }
         }
-        report(&misses);
+        if !misses.is_empty() {
+            report(&misses);
+        }
         Ok(())
+    }
+
+    fn misses(&mut self, candidate: &Candidate) -> Result<Vec<Miss>, SearchError> {
+        let mut misses = Vec::new();
+        for goal in self.goals(&candidate.structure) {
+            let mut unmet =
+                self.runs.unmet(candidate, &goal)?.into_iter().map(|(_, result)| goal.miss(result));
+            misses.extend(unmet.find(|miss| miss.result.verdict == TargetVerdict::No));
+        }
+        Ok(misses)
     }
 
     /// If `design` is much worse than the unchanged site while nothing fails, keeps the keys that are to

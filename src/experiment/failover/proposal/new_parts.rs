@@ -135,7 +135,9 @@ fn balancer_pairs(scenario: &Scenario, failed: &[Part]) -> Vec<Action> {
         .filter(|part| failed.contains(part))
     {
         let name = balancer.owner(scenario);
-        if let [own] = scenario.place_of(name) {
+        if let [own] = scenario.place_of(name)
+            && scenario.lans.len() > 1
+        {
             for lan in lans_by_use(scenario).iter().filter(|lan| *lan != own).take(MAX_LANS) {
                 pairs.push(Action::PairBalancer(
                     name.to_owned(),
@@ -164,6 +166,13 @@ pub(super) fn pair_balancer(
             .iter()
             .map(|domain| site.removal_option(&format!("failure-domains.{domain}.parts"), name)),
     );
+    // A pair on the only LAN has the same place as one load balancer.
+    if lan.is_none()
+        && site.scenario.is_single_balancer(name)
+        && !site.scenario.assumed_redundant().contains(&Part::Balancer(index as u32))
+    {
+        set.push(site.append_option("assume-redundant", &[name]));
+    }
     let kind = ChangeKind::PairedBalancer { name: name.to_owned(), lan: lan.cloned(), domains };
     (!set.is_empty() && site.permits(&format!("hunt-groups.{name}.lan")))
         .then_some(Edit { kind, set })

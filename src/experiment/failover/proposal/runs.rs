@@ -233,6 +233,30 @@ impl<'a, 's> Runs<'a, 's> {
         }
     }
 
+    /// Also screens failures at the outage times of `candidate`, and returns whether any is new. A larger site
+    /// can finish a batch before the times that were worst for the present one.
+    pub(super) fn add_times_of(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
+        let (design, known) = (self.design_of(candidate)?, self.outage_cases.len());
+        let (scenario, end) = (design.baseline(), candidate.scenario().measured_window().until);
+        for measurement in
+            design.measurements.iter().filter(|measurement| measurement.outage.until <= end)
+        {
+            if self.outage_cases.iter().all(|case| case.outage != measurement.outage) {
+                let time = self.outage_cases.len() as u64;
+                self.outage_cases.push(ScreeningCase::new(
+                    &scenario,
+                    &measurement.criteria,
+                    time,
+                    measurement.outage,
+                ));
+            }
+        }
+        let has_new = self.outage_cases.len() > known;
+        self.screenings
+            .retain(|(_, goal, _), _| !has_new || goal.failure.is_none() || goal.time.is_some());
+        Ok(has_new)
+    }
+
     fn cases(&self, failure: Option<&str>) -> &[ScreeningCase] {
         if failure.is_some() { &self.outage_cases } else { &self.normal_cases }
     }

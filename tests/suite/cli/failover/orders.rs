@@ -310,3 +310,50 @@ fn three_offices_get_a_design_on_a_short_page() {
     }
     assert!((100..=500).contains(&words), "{words} words");
 }
+
+#[test]
+fn no_lines_are_bought_to_outrun_an_outage() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nstart = 'Mon 09:00'\nlength = '3 h'\nfailover = true\n\
+         targets = ['prices.within(30 min) >= 90 %']\n\
+         servers.fax = { count = 2, lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
+         clients.desk.server = 'fax1'\ndocuments.letter = { pages = ['itu1'], holding-time = '25 s' }\n\
+         traffic = [{ name = 'prices', at = '09:30', batch = 40 }]\n",
+    );
+    // A server that fails during the first calls holds the whole batch, however many lines it has.
+    let command = "failover office.toml --part fax1 --replications 10 --propose";
+    let text = dir.faxsim(&format!("{command} own.toml")).stdout;
+    assert!(!text.contains("Raise the lines") && text.contains("shared-queue"), "{text}");
+    dir.faxsim(&format!("{command} queue.toml --set design.policies=['shared-queue']"));
+    assert_eq!(dir.faxsim("failover queue.toml --part fax1").code, 0);
+}
+
+#[test]
+fn advice_for_callers_whom_a_batch_blocks_holds_in_a_size_that_can_be_bought() {
+    let dir = TestDir::new(&format!(
+        "{}trunks.sip.channels = 6\ndesign.sizes.channels = [6, 18]\n",
+        MAILING.replace("lines = 24", "lines = 9")
+    ));
+    let text = dir.faxsim("plan office.toml").stdout;
+    let (_, advice) = text.split_once("kept for callers").expect(&text);
+    let options = advice.split('`').nth(1).unwrap();
+    let is_met = |size: &u32| {
+        let command = format!("plan office.toml --json {options} --set sip.channels={size}");
+        dir.faxsim(&command).json()["situations"][0]["verdict"] == "met"
+    };
+    assert!([6, 18].iter().any(is_met), "{text}");
+    let text = dir.faxsim("run office.toml --set sip.channels=18").stdout;
+    assert!(text.contains("fax.incoming-only="), "{text}");
+}
+
+#[test]
+fn sbc_on_the_only_lan_gets_a_partner() {
+    let dir = site(
+        "lans.lan.rate = '1 Gbit/s'\nservers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n\
+         clients.pc = { server = 'fax1', number = 'sbc' }\nload-balancers.sbc = { servers = ['fax'], lan = 'lan' }\n\
+         trunks.sip = { channels = 10, lan = 'lan' }\nfailure-domains.appliance.parts = ['sip', 'sbc']\n",
+    );
+    let text = dir.faxsim("failover office.toml --propose better.toml").stdout;
+    assert!(text.contains("sbc a redundant partner"), "{text}");
+    assert_eq!(dir.faxsim("failover better.toml").code, 0);
+}
