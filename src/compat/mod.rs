@@ -3,7 +3,8 @@
 //!
 //! Each module here is re-exported, hidden, by the public module whose path its name spells. A
 //! renamed type, function or module is an alias; a renamed method is a deprecated wrapper in
-//! `methods`.
+//! `methods`. The re-export is also `#[deprecated]`, so that `cargo-semver-checks` still checks the
+//! old names. A field, variant or trait method keeps its name, and gets a `#[doc(alias)]`.
 
 mod methods;
 

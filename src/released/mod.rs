@@ -4,6 +4,8 @@
 //!
 //! Where today's code still does what a release did, this module calls it. Before you change such a
 //! rule, copy it here; the folders in `tests/stored` show a change that was missed.
+//! Their keys hash the scenario's `Debug` output, so a new scenario key must not appear there unless
+//! it is set.
 
 mod criteria;
 mod failover;

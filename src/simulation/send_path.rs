@@ -2,6 +2,12 @@
 //! result. The fax goes from a terminal (a client PC) through a server to a facsimile (a remote fax
 //! machine).
 //!
+//! 1. `on_flow_arrival` creates the job, and `start_submission` ends in `Input::Received`.
+//! 2. `Output::Code` leads to `start_encoding` and `Input::Coded`.
+//! 3. `Output::Dial` leads to `call_facsimile`, and `on_call_step` drives the T.30 phases. The ledger
+//!    records the delivery, and `Input::CallEnded` follows.
+//! 4. The node notifies the client. `MetricsCollector` has observed every stage as a `TraceEvent`.
+//!
 //! Between these stages, the [`station`] (a server's protocol node plus its resources) decides what
 //! happens next; see [`effects`](super::servers::effects). Messages and documents cross the LANs in
 //! [`messages`](super::lans::messages). Incoming faxes use the same call handling. Failures are

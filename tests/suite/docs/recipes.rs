@@ -35,7 +35,7 @@ fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
     let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
     let mut recipes: Vec<_> =
         manual.split("```").filter_map(|block| block.strip_prefix("toml\n")).collect();
-    assert_eq!(recipes.len(), CASES.len() + 1);
+    assert_eq!(recipes.len(), CASES.len() + 2);
     for word in words.split(' ') {
         for search in ["keys", "help"] {
             let output = programs::faxsim().args([search, word]).output().unwrap();
@@ -67,6 +67,8 @@ fn recipes_have_their_effect() {
         );
         assert!(text.ends_with("\n3 passed\n"), "{words}: {text}");
     }
+    let plan = run_with_recipe("sla", "", "plan site.toml --replications 5");
+    assert!(plan.contains("90 % of outgoing faxes within 15 minutes"), "{plan}");
     let table =
         run_with_recipe("raid mirror", "", "failover site.toml --at 10:00 --replications 2");
     assert!(

@@ -86,10 +86,10 @@ fn published_capacity_plan_for_an_office() {
             .success();
     };
     let new_command =
-        "new office.toml --servers 2 --channels 12 --faxes 500/day --received 1000/day --pages 2";
+        "new office.toml --servers 2 --channels 14 --faxes 500/day --received 1000/day --pages 2";
     run(new_command, &[]);
     let what_if_args = ["--also", "40 % more", "--also", "server down at 10:00 for 4 h"];
-    run("plan office.toml --replications 60 --report answer", &what_if_args);
+    run("plan office.toml --report answer", &what_if_args);
     let report = folder.path().join("answer");
     showcase::publish(&report, "reports/answer");
     browser::assert_printed_sheets(&report, 1);

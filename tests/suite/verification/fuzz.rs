@@ -506,10 +506,13 @@ fn published_example_of_a_random_run() {
     let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
     let (violation_report, _) =
         text.split_once("\n1 run with ").expect("the output ends with a summary");
+    // The chart shows the events.
+    let (actions, rest) = violation_report.split_once("  events\n").expect("there are events");
+    let files = &rest[rest.find("  written").expect("files are written")..];
     doc_figures::check_section(
         "docs/protocol-testing.md",
         "found",
-        &format!("```text\n{violation_report}```\n"),
+        &format!("```text\n{actions}...\n{files}```\n"),
     );
     let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
     let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));
