@@ -16,6 +16,12 @@ fn minimum(plan: &Plan) -> Option<u32> {
     plan.minimum()?[0].parse().ok()
 }
 
+/// Counts all lines and channels.
+fn total_size(LoadedScenario { scenario, .. }: &LoadedScenario) -> u32 {
+    let channels = scenario.trunks.iter().map(|trunk| trunk.channels);
+    scenario.servers.iter().map(|server| server.lines).chain(channels).sum()
+}
+
 impl PlanSearch<'_> {
     /// There are none for the values of `--choose`, which are the user's.
     pub(super) fn purchase_warnings(&self, plan: &Plan) -> Result<Vec<String>, AnalysisError> {
@@ -26,20 +32,34 @@ impl PlanSearch<'_> {
         let mut warnings =
             Vec::from_iter(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
         if let Some(needed) = minimum(plan).or(capacity.situations[0].needed.min_sufficient) {
-            for (next, names) in &self.next_sizes(needed) {
-                let advice = match next {
-                    None => "no listed size is enough, so add a part, as `faxsim failover --propose` does".to_owned(),
-                    Some(next) if is_order_enough => format!("the next size is {next}"),
-                    Some(next) => format!("the next size, {next}, misses a target, although it is larger"),
-                };
-                warnings.push(format!(
-                    "{needed} {} cannot be bought for {}: {advice}.",
-                    capacity.resource,
-                    join_with_and(names)
-                ));
-            }
+            warnings.extend(self.describe_next_sizes(needed, capacity.resource, is_order_enough));
+        }
+        let has_remedy = capacity.situations.iter().any(|situation| situation.remedy.is_some());
+        if has_remedy && self.site.design.sizes.is_some() {
+            warnings.push("Numbers for a further bottleneck ignore `sizes`; `faxsim failover --propose` keeps to them in all parts.".to_owned());
         }
         Ok(warnings)
+    }
+
+    fn describe_next_sizes(&self, needed: u32, resource: &str, are_enough: bool) -> Vec<String> {
+        let mut sentences = Vec::new();
+        for (next, names) in &self.next_sizes(needed) {
+            let advice = match next {
+                None => {
+                    "no listed size is enough, so add a part, as `faxsim failover --propose` does"
+                        .to_owned()
+                }
+                Some(next) if are_enough => format!("the next size is {next}"),
+                Some(next) => {
+                    format!("the next size, {next}, misses a target, although it is larger")
+                }
+            };
+            sentences.push(format!(
+                "{needed} {resource} cannot be bought for {}: {advice}.",
+                join_with_and(names)
+            ));
+        }
+        sentences
     }
 
     /// Returns the brief plan of a changed `site`.
@@ -95,27 +115,29 @@ impl PlanSearch<'_> {
         }
         let (mut least, mut advice) = (needed.unwrap_or(u32::MAX), None);
         let list = RemedyList::default();
-        let full = list.reservations(self.site);
-        // The full ones may leave too little for the batch.
-        let smaller = list.smaller_reservations(self.site);
-        for (index, remedy) in full.iter().chain(&smaller).enumerate() {
-            if advice.is_some() && least <= plan.current || index >= full.len() && least < u32::MAX
-            {
-                break;
-            }
+        // The full ones may leave too little for the batch, or need a purchase.
+        for remedy in
+            list.reservations(self.site).iter().chain(&list.smaller_reservations(self.site))
+        {
             let site = &self.site.with_overrides(&remedy.set)?;
+            let search = PlanSearch { site, ..*self };
+            let is_free = |size| size <= plan.current && total_size(site) == total_size(self.site);
             if let Some(changed) = self.plan_of(site)?
                 && let Answer::Capacity(capacity) = &changed.answer
-                && let Some(size) = minimum(&changed).filter(|&size| size < least)
-                && (PlanSearch { site, ..*self }).is_order_enough(&changed)?
+                && let Some(size) = minimum(&changed).filter(|&size| size < least || is_free(size))
+                && search.is_order_enough(&changed)?
             {
-                least = size;
-                advice = Some(format!(
+                let mut sentences = vec![format!(
                     "Batches take the lines that callers need. With {}, {} are enough: `{}`.",
                     remedy.description,
                     format_capacity(capacity, size),
                     set_options(&remedy.set)
-                ));
+                )];
+                if is_free(size) {
+                    return Ok(sentences.pop());
+                }
+                sentences.extend(search.describe_next_sizes(size, capacity.resource, true));
+                (least, advice) = (size, Some(sentences.join(" ")));
             }
         }
         Ok(advice)

@@ -357,3 +357,18 @@ fn sbc_on_the_only_lan_gets_a_partner() {
     assert!(text.contains("sbc a redundant partner"), "{text}");
     assert_eq!(dir.faxsim("failover better.toml").code, 0);
 }
+
+#[test]
+fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
+    // Erlang B for 1.5 erlangs: five lines block 1.4 %, but a full reservation takes seven.
+    let dir = TestDir::new(
+        &MAILING
+            .replace("lines = 24", "lines = 7")
+            .replace("batch = 100", "batch = 70")
+            .replace("97 %", "94 %"),
+    );
+    let text = dir.faxsim("plan office.toml").stdout;
+    let options = text.split_once("kept for callers").expect(&text).1.split('`').nth(1).unwrap();
+    let plan = dir.faxsim(&format!("plan office.toml --json {options}")).json();
+    assert!(!options.contains(".lines=") && plan["situations"][0]["verdict"] == "met", "{text}");
+}
