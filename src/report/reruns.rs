@@ -147,6 +147,12 @@ fn describe_effects(rerun: &Rerun) -> String {
         });
     } else {
         clauses.extend(same);
+    }
+    let open_gain: u64 = rerun
+        .with_verdict(EffectVerdict::Inconclusive)
+        .map(|effect| effect.before.saturating_sub(effect.after))
+        .sum();
+    if open_gain >= rerun.gain() {
         clauses.extend(open.map(|open| format!("{open}, which chance may explain")));
     }
     let text = clauses.join("; ");

@@ -19,7 +19,7 @@ pub(super) fn picture(now: &PolicyFindings, changed: Option<&PolicyFindings>) ->
             (bar("now", now, index))
             @if let Some(changed) = changed { (bar("changed", changed, index)) }
         }
-        figcaption.pale { "Each bar shows the worst failure, and must reach the line." }
+        figcaption.pale { "Bars show the worst failure, magnified around the target line." }
     } }
 }
 
