@@ -217,7 +217,7 @@ impl Search<'_, '_> {
     /// Returns the best design under any permitted policy. The site's own wins a tie.
     fn best_design(&mut self) -> Result<Candidate, SearchError> {
         let mut ample = self.choose_structure(None)?;
-        // What is gained towards an unreachable target is paid for, so it must hold at the worst time.
+        // The search buys capacity to approach an unreachable target, so it needs the worst times of the larger site.
         if self.grade(&ample)?[0] > 0 && self.add_times_of(&ample)? {
             ample = self.choose_structure(None)?;
         }

@@ -1,4 +1,4 @@
-//! What people read has the words of the input, and what programs read keeps its names.
+//! Text and diagrams use the terms of scenario files. Machine-readable output keeps the older names.
 
 use std::fs;
 
