@@ -22,6 +22,11 @@ fn total_size(LoadedScenario { scenario, .. }: &LoadedScenario) -> u32 {
     scenario.servers.iter().map(|server| server.lines).chain(channels).sum()
 }
 
+/// Returns whether some channels are closed to voice calls. A smaller trunk would then be at their expense.
+fn restricts_voice(LoadedScenario { scenario, .. }: &LoadedScenario) -> bool {
+    scenario.trunks.iter().any(|trunk| trunk.incoming_only > 0 && trunk.peak_other_erlangs() > 0.0)
+}
+
 impl PlanSearch<'_> {
     /// There are none for the values of `--choose`, which are the user's.
     pub(super) fn purchase_warnings(&self, plan: &Plan) -> Result<Vec<String>, AnalysisError> {
@@ -33,6 +38,9 @@ impl PlanSearch<'_> {
             Vec::from_iter(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
         if let Some(needed) = minimum(plan).or(capacity.situations[0].needed.min_sufficient) {
             warnings.extend(self.describe_next_sizes(needed, capacity.resource, is_order_enough));
+        }
+        if restricts_voice(self.site) {
+            warnings.push("Voice calls cannot use the channels in `incoming-only`, and no target counts them, so they may need channels that faxes can spare.".to_owned());
         }
         let has_remedy = capacity.situations.iter().any(|situation| situation.remedy.is_some());
         if has_remedy && self.site.design.sizes.is_some() {
@@ -124,7 +132,9 @@ impl PlanSearch<'_> {
             let is_free = |size| size <= plan.current && total_size(site) == total_size(self.site);
             if let Some(changed) = self.plan_of(site)?
                 && let Answer::Capacity(capacity) = &changed.answer
-                && let Some(size) = minimum(&changed).filter(|&size| size < least || is_free(size))
+                && let Some(size) = minimum(&changed)
+                && let size = if restricts_voice(site) { size.max(capacity.current) } else { size }
+                && (size < least || is_free(size))
                 && search.is_order_enough(&changed)?
             {
                 let mut sentences = vec![format!(

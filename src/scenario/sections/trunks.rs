@@ -198,6 +198,12 @@ impl TrunkSpec {
         self.servers.as_ref().is_none_or(|servers| servers.iter().any(|it| it.id() == server))
     }
 
+    /// Returns the highest load of `other_traffic`.
+    pub(crate) fn peak_other_erlangs(&self) -> f64 {
+        let peak = self.other_traffic.iter().map(|calls| calls.load).max();
+        peak.unwrap_or_default().call_rate(Span::from_secs(1)).per_second()
+    }
+
     /// Returns the piecewise constant arrival rate of the background calls (`other_traffic`), and
     /// the period with which it repeats, if any. `start` is the clock time at which the run starts.
     /// Returns `None` if there is no background load.

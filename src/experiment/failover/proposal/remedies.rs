@@ -129,6 +129,10 @@ impl RemedyList {
                 further.push(label(action, &site.scenario)?);
             }
         }
+        if let ([Action::Reserve(item, _), Action::Reserve(..)], [first, _]) = (main, &mut own[..])
+        {
+            *first = format!("{}s", item.noun());
+        }
         let with = if further.is_empty() { "" } else { ", with " };
         (!main.is_empty() && own.len() == main.len()).then(|| Remedy {
             description: [&own.join(" and "), with, &further.join(" and ")].concat(),

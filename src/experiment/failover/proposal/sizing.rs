@@ -67,9 +67,7 @@ pub(super) fn lines_for(erlangs: f64, blocking: f64) -> u32 {
 
 /// Returns the lines that block 1 % of all calls, voice included, at the peak of the `outages`.
 pub(super) fn erlang_size(scenario: &Scenario, outages: &[Window]) -> u32 {
-    let voice =
-        scenario.trunks.iter().flat_map(|trunk| &trunk.other_traffic).map(|calls| calls.load).max();
-    let voice = voice.unwrap_or_default().call_rate(Span::from_secs(1)).per_second();
+    let voice = scenario.trunks.iter().map(|trunk| trunk.peak_other_erlangs()).fold(0.0, f64::max);
     lines_for(peak_erlangs(scenario, outages, None) + voice, 0.01)
 }
 
