@@ -115,19 +115,45 @@ impl Search<'_, '_> {
             }) {
                 break;
             }
-            let next = Candidate::new(&step, self.ample_size);
-            let gain = self.gain(&next, current, &open)?;
-            let goals = self.goals(structure);
-            if gain > best.as_ref().map_or(0.0, |(gain, _)| *gain)
+            let least_gain = best.as_ref().map_or(0.0, |(gain, _)| *gain);
+            best = self.try_step(&step, current, &open, least_gain)?.or(best);
+        }
+        Ok(best.map(|(_, next)| next))
+    }
+
+    /// Returns the gain of `step` in the `open` goals and its design, if it exceeds `least_gain` and harms no goal.
+    ///
+    /// A further trunk lets a batch take more lines, and a further server more channels. So a purchase that
+    /// helps in one goal and harms another is also tried with other reservations.
+    fn try_step(
+        &mut self,
+        step: &Rc<Structure>,
+        current: &Candidate,
+        open: &[Goal],
+        least_gain: f64,
+    ) -> Result<Option<(f64, Candidate)>, SearchError> {
+        if self.gain(&Candidate::new(step, self.ample_size), current, open)? <= least_gain {
+            return Ok(None);
+        }
+        let (goals, mut forms) = (self.goals(&current.structure), vec![Rc::clone(step)]);
+        let mut added =
+            step.actions.iter().filter(|action| !current.structure.actions.contains(action));
+        if added.any(|action| action.new_part().is_some()) {
+            forms.extend(self.reservations(step));
+        }
+        for form in forms {
+            let next = Candidate::new(&form, self.ample_size);
+            let gain = self.gain(&next, current, open)?;
+            if gain > least_gain
                 && self
                     .runs
                     .first_clear_shortfall(&next, current, &goals, Tolerance::Large)?
                     .is_none()
             {
-                best = Some((gain, next));
+                return Ok(Some((gain, next)));
             }
         }
-        Ok(best.map(|(_, next)| next))
+        Ok(None)
     }
 
     /// Returns `None` unless all of `actions` are new and apply.
