@@ -26,37 +26,43 @@ pub(crate) enum SizedResource {
 has_content!(variants of SizedResource { Channels(trunk), Lines(servers), Trunks(trunks) });
 has_content!(struct SizedTrunk { name, floor });
 
-/// A site with no obvious resource to size. `example` is a value for `--choose`.
+/// A site with no obvious resource to size.
 #[derive(Clone, Debug, thiserror::Error)]
-pub(crate) enum AmbiguousResource {
-    #[error(
-        "the servers have different numbers of lines; let `faxsim failover --propose` size all parts, or specify what to size, such as --choose {example}"
-    )]
-    UnequalLines { example: String },
-    #[error(
-        "some servers have a trunk, but {server} has none; let `faxsim failover --propose` size all parts, or specify what to size, such as --choose {example}"
-    )]
-    ServerWithoutTrunk { server: String, example: String },
+#[error(
+    "the servers have different numbers of lines; let `faxsim failover --propose FILE` size all parts, or specify what to size, such as {options}"
+)]
+pub(crate) struct UnequalLines {
+    options: String,
+}
+
+impl UnequalLines {
+    /// Each further `--choose` multiplies the designs.
+    const MAX_CHOICES: usize = 3;
+
+    fn of(scenario: &Scenario) -> Self {
+        let servers = scenario.servers.iter().take(Self::MAX_CHOICES);
+        let options: Vec<_> = servers
+            .map(|server| format!("--choose {}.lines=1..{}", server.name, 2 * server.lines))
+            .collect();
+        Self { options: options.join(" ") }
+    }
 }
 
 impl SizedResource {
-    /// Returns the resource that limits the site's calls: the trunks if every server has one, or
-    /// the servers' lines if there is no trunk and all servers have equally many.
-    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, AmbiguousResource> {
-        let servers = 0..scenario.servers.len();
-        let lines = |server: usize| scenario.servers[server].lines;
-        let example =
-            |name: &str, key: &str, current: u32| format!("{name}.{key}=1..{}", 2 * current);
-        let without_trunk = servers.clone().find(|it| scenario.trunk_of((*it).into()).is_none());
-        match (&scenario.trunks[..], without_trunk) {
-            ([], _) if servers.clone().all(|server| lines(server) == lines(0)) => {
-                Ok(Self::Lines(servers.collect()))
+    /// Returns the resource to size: the trunks, or the servers' lines if there is no trunk and all
+    /// servers have equally many.
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, UnequalLines> {
+        match &scenario.trunks[..] {
+            [] => {
+                let lines = Self::Lines((0..scenario.servers.len()).collect());
+                if lines.has_unequal_lines(scenario) {
+                    Err(UnequalLines::of(scenario))
+                } else {
+                    Ok(lines)
+                }
             }
-            ([], _) => Err(AmbiguousResource::UnequalLines {
-                example: example(&scenario.servers[0].name, "lines", lines(0)),
-            }),
-            ([_], None) => Ok(Self::Channels(0)),
-            (trunks, None) => {
+            [_] => Ok(Self::Channels(0)),
+            trunks => {
                 let smallest = trunks.iter().map(|trunk| trunk.channels).min();
                 let sized = trunks.iter().map(|trunk| SizedTrunk {
                     name: trunk.name.clone(),
@@ -64,10 +70,6 @@ impl SizedResource {
                 });
                 Ok(Self::Trunks(sized.collect()))
             }
-            ([first, ..], Some(server)) => Err(AmbiguousResource::ServerWithoutTrunk {
-                server: scenario.servers[server].name.clone(),
-                example: example(&first.name, "channels", first.channels),
-            }),
         }
     }
 

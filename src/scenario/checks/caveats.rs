@@ -106,8 +106,8 @@ impl Scenario {
             return None;
         }
         Some(format!(
-            "The calls of {} bypass the trunks and need no channel. If that is not intended, \
-             extend the `servers` of a trunk.",
+            "The calls of {} bypass the trunks. That is right for a server with analogue lines; for any \
+             other, extend the `servers` of a trunk.",
             short_list(names)
         ))
     }

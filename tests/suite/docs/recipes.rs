@@ -9,7 +9,8 @@ use crate::support::{programs, repository};
 const NOON_BATCH: &str = "traffic = [{ from = 'desks', at = '12:00', batch = 200 }]";
 
 /// The words that find a recipe, a part that is down all day or further lines, and a claim that then holds.
-const CASES: [(&str, &str, &str); 8] = [
+const CASES: [(&str, &str, &str); 9] = [
+    ("analogue pots", "fax", "outgoing.within(1 h) > 99 %"),
     ("office branches location", "wan", "branch-faxes.within(1 h) < 1 %"),
     ("sbc gateway", "sbc-appliance", "delivered == 0"),
     ("carrier provider", "main", "outgoing.within(1 h) > 99 %"),
