@@ -184,12 +184,20 @@ fn fit(calls: &[Call], direction: &str) -> (TestDir, String) {
 }
 
 /// Returns the lines that `faxsim plan` gives for 1 % blocking, and whether it warns.
+///
+/// A missed peak hour is another question than the blocking of the whole run. That warning neither doubts a
+/// right answer nor excuses a wrong one.
 fn plan(dir: &TestDir, options: &str) -> (usize, bool) {
     let arguments = ["plan", "--target", "blocked < 1 %"];
     let output = dir.run(arguments.into_iter().chain(options.split_whitespace()));
     let answer = output.stdout.split_once("lines = ").unwrap_or_else(|| panic!("{output:?}")).1;
     let digits = answer.split(|c: char| !c.is_ascii_digit()).next().unwrap();
-    (digits.parse().unwrap(), super::without_inference(&output.stdout).contains("\nWarning: "))
+    let text = super::without_inference(&output.stdout);
+    let mut warnings = text.lines().filter_map(|line| line.strip_prefix("Warning: "));
+    (
+        digits.parse().unwrap(),
+        warnings.any(|warning| !warning.starts_with("--target covers the whole run")),
+    )
 }
 
 const SIZE_INCOMING: &str = "model.toml --set traffic.1.redials=0 --choose server1.lines=1..60";
