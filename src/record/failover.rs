@@ -339,7 +339,10 @@ impl Impact {
     /// Returns the result that decides the verdict, or comes closest to changing it.
     pub(crate) fn worst_target(&self) -> Option<&TargetResult> {
         let results = self.targets.iter().filter(|result| result.applies);
-        results.reduce(|worst, result| if result.rank() < worst.rank() { result } else { worst })
+        // A target such as `lost <= 0` is at its limit even at best, and would hide all other margins.
+        let rank =
+            |result: &TargetResult| (result.verdict.rank(), result.slack == 0.0, result.slack);
+        results.reduce(|worst, result| if rank(result) < rank(worst) { result } else { worst })
     }
 
     /// Returns the start of the outage that has the [worst target](Self::worst_target), unless it is that

@@ -17,6 +17,8 @@ pub(crate) struct Proposal {
     pub(crate) kept: Vec<String>,
     /// Whether the user has listed the sizes that can be bought.
     pub(crate) has_listed_sizes: bool,
+    /// Whether the search could choose a shared queue.
+    pub(crate) allows_queue: bool,
     /// Whether parts fail only at a time that the user gave.
     pub(crate) has_chosen_time: bool,
     /// The gain from `hardened`, if it is large and the site may not use that policy.

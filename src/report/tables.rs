@@ -326,7 +326,9 @@ impl MetricTables {
                 .map(|name| self.format_metric(name, format::percentage));
         let answered =
             format!("incoming calls answered: {overall} overall, {busy_hour} in the busy hour\n");
-        format!("\n{}{note}{answered}", Self::table("Calls", &columns, rows))
+        let hours =
+            if record.traffic.len() > 1 { "each row has a busy hour of its own\n" } else { "" };
+        format!("\n{}{note}{hours}{answered}", Self::table("Calls", &columns, rows))
     }
 
     fn times_table(&self) -> String {

@@ -37,7 +37,13 @@ impl FailoverRequest {
                 SearchError::Stopped
             })
         };
-        let report = |misses: &[Miss]| store.monitor.note(&describe_unreachable(misses));
+        let report = |misses: &[Miss]| {
+            store.monitor.note(&describe_unreachable(
+                misses,
+                findings.main(),
+                site.design.allows_queue(),
+            ));
+        };
         let proposal =
             propose((query, design), self.replications, findings.main(), &mut source, &report)
                 .map_err(invalid)?;

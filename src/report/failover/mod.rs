@@ -135,7 +135,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
             .any(|window| window.from >= impact.outage.until)
         {
             return Some(format!(
-                "With {} down {}, a target is missed after the repair, when the batches that have \
+                "With {} down {}, a target is missed after the repair, when the faxes that have \
                  waited go out together.",
                 failure.title(),
                 clock(findings).format_window(impact.outage)
@@ -413,7 +413,8 @@ fn baseline_note(findings: &FailoverFindings) -> Option<String> {
 
 /// Formats `set` as options for a shell.
 pub(crate) fn set_options(set: &[String]) -> String {
-    let options: Vec<_> = set.iter().map(|it| format!("--set {}", shell_quote(it))).collect();
+    let options: Vec<_> =
+        set.iter().map(|option| format!("--set {}", shell_quote(option))).collect();
     options.join(" ")
 }
 

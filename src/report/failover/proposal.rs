@@ -3,6 +3,7 @@
 use super::changes::names;
 use super::tables::{self, TextTable};
 use super::{clock, describe_count, policy_clause};
+use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
 use crate::record::failover::{
@@ -72,16 +73,37 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
     format!("With {changes}{under}, {result}{harm}")
 }
 
-/// Says early in a search that its design will still have these `misses`.
-pub(crate) fn describe_unreachable(misses: &[Miss]) -> String {
+/// Says early in a search that its design will still have these `misses`. `findings` are those of the
+/// unchanged site.
+pub(crate) fn describe_unreachable(
+    misses: &[Miss],
+    findings: &PolicyFindings,
+    allows_queue: bool,
+) -> String {
+    let mut targets: Vec<_> =
+        misses.iter().map(|miss| TargetLabels::new(&miss.result.target).requirement()).collect();
+    targets.stable_sort();
+    targets.dedup();
     let failures: Option<Vec<_>> = misses.iter().map(|miss| miss.failure.clone()).collect();
-    let case = failures.map_or_else(
+    let case = failures.as_ref().map_or_else(
         || "while nothing fails".to_owned(),
-        |failures| format!("in the failure of {}", names(&failures)),
+        |failures| format!("in the failure of {}", names(failures)),
     );
-    format!(
-        "none of the permitted structures that were tried meets the targets {case}, even at its largest size; sizing the one that comes closest"
-    )
+    let mut text = format!(
+        "none of the permitted structures that were tried reaches {} {case}, even at its largest size; sizing the one that comes closest",
+        join_with_and(&targets)
+    );
+    let is_held_up = |miss: &Miss| {
+        let mut own =
+            findings.failures.iter().filter(|failure| miss.failure == Some(failure.name()));
+        own.any(|failure| delays_accepted_faxes(failure, &miss.result))
+    };
+    if failures.is_some() && misses.iter().any(is_held_up) {
+        text.extend(
+            describe_held_faxes(findings.policy, allows_queue).map(|cause| format!(". {cause}")),
+        );
+    }
+    text
 }
 
 fn has_pairs(findings: &FailoverFindings) -> bool {
@@ -93,7 +115,7 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
     let Some(outcome) = &proposal.outcome else {
         return vec!["The search was interrupted. Any changes so far may be too few, or more than the site needs.".to_owned()];
     };
-    let mut sentences = describe_open_failures(outcome, &proposal.kept);
+    let mut sentences = describe_open_failures(outcome, proposal);
     let [before, after] = [findings.main(), outcome].map(|design| design.baseline.faxes.missed);
     if clear_rise(before, after) > 0.0 {
         let [before, after] = [before, after].map(|faxes| tables::number(faxes.value));
@@ -153,16 +175,29 @@ fn clear_rise(before: MeanEstimate, after: MeanEstimate) -> f64 {
         - libm::hypot(first.high - before.value, second.high - after.value)
 }
 
-/// Returns whether a server is down for longer than a time limit that is missed.
-fn delays_accepted_faxes(FailureFinding { kind, impact, .. }: &FailureFinding) -> bool {
-    let missed = impact.targets.iter().filter(|result| result.verdict == TargetVerdict::No);
-    let mut limits = missed
-        .filter(|result| !result.target.metric.contains("incoming."))
-        .filter_map(|result| metrics::span(&result.target.metric));
-    *kind == "server" && limits.any(|limit| limit <= impact.outage.length())
+/// Returns whether `result` misses a time limit, and a server is down for longer than that.
+fn delays_accepted_faxes(failure: &FailureFinding, result: &TargetResult) -> bool {
+    let metric = &result.target.metric;
+    failure.kind == "server"
+        && result.verdict == TargetVerdict::No
+        && !metric.contains("incoming.")
+        && metrics::span(metric).is_some_and(|limit| limit <= failure.impact.outage.length())
 }
 
-fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<String> {
+/// Returns `None` for a `policy` under which accepted faxes may outlast their server.
+fn describe_held_faxes(policy: &str, allows_queue: bool) -> Option<String> {
+    const ADVICE: &str = " `policies = [\"shared-queue\"]` in `[design]` allows a common queue, which outlasts a server, but not its own LAN.";
+    ["conventional", "seed"].contains(&policy).then(|| format!(
+        "Under {}, the faxes that a server has accepted wait for its repair, however large the others are.{}",
+        format::policy_name(policy),
+        if allows_queue { "" } else { ADVICE }
+    ))
+}
+
+fn describe_open_failures(
+    outcome: &PolicyFindings,
+    Proposal { kept, allows_queue, .. }: &Proposal,
+) -> Vec<String> {
     let mut sentences = Vec::new();
     for (index, normal) in outcome.baseline.targets.iter().enumerate() {
         let target = TargetLabels::new(&normal.target).requirement();
@@ -188,15 +223,13 @@ fn describe_open_failures(outcome: &PolicyFindings, kept: &[String]) -> Vec<Stri
     if outcome.failures.iter().any(cuts_off) {
         sentences.push("New parts go only on the LANs that the file declares, and clients are cut off with theirs.".to_owned());
     }
-    if ["conventional", "seed"].contains(&outcome.policy)
-        && outcome.baseline.verdict() != Some(TargetVerdict::No)
-        && outcome.failures.iter().any(delays_accepted_faxes)
+    let holds_faxes = |failure: &FailureFinding| {
+        failure.impact.targets.iter().any(|result| delays_accepted_faxes(failure, result))
+    };
+    if outcome.baseline.verdict() != Some(TargetVerdict::No)
+        && outcome.failures.iter().any(holds_faxes)
     {
-        sentences.push(format!(
-            "Under {}, the faxes that a server has accepted wait for its repair, however large the others are. \
-             `policies = [\"shared-queue\"]` in `[design]` allows a common queue, which outlasts a server, but not its own LAN.",
-            format::policy_name(outcome.policy)
-        ));
+        sentences.extend(describe_held_faxes(outcome.policy, *allows_queue));
     }
     if !sentences.is_empty() && !kept.is_empty() {
         sentences.push(format!("`keep` rules out changes to {}.", names(kept)));

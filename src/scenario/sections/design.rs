@@ -60,6 +60,10 @@ section! {
 }
 
 impl DesignOptions {
+    pub(crate) fn allows_queue(&self) -> bool {
+        self.policies.iter().flatten().any(|&policy| policy == "shared-queue")
+    }
+
     /// Reads the table from `root`, whose groups are not expanded.
     pub(in crate::scenario) fn from_root(
         root: &Table,

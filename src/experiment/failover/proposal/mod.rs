@@ -78,6 +78,7 @@ pub(crate) fn propose(
         outcome: None,
         kept: loaded.design.keep.clone().unwrap_or_default(),
         has_listed_sizes: loaded.design.sizes.is_some(),
+        allows_queue: loaded.design.allows_queue(),
         has_chosen_time: request.at.is_some(),
         hardened_gain: None,
     };

@@ -279,7 +279,7 @@ fn search_says_early_if_no_structure_passes() {
         let output =
             dir.faxsim("failover office.toml --part sip --replications 10 --propose new.toml");
         assert_eq!(
-            output.stderr.contains("meets the targets in the failure of sip"),
+            output.stderr.contains("in the failure of sip, even at its largest size"),
             is_said,
             "{output:?}"
         );
@@ -322,7 +322,9 @@ fn no_lines_are_bought_to_outrun_an_outage() {
     );
     // A server that fails during the first calls holds the whole batch, however many lines it has.
     let command = "failover office.toml --part fax1 --replications 10 --propose";
-    let text = dir.faxsim(&format!("{command} own.toml")).stdout;
+    let output = dir.faxsim(&format!("{command} own.toml"));
+    let (text, early) = (output.stdout, output.stderr);
+    assert!(early.contains("(prices)") && early.contains("shared-queue"), "{early}");
     assert!(!text.contains("Raise the lines") && text.contains("shared-queue"), "{text}");
     dir.faxsim(&format!("{command} queue.toml --set design.policies=['shared-queue']"));
     assert_eq!(dir.faxsim("failover queue.toml --part fax1").code, 0);
@@ -371,4 +373,68 @@ fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
     let options = text.split_once("kept for callers").expect(&text).1.split('`').nth(1).unwrap();
     let plan = dir.faxsim(&format!("plan office.toml --json {options}")).json();
     assert!(!options.contains(".lines=") && plan["situations"][0]["verdict"] == "met", "{text}");
+}
+
+#[test]
+fn advised_reservations_leave_voice_calls_their_channels() {
+    let erlang_b = |channels: u32, load: f64| {
+        (1..=channels).fold(1.0, |loss, count| load * loss / (f64::from(count) + load * loss))
+    };
+    for seed in 0..quick_or_full(1, 8) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let (channels, load) = (random.random_range(8..=12), random.random_range(2.0..5.0));
+        let dir = TestDir::new(&format!(
+            "{MAILING}trunks.pri = {{ channels = {channels}, other-traffic = '{load:.2} erlang' }}\n\
+             design.keep = ['fax']\n"
+        ));
+        let text = dir.faxsim("plan office.toml --replications 20").stdout;
+        let number_after = |start: &str| -> u32 {
+            let rest = text.split_once(start).expect(&text).1;
+            rest.split([' ', '`']).next().unwrap().parse().unwrap()
+        };
+        let left = number_after("with more channels, ") - number_after("pri.incoming-only=");
+        assert!(erlang_b(left, load) <= erlang_b(channels, load).max(0.01), "{text}");
+    }
+}
+
+#[test]
+fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
+    let dir = site("servers.hq.lines = 8\nservers.branch.lines = 6\n");
+    let error = dir.faxsim("plan office.toml").expect_error(2);
+    let options = error.split_once("such as ").unwrap().1.trim();
+    assert!(options.contains("hq.lines") && options.contains("branch.lines"), "{error}");
+    dir.faxsim(&format!("plan office.toml --replications 10 {options}")).expect_success();
+
+    let dir = site(
+        "servers.hq.lines = 8\nservers.branch.lines = 6\ntrunks.sip = { channels = 1, servers = ['hq'] }\n",
+    );
+    let verdict = |channels: u32| {
+        let plan =
+            dir.faxsim(&format!("plan office.toml --json --set sip.channels={channels}")).json();
+        plan["situations"][0]["verdict"].clone()
+    };
+    assert_eq!([verdict(1) == "met", verdict(8) == "met"], [false, true]);
+}
+
+#[test]
+fn target_without_any_margin_does_not_hide_the_others() {
+    let dir = site("servers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n");
+    let text = dir
+        .faxsim("failover office.toml --part fax1.modem --target lost<=0 --target calls.busy<50%")
+        .stdout;
+    let row = text.lines().find(|line| line.starts_with("no failure")).expect(&text);
+    assert!(row.contains("calls.busy"), "{text}");
+}
+
+#[test]
+fn second_trunk_is_bought_although_it_lets_the_batch_take_every_line() {
+    let dir = TestDir::new(&format!(
+        "{}trunks.pri = {{ channels = 16, incoming-only = 7 }}\ndesign.sizes = {{ channels = [16], lines = [18] }}\n\
+         design.keep = ['count']\n",
+        MAILING.replace("lines = 24", "lines = 18")
+    ));
+    let options = "--part pri --at 09:30 --for 90min --target calls.incoming.busy<=2%";
+    let output = dir.faxsim(&format!("failover office.toml {options} --propose better.toml"));
+    assert!(!output.stderr.contains("none of the permitted"), "{output:?}");
+    assert_eq!(dir.faxsim(&format!("failover better.toml {options}")).code, 0);
 }
