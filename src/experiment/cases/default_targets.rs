@@ -18,6 +18,22 @@ pub(crate) fn default_targets(scenario: &Scenario) -> Vec<String> {
     .concat()
 }
 
+/// Returns the file's `targets`, and the default one of each `deadline` whose source has no time limit there.
+pub(super) fn file_targets(scenario: &Scenario) -> Vec<String> {
+    let (mut targets, defaults) = (scenario.targets().to_vec(), default_targets(scenario));
+    for traffic in scenario.active_traffic().filter(|traffic| scenario.deadline(traffic).is_some())
+    {
+        let limits_source = |target: &&String| {
+            target.trim_start().split('.').next() == Some(&traffic.name)
+                && target.contains(".within(")
+        };
+        if !scenario.targets().iter().any(|target| limits_source(&target)) {
+            targets.extend(defaults.iter().filter(limits_source).cloned());
+        }
+    }
+    targets
+}
+
 /// Returns the default targets that too few lines for `direction` would miss.
 pub(crate) fn capacity_targets(scenario: &Scenario, direction: Direction) -> Vec<String> {
     match direction {

@@ -35,7 +35,7 @@ impl Requirements<'_> {
         let scenario = &loaded.scenario;
         let (texts, origin) = match (self.targets, scenario.targets()) {
             ([], []) => (default_targets(scenario), TargetOrigin::Default),
-            ([], texts) => (texts.to_vec(), TargetOrigin::File),
+            ([], _) => (default_targets::file_targets(scenario), TargetOrigin::File),
             (texts, _) => (texts.to_vec(), TargetOrigin::Command),
         };
         if texts.is_empty() {

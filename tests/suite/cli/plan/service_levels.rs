@@ -234,3 +234,19 @@ fn a_batch_is_judged_for_as_long_as_it_is_under_way() {
     };
     assert_eq!([verdict("20:15"), verdict("22:00")], [Json::from("met"), Json::Null]);
 }
+
+#[test]
+fn a_deadline_is_judged_beside_the_targets_of_the_file() {
+    // One line takes at least 30 minutes for the batch.
+    for (deadline, more, is_met) in
+        [("5 min", "", false), ("2 h", "", true), ("5 min", "'notes.within(2 h) >= 90 %'", true)]
+    {
+        let dir = TestDir::new(&format!(
+            "policy = 'conventional'\nlength = '3 h'\ntargets = ['undelivered < 5', {more}]\n\
+             servers.fax = {{ lines = 1, disk = '1 GiB' }}\ndocuments.letter = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
+             traffic = [{{ name = 'notes', at = '10 min', batch = 30, deadline = '{deadline}' }}]\n"
+        ));
+        let plan = dir.faxsim("plan office.toml --json").json();
+        assert_eq!(plan["situations"][0]["verdict"] == "met", is_met, "{deadline} {more}");
+    }
+}
