@@ -100,7 +100,10 @@ impl RemedyList {
     /// Like [`Self::reservations`], with fewer lines and channels, and with other faxes overtaking the batches.
     pub(crate) fn smaller_reservations(&self, site: &LoadedScenario) -> Vec<Remedy> {
         let full = self.reservations.get_or_init(|| reservations::alternatives(&site.scenario));
-        let smaller = full.last().map(|actions| reservations::smaller(actions)).unwrap_or_default();
+        let smaller = full
+            .last()
+            .map(|actions| reservations::smaller(&site.scenario, actions))
+            .unwrap_or_default();
         let mut priorities = actions::free_actions(&site.scenario);
         priorities.retain(|action| matches!(action, Action::LowerPriority(..)));
         smaller.iter().filter_map(|actions| self.remedy(site, actions, &priorities)).collect()

@@ -42,8 +42,21 @@ pub(super) fn alternatives(scenario: &Scenario) -> Vec<Vec<Action>> {
 }
 
 /// Returns the `reservations` at three quarters and at half of their size. Callers also use the lines that a
-/// batch leaves idle, so Erlang's figure may be more than they need.
-pub(super) fn smaller(reservations: &[Action]) -> Vec<Vec<Action>> {
+/// batch leaves idle, so Erlang's figure may be more than they need. Beside voice calls, reserved channels may need
+/// a larger trunk, so the lines are also tried alone.
+pub(super) fn smaller(scenario: &Scenario, reservations: &[Action]) -> Vec<Vec<Action>> {
+    let mut sets = fractions(reservations);
+    if reservations.len() > 1
+        && scenario.trunks.iter().any(|trunk| trunk.peak_other_erlangs() > 0.0)
+    {
+        let mut lines = reservations.to_vec();
+        lines.retain(|action| matches!(action, Action::Reserve(Item::Line, _)));
+        sets.extend(fractions(&lines));
+    }
+    sets
+}
+
+fn fractions(reservations: &[Action]) -> Vec<Vec<Action>> {
     let mut sets = Vec::new();
     for quarters in [3, 2] {
         let mut set = reservations.to_vec();

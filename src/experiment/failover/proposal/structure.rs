@@ -194,7 +194,7 @@ impl Search<'_, '_> {
         if present.is_empty() && self.site.loaded.design.sizes.is_some() {
             present = alternatives.last().cloned().unwrap_or_default();
         }
-        alternatives.extend(reservations::smaller(&present));
+        alternatives.extend(reservations::smaller(&structure.loaded.scenario, &present));
         for actions in alternatives {
             let reserving = Structure::new(&self.site, [&others[..], &actions].concat());
             let applied = reserving.applied();
