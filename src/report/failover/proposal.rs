@@ -10,7 +10,7 @@ use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
 };
 use crate::record::metrics;
-use crate::record::proposal::{ChangeKind, Item, Miss, PolicyGain, Proposal};
+use crate::record::proposal::{Change, ChangeKind, Item, Miss, PolicyGain, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format::{self, join_with_and, shell_quote};
@@ -138,6 +138,13 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
         let state = "faxes are still lost for good";
         sentences.extend(describe_count(outcome, state, |impact| impact.faxes.lost.value));
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
+    }
+    let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());
+    if proposal.changes.iter().any(needs_numbers) {
+        sentences.push(
+            "A number that only one carrier can deliver goes unanswered while that carrier is down, whatever you buy. \
+             To accept that risk, add its trunk to `assume-redundant`.".to_owned(),
+        );
     }
     if findings.has_chosen_parts {
         let singles = findings.main().failures.iter().filter(|failure| !failure.is_pair());

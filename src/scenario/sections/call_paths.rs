@@ -215,10 +215,9 @@ impl Scenario {
             self.call_paths().trunks.values().filter_map(|routing| routing.numbers.as_ref());
         let primaries = self.standby(server).map_or(&[][..], |role| &role.primaries);
         !lists.any(|numbers| numbers.contains(&number))
-            || number
-                .servers(self)
-                .iter()
-                .any(|member| *member == server || primaries.contains(member))
+            || number.servers(self).iter().any(|member| {
+                *member == server || primaries.contains(member) && self.trunk_of(*member).is_none()
+            })
     }
 
     /// Returns whether calls to `number` have a way to any of its servers while everything works.

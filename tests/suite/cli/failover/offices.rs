@@ -151,3 +151,26 @@ fn client_chooses_again_when_the_only_lan_returns() {
     );
     assert_eq!(dir.faxsim("run office.toml --json").json()["faxes"]["delivered"], 1);
 }
+
+#[test]
+fn numbers_move_to_and_from_direct_lines_only_with_a_remark() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '3 h'\nfailover = true\nhealth-check = 'service'\n\
+         servers = { hq.lines = 6, mill.lines = 6 }\ntrunks.bri = { channels = 6, servers = ['hq'] }\n\
+         clients.desk.server = 'hq'\ntraffic = [{ from = 'remote', to = 'desk', rate = '30 /h' }]\n",
+    );
+    let to_lines = json!([{ "number": "hq", "trunk": "mill.lines" }]);
+    for (options, moved) in [
+        ("--part bri", to_lines.clone()),
+        ("--part hq --set mill.standby-for=hq", to_lines),
+        ("--part mill --set desk.server=mill", json!([{ "number": "mill", "trunk": "bri" }])),
+    ] {
+        let command = format!("failover office.toml --at 01:00 --replications 4 --json {options}");
+        let [free, tied] = ["", "--set bri.numbers=['hq']"]
+            .map(|more| dir.faxsim(&format!("{command} {more}")).json());
+        assert_eq!(free["failures"][0]["moved_numbers"], moved, "{options}");
+        assert_eq!(tied["failures"][0]["moved_numbers"], json!([]), "{options}");
+        assert_eq!(free["single_points"], json!([]), "{options}");
+        assert_ne!(tied["single_points"], json!([]), "{options}");
+    }
+}
