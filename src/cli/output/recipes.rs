@@ -3,8 +3,12 @@
 const MANUAL: &str = include_str!("../../../docs/recipes.md");
 const CONTEXT: &str = "The names are those of `faxsim new FILE --example one-office`. If your file already has a table, add only its keys.\n";
 
-/// Returns the recipes whose title or introduction has all words of `query`, as text.
+/// Returns the recipes whose title or introduction has all words of `query`, as text. A path such as
+/// `servers.lines` asks for a key, and has none.
 pub(in crate::cli) fn find(query: &[String]) -> Option<String> {
+    if query.iter().any(|word| word.contains('.')) {
+        return None;
+    }
     let (wanted, mut text) = (words(&query.join(" ")), String::new());
     for recipe in MANUAL.split("\n## ").skip(1).filter(|_| !wanted.is_empty()) {
         let known = words(recipe.split("```").next()?);
