@@ -162,7 +162,7 @@ fn numbers_move_to_and_from_direct_lines_only_with_a_remark() {
     let to_lines = json!([{ "number": "hq", "trunk": "mill.lines" }]);
     for (options, moved) in [
         ("--part bri", to_lines.clone()),
-        ("--part hq --set mill.standby-for=hq", to_lines),
+        ("--part hq --set mill.standby-for=hq --set mill.switchover-time=1min", to_lines),
         ("--part mill --set desk.server=mill", json!([{ "number": "mill", "trunk": "bri" }])),
     ] {
         let command = format!("failover office.toml --at 01:00 --replications 4 --json {options}");
