@@ -122,7 +122,8 @@ fn browser_results_match_the_command_line() {
     let mut requests = Vec::new();
     for path in &paths {
         let name = path.strip_prefix(repository()).unwrap().to_str().unwrap();
-        let output = programs::faxsim().args(["run", name]).output().unwrap();
+        // The page makes no reruns to test causes.
+        let output = programs::faxsim().args(["run", name, "--causes=none"]).output().unwrap();
         printed.insert(name.to_owned(), String::from_utf8(output.stdout).unwrap());
         let text = fs::read_to_string(path).unwrap();
         requests.push(json!({ "do": "open", "name": name, "text": text }));
