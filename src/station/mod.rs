@@ -229,7 +229,7 @@ impl<K, H> Station<K, H> {
         self.node.as_ref().expect("the station holds a node")
     }
 
-    /// Returns the node mutably, so that the model checker can canonicalize it.
+    /// Returns the node mutably, to canonicalize it or to tell a dispatcher about the network.
     pub(crate) const fn node_mut(&mut self) -> &mut DynNode {
         self.node.as_mut().expect("the station holds a node")
     }

@@ -238,6 +238,12 @@ impl DynNode {
     pub(super) fn downcast<P: Protocol>(&self) -> Option<&P> {
         self.as_any().downcast_ref::<ConfiguredNode<P>>().map(|configured| &configured.node)
     }
+
+    /// Like [`Self::downcast`], but mutable.
+    pub(crate) fn downcast_mut<P: Protocol>(&mut self) -> Option<&mut P> {
+        let node: &mut dyn Any = &mut *self.0;
+        node.downcast_mut::<ConfiguredNode<P>>().map(|configured| &mut configured.node)
+    }
 }
 
 impl Deref for DynNode {

@@ -16,6 +16,7 @@ mod outages;
 mod sending;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::protocol::{
@@ -29,8 +30,10 @@ use job::{JobTask, OutboundPhase, PoolJob};
 pub(crate) struct Dispatcher {
     servers: Vec<PoolServer>,
     /// The home server of each terminal (client PC), indexed by terminal ID. A terminal uses its
-    /// home server while that server is up.
+    /// home server while that server is up and reachable.
     homes: Vec<ServerId>,
+    /// The servers that each terminal reaches, in order. Empty while the whole network works.
+    reachable: Vec<Arc<[ServerId]>>,
     jobs: BTreeMap<JobId, PoolJob>,
     /// The faxes currently being received, each with the server that answered the call.
     receiving: BTreeMap<JobId, ServerId>,
@@ -145,6 +148,7 @@ impl Dispatcher {
         Self {
             servers: setups.iter().map(new_server).collect(),
             homes,
+            reachable: Vec::new(),
             jobs: BTreeMap::new(),
             receiving: BTreeMap::new(),
             conversion_queue: BTreeSet::new(),
@@ -220,12 +224,31 @@ impl Dispatcher {
         }
     }
 
-    /// Returns the server that communicates with `terminal`: its home server if that is up,
-    /// otherwise the first server that is.
+    /// Tells the dispatcher which servers each terminal reaches, or nothing if no LAN or bridge is down.
+    pub(crate) fn set_reachable(&mut self, reachable: Vec<Arc<[ServerId]>>) {
+        self.reachable = reachable;
+    }
+
+    /// Returns the first suitable server for `terminal`. Those that it reaches come before the
+    /// others, and its home server comes first among either.
+    fn preferred_server(
+        &self,
+        terminal: TerminalId,
+        is_suitable: impl Fn(&ServerId) -> bool,
+    ) -> Option<ServerId> {
+        let home = self.homes.get(terminal.index()).copied().filter(&is_suitable);
+        if let Some(reachable) = self.reachable.get(terminal.index())
+            && home.is_none_or(|home| !reachable.contains(&home))
+            && let Some(server) = reachable.iter().copied().find(&is_suitable)
+        {
+            return Some(server);
+        }
+        home.or_else(|| (0..self.servers.len()).map(ServerId::from).find(is_suitable))
+    }
+
+    /// Returns the server that communicates with `terminal`.
     fn contact_server(&self, terminal: TerminalId) -> Option<ServerId> {
-        let home = self.homes.get(terminal.index()).copied();
-        let all_servers = (0..self.servers.len()).map(ServerId::from);
-        home.into_iter().chain(all_servers).find(|&server| self.servers[server.index()].is_up)
+        self.preferred_server(terminal, |server| self.servers[server.index()].is_up)
     }
 
     /// Whether the server that stores the job's document is up.

@@ -128,10 +128,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
 
     /// Returns a server that may have an idle line, preferring the terminal's home server.
     fn select_dialling_server(&self, id: JobId) -> Option<ServerId> {
-        let pool = &self.pool;
-        let home = pool.homes.get(pool.jobs[&id].terminal.index()).copied();
-        let all_servers = (0..pool.servers.len()).map(ServerId::from);
-        home.into_iter().chain(all_servers).find(|&server| self.can_dial(server))
+        self.pool.preferred_server(self.pool.jobs[&id].terminal, |&server| self.can_dial(server))
     }
 
     fn can_dial(&self, server: ServerId) -> bool {

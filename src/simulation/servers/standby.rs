@@ -3,7 +3,7 @@
 //! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
 //! After a failback it is drained again, and finishes or hands over what it has.
 
-use super::Servers;
+use super::{Servers, dispatcher};
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
 use crate::protocol::Input;
@@ -117,6 +117,7 @@ impl Core<'_, '_> {
     pub(crate) fn review_redundancy(&mut self) {
         detect_failures(self);
         self.lans.update_routes(&mut self.context, &self.detection);
+        dispatcher::update_reachability(self);
         path_changes::apply(self);
         // Release standbys first, so that another one can replace one that has failed.
         for index in 0..self.servers.standbys.len() {

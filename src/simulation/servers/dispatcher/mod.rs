@@ -10,12 +10,14 @@ mod queue;
 mod submissions;
 
 use std::cell::Cell;
+use std::sync::Arc;
 
 use super::Servers;
 use crate::ids::ServerId;
 use crate::ids::parts::Part as FailingPart;
-use crate::protocol::Part;
+use crate::protocol::{Part, ideal_pool};
 use crate::simulation::Core;
+use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::station::Event;
 use crate::units::Octets;
@@ -129,5 +131,25 @@ impl Core<'_, '_> {
             self.run_follow_ups();
             self.servers.expect_dispatcher().evacuated = None;
         }
+    }
+}
+
+/// In an ideal pool, tells the dispatcher which servers each client reaches.
+pub(super) fn update_reachability(run: &mut Core<'_, '_>) {
+    let Some(dispatcher) = run.servers.dispatcher() else { return };
+    let (host, mut by_client) = (dispatcher.host, Vec::new());
+    if run.outages.down().iter().any(|part| part.is_network()) {
+        let mut by_lan = vec![None; run.context.scenario.lans.len()];
+        for (client, spec) in run.context.scenario.terminals.iter().enumerate() {
+            let choice = ServerChoice::of(run, client.into());
+            let reachable = dispatcher.servers().filter(|&server| choice.reaches(server));
+            let shared = by_lan[spec.lan.id().index()].get_or_insert_with(|| reachable.collect());
+            by_client.push(Arc::clone(shared));
+        }
+    }
+    if let Some(node) =
+        run.servers[host].station.node_mut().downcast_mut::<ideal_pool::Dispatcher>()
+    {
+        node.set_reachable(by_client);
     }
 }
