@@ -113,11 +113,14 @@ impl Core<'_, '_> {
     }
 
     /// Whether `server` has a spare line, but may lack the channels for the calls that it plans.
+    /// A server without a working trunk has no use for a channel that is released.
     fn is_short_of_channels(&self, server: ServerId) -> bool {
         let site = &self.servers[server];
         let lines = site.lines.spare() + site.dial_preparations.pending;
         let calls = planned_calls(self.context.assumptions.has_queue, &site.behaviour, lines);
-        site.lines.spare() > 0 && !self.telephony.trunks.has_channels_for(server, calls)
+        site.lines.spare() > 0
+            && !self.telephony.trunks.has_channels_for(server, calls)
+            && !self.telephony.trunks.is_cut_off(server)
     }
 
     /// Dials the next fax of `server` for the number `to`. If that fax needs more channels than are

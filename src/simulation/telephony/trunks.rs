@@ -301,7 +301,7 @@ impl TrunkTable {
     }
 
     #[inline(never)]
-    fn is_cut_off(&self, server: ServerId) -> bool {
+    pub(super) fn is_cut_off(&self, server: ServerId) -> bool {
         self.cut_off.contains(&server)
     }
 
