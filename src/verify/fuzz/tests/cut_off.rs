@@ -83,6 +83,15 @@ fn cutting_a_server_off_is_no_worse_than_crashing_it() {
     assert_relation_holds(0..quick_or_full(8, 100));
 }
 
+/// Two ideal pools with a standby, and `hardened` on a trunk that admits two calls a minute.
+#[test]
+fn neither_results_nor_probes_hold_up_the_faxes_after_a_cut() {
+    for seed in [10_941, 11_364, 10_981] {
+        let fractions = on_time_fractions(Site::generate(seed), RUNS[1]);
+        assert!(!is_cut_worse(fractions), "site {seed}: {fractions:?}");
+    }
+}
+
 #[test]
 #[ignore = "slow"]
 fn cutting_a_server_off_is_no_worse_than_crashing_it_on_many_sites() {
