@@ -197,6 +197,8 @@ pub(crate) struct CapacityPlan {
     pub(crate) caveats: Vec<String>,
     pub(crate) changes: Vec<BottleneckChange>,
     pub(crate) batch_advice: Option<BatchAdvice>,
+    /// Sentences on the sizes that can be ordered, and on settings that need less.
+    pub(crate) purchase_advice: Vec<String>,
 }
 
 /// The planning result for one situation.

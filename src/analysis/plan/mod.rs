@@ -161,8 +161,7 @@ impl Analysis {
         plan.answer.add_changes(loaded);
         if plan.revision == REVISION {
             plan.answer.set_batch_advice(search.batch_advice(&plan)?);
-            let warnings = search.purchase_warnings(&plan)?;
-            plan.answer.warnings_mut().extend(warnings);
+            search.add_purchase_advice(&mut plan)?;
         }
         Ok(plan)
     }

@@ -1,4 +1,4 @@
-//! Warns of a number of lines or channels that cannot be bought, or that a free setting makes needless.
+//! Advises on a number of lines or channels that cannot be bought, or that a free setting makes needless.
 
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
@@ -28,17 +28,27 @@ fn restricts_voice(LoadedScenario { scenario, .. }: &LoadedScenario) -> bool {
 }
 
 impl PlanSearch<'_> {
-    /// There are none for the values of `--choose`, which are the user's.
-    pub(super) fn purchase_warnings(&self, plan: &Plan) -> Result<Vec<String>, AnalysisError> {
-        let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) else {
-            return Ok(Vec::new());
-        };
-        let is_order_enough = self.is_order_enough(plan)?;
-        let mut warnings =
-            Vec::from_iter(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
+    /// There is none for the values of `--choose`, which are the user's.
+    pub(super) fn add_purchase_advice(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
+        let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) else { return Ok(()) };
+        let (is_order_enough, mut advice) = (self.is_order_enough(plan)?, Vec::new());
         if let Some(needed) = minimum(plan).or(capacity.situations[0].needed.min_sufficient) {
-            warnings.extend(self.describe_next_sizes(needed, capacity.resource, is_order_enough));
+            advice = self.describe_next_sizes(needed, capacity.resource, is_order_enough);
+            advice.extend(
+                self.describe_undecided_size(capacity, needed).filter(|_| !advice.is_empty()),
+            );
         }
+        advice.extend(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
+        if let Answer::Capacity(capacity) = &mut plan.answer {
+            capacity.purchase_advice = advice;
+            let caveats = self.purchase_caveats(capacity);
+            capacity.caveats.extend(caveats);
+        }
+        Ok(())
+    }
+
+    fn purchase_caveats(&self, capacity: &CapacityPlan) -> Vec<String> {
+        let mut warnings = Vec::new();
         if restricts_voice(self.site) {
             warnings.push("Voice calls cannot use the channels in `incoming-only`, and no target counts them, so they may need channels that faxes can spare.".to_owned());
         }
@@ -46,7 +56,7 @@ impl PlanSearch<'_> {
         if has_remedy && self.site.design.sizes.is_some() {
             warnings.push("Numbers for a further bottleneck ignore `sizes`; `faxsim failover --propose` keeps to them in all parts.".to_owned());
         }
-        Ok(warnings)
+        warnings
     }
 
     fn describe_next_sizes(&self, needed: u32, resource: &str, are_enough: bool) -> Vec<String> {
@@ -68,6 +78,26 @@ impl PlanSearch<'_> {
             ));
         }
         sentences
+    }
+
+    /// Names a size below `needed` that can be bought, and that no situation has ruled out.
+    fn describe_undecided_size(&self, plan: &CapacityPlan, needed: u32) -> Option<String> {
+        let required = plan
+            .situations
+            .iter()
+            .filter(|situation| !matches!(situation.kind, SituationKind::BusyDay(_)));
+        let least = required.filter_map(|situation| Some(situation.needed.range()?[0])).max()?;
+        let parts = self.sized_parts();
+        let is_for_sale = |&size: &u32| {
+            parts.iter().all(|&(part, present)| {
+                present >= size || self.next_size(part, present, size) == Some(size)
+            })
+        };
+        let size = (least..needed).rfind(is_for_sale)?;
+        Some(format!(
+            "{} may be enough; increase --replications before you order.",
+            format_capacity(plan, size)
+        ))
     }
 
     /// Returns the brief plan of a changed `site`.
@@ -138,7 +168,7 @@ impl PlanSearch<'_> {
                 && search.is_order_enough(&changed)?
             {
                 let mut sentences = vec![format!(
-                    "Batches take the lines that callers need. With {}, {} are enough: `{}`.",
+                    "Batches take the lines that callers need. Remedy: {}. Then {} are enough: `{}`.",
                     remedy.description,
                     format_capacity(capacity, size),
                     set_options(&remedy.set)

@@ -309,7 +309,7 @@ fn summarise(
                 value: value(*index),
                 target: claim.to_string(),
                 unit: claim.unit,
-                without: failed_part.as_ref().map(|parts| parts[0].path()),
+                without: failed_part.as_ref().and_then(|parts| Some(parts.first()?.path())),
                 mean: *mean,
                 met: *verdict,
             });

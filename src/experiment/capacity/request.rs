@@ -141,6 +141,7 @@ impl CapacityRequest {
             caveats,
             changes: Vec::new(),
             batch_advice: None,
+            purchase_advice: Vec::new(),
         }
     }
 }

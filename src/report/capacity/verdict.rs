@@ -22,7 +22,7 @@ use crate::report::headline::component_name;
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations
-/// together.
+/// together. The advice on purchases follows.
 pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
     let with_verdict = |verdict: TargetVerdict| {
         plan.situations
@@ -60,6 +60,7 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
         [_] => Some(format!("{statement}.")),
         [_, others @ ..] => Some(format!("{statement}, even {}.", others.join(" or "))),
     });
+    sentences.extend_from_slice(&plan.purchase_advice);
     sentences
 }
 

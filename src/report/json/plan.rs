@@ -70,7 +70,7 @@ pub(crate) fn plan_json(revision: u32, plan: &CapacityPlan) -> Json {
     if !plan.trunks.is_empty() {
         findings["trunks"] = channels_by_trunk(plan.current);
     }
-    finish(findings, busy_day, &verdict::warnings(plan))
+    finish(findings, busy_day, &[verdict::warnings(plan), plan.purchase_advice.clone()].concat())
 }
 
 /// Returns `findings`, with the keys for a busy day and for warnings if there are any.
