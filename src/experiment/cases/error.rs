@@ -44,6 +44,11 @@ pub(crate) enum CaseError {
         "the traffic {0} has no `rate` that could be scaled; `faxsim new --from-log` turns a log \
          into a model with rates"
     )]
+    UnscalableLog(String),
+    #[error(
+        "the traffic {0} has no `rate` or fixed `batch` that could be scaled; to scale only the \
+         other traffic, use a situation such as \"load=1.2\""
+    )]
     UnscalableTraffic(String),
     #[error("the limit of {MAX_LOAD} for `load` is exceeded; ask for less")]
     TooMuchLoad,
@@ -72,6 +77,8 @@ pub(crate) enum CaseError {
     AllRedundant,
     #[error("`{0}` cannot fail, because this policy has no shared queue")]
     NoSharedQueue(String),
+    #[error("`{0}` cannot fail, because its `parts` are empty")]
+    EmptyDomain(String),
     #[error("the scenario has no trunk that could fail; add [trunks.NAME]")]
     NoTrunk,
     #[error(

@@ -27,6 +27,7 @@ pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::Requirements;
 pub(crate) use self::work_peaks::WorkPeaks;
 use super::criteria::Period;
+use crate::engine::Distribution;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
@@ -73,6 +74,21 @@ pub(crate) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
 }
 
+/// Scales the size of a batch, rounded up to whole faxes.
+fn scale_batch(traffic: &mut Traffic, factor: f64) -> Result<(), CaseError> {
+    const ROUNDING_ERROR: f64 = 1e-9;
+    match (&traffic.arrivals, &mut traffic.batch) {
+        (Arrivals::At { .. } | Arrivals::Renewal { .. }, Distribution::Constant(size))
+            if *size > 1.0 =>
+        {
+            *size = (*size * factor - ROUNDING_ERROR).ceil();
+            Ok(())
+        }
+        (Arrivals::Log(_), _) => Err(CaseError::UnscalableLog(traffic.name.clone())),
+        _ => Err(CaseError::UnscalableTraffic(traffic.name.clone())),
+    }
+}
+
 /// Returns the first of each set of `cases` that differ only in names, and then the others.
 pub(crate) fn split_identical(
     cases: Vec<Case>,
@@ -103,8 +119,10 @@ pub(crate) fn split_identical(
 pub(crate) fn expand(kind: &SituationKind, mut scenario: Scenario) -> Result<Vec<Case>, CaseError> {
     for change in kind.changes() {
         let SituationKind::HigherLoad(factor) = change else { continue };
-        if let Some(unscalable) = scenario.traffic.iter().find(|it| it.active && !has_rate(it)) {
-            return Err(CaseError::UnscalableTraffic(unscalable.name.clone()));
+        for traffic in
+            scenario.traffic.iter_mut().filter(|traffic| traffic.active && !has_rate(traffic))
+        {
+            scale_batch(traffic, *factor)?;
         }
         scenario.load *= factor;
         if scenario.load > MAX_LOAD {

@@ -64,6 +64,9 @@ fn add_named(
     let scenario = &loaded.scenario;
     let parts =
         loaded.parts_named(name).map_err(|it| CaseError::Syntax(it.message().to_owned()))?;
+    if parts.is_empty() {
+        return Err(CaseError::EmptyDomain(name.to_owned()));
+    }
     let components: Vec<_> = parts.into_iter().map(|part| scenario.component(part)).collect();
     let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().has_queue);
     if !has_queue && components.iter().all(|component| component.is_queue) {
