@@ -135,6 +135,8 @@ pub(crate) enum ChangeKind {
         name: String,
         lan: Option<String>,
         domains: Vec<String>,
+        /// The trunks that end on both partners.
+        trunks: Vec<String>,
     },
     SecondCopy,
     AcceptOneCopy,

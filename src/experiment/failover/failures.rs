@@ -92,7 +92,7 @@ pub(super) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
         .chain((0..scenario.lans.len()).map(|index| Part::Lan(index.into())))
         .chain((0..scenario.bridges.len()).map(|index| Part::Bridge(index.into())));
     let single = |part| Failure::new(scenario.component(part).path(), vec![part], scenario);
-    let domains = scenario.failure_domains().iter();
+    let domains = scenario.failure_domains().iter().filter(|domain| !domain.parts.is_empty());
     let domains = domains.map(|it| Failure::new(it.name.clone(), it.parts.clone(), scenario));
     parts.map(single).chain(domains).collect()
 }

@@ -289,7 +289,7 @@ impl Wiring {
     }
 
     fn add_domains(&mut self, scenario: &Scenario, offsets: Offsets) {
-        for domain in scenario.failure_domains() {
+        for domain in scenario.failure_domains().iter().filter(|domain| !domain.parts.is_empty()) {
             let element = self.add(Kind::Domain, &domain.name, None);
             for (index, client) in scenario.terminals.iter().enumerate() {
                 if domain.parts.contains(&Part::Lan(client.lan.id()))

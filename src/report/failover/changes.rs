@@ -40,9 +40,10 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             let each = if parts.len() > 1 { " each" } else { "" };
             format!("Keep {count} of the {}s of {}{each} for incoming calls.", item.noun(), names(parts))
         }
-        ChangeKind::PairedBalancer { name, lan, domains } => format!(
-            "Give the load balancer {name} a redundant partner{}{}.",
-            clause(" on", lan.as_slice()), clause(", which does not fail with", domains)
+        ChangeKind::PairedBalancer { name, lan, domains, trunks } => format!(
+            "Give the load balancer {name} a redundant partner{}{}{}.",
+            clause(" on", lan.as_slice()), clause(", which does not fail with", domains),
+            clause(". Either of the two must be able to carry", trunks)
         ),
         ChangeKind::SecondCopy => "Keep two copies of each fax instead of one, whenever a peer can store the second.".to_owned(),
         ChangeKind::AcceptOneCopy => "Accept faxes with one copy while no peer can store a second, instead of turning them away.".to_owned(),
@@ -172,7 +173,13 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
             |name| format!("when {} fails", failure_title(name)),
         );
         let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
-        let value = interval.map(|interval| format!(" (estimated at {interval})"));
+        // A verdict needs more confidence than this interval has.
+        let doubt = if result.verdict == TargetVerdict::No {
+            ""
+        } else {
+            ", too near the limit for so few runs"
+        };
+        let value = interval.map(|interval| format!(" (estimated at {interval}{doubt})"));
         sentences.push(format!(
             "Without this, the target of {} {state} {case}{}.",
             labels.requirement(),

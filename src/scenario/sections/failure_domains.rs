@@ -30,7 +30,8 @@ section! {
         /// The group of parts that fail together, as in an office, data centre or SBC: anything that a
         /// fault's `part` can name, except `.line` and `.hook`. A fault of the domain fails and
         /// repairs them all at the same instants. Its clients submit and read nothing meanwhile.
-        parts: Vec<Part> = list(ComponentParser).at_least(1), required;
+        /// An empty list turns the domain off.
+        parts: Vec<Part> = list(ComponentParser), required;
     }
 }
 
@@ -79,9 +80,10 @@ pub(super) fn domain_index(node: &Node, reader: &ScenarioReader) -> Option<usize
 }
 
 /// Returns the first part of the domain at `index`, which stands in for all of them until
-/// [`expand_faults`] runs.
+/// [`expand_faults`] runs. Any part will do for an empty domain.
 pub(super) fn first_part(index: usize, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
-    Ok(FailureDomains::read_fields(reader.root, reader)?.failure_domains[index].parts[0])
+    let domains = FailureDomains::read_fields(reader.root, reader)?.failure_domains;
+    Ok(domains[index].parts.first().copied().unwrap_or(Part::Server(crate::ids::ServerId(0))))
 }
 
 /// Rejects the keys of a fault that need a single part, if its `part` is a domain.

@@ -52,7 +52,7 @@ pub(super) fn orders(
         orders.push(order);
     }
     for pair in balancer_pairs(&changed.scenario, failed) {
-        // An SBC takes its trunks with it.
+        // An office takes the trunks of its SBC with it.
         for trunk in trunks.iter().filter(|_| has_failed_trunk) {
             orders.push(vec![buy(trunk), pair.clone()]);
         }
@@ -161,11 +161,23 @@ pub(super) fn pair_balancer(
     let mut set = Vec::from_iter(
         lan.map(|lan| site.append_option(&format!("hunt-groups.{name}.lan"), &[lan])),
     );
-    set.extend(
-        domains
-            .iter()
-            .map(|domain| site.removal_option(&format!("failure-domains.{domain}.parts"), name)),
-    );
+    let mut trunks = Vec::new();
+    for domain in
+        site.scenario.failure_domains().iter().filter(|domain| domains.contains(&domain.name))
+    {
+        let path = format!("failure-domains.{}.parts", domain.name);
+        let own_trunks = domain.parts.iter().filter(|part| matches!(part, Part::Trunk(_)));
+        // A domain of only this load balancer and trunks is an SBC, whose partner takes over the trunks.
+        // Without a place at the site, it may be a carrier instead.
+        if own_trunks.clone().count() + 1 == domain.parts.len()
+            && !site.scenario.place_of(name).is_empty()
+        {
+            trunks.extend(own_trunks.map(|trunk| trunk.owner(&site.scenario).to_owned()));
+            set.push(format!("{path}=[]"));
+        } else {
+            set.push(site.removal_option(&path, name));
+        }
+    }
     // A pair on the only LAN has the same place as one load balancer.
     if lan.is_none()
         && site.scenario.is_single_balancer(name)
@@ -173,7 +185,8 @@ pub(super) fn pair_balancer(
     {
         set.push(site.append_option("assume-redundant", &[name]));
     }
-    let kind = ChangeKind::PairedBalancer { name: name.to_owned(), lan: lan.cloned(), domains };
+    let kind =
+        ChangeKind::PairedBalancer { name: name.to_owned(), lan: lan.cloned(), domains, trunks };
     (!set.is_empty() && site.permits(&format!("hunt-groups.{name}.lan")))
         .then_some(Edit { kind, set })
 }

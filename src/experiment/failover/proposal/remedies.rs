@@ -204,6 +204,7 @@ fn can_help(setting: &Action, scenario: &Scenario, failure: &Failure) -> bool {
 /// Returns the purchases that replace failed parts without sharing their failure, the nearest first.
 pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Action>> {
     let scenario = &site.scenario;
+    let Some(&first) = failure.parts.first() else { return Vec::new() };
     let mut down = failure.names.clone();
     down.extend(failure.parts.iter().map(|part| part.owner(scenario).to_owned()));
     let is_replaced = |part: &Part, item| match part {
@@ -216,13 +217,8 @@ pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Act
         Part::Trunk(_) => item == Item::Trunk,
         _ => item == Item::Bridge && part.is_network(),
     };
-    let (home, mut ranked) = (
-        new_parts::place_of(
-            scenario,
-            failure.parts[0].server().map_or(failure.parts[0], Part::Server),
-        ),
-        Vec::new(),
-    );
+    let (home, mut ranked) =
+        (new_parts::place_of(scenario, first.server().map_or(first, Part::Server)), Vec::new());
     for order in new_parts::orders(site, site, &failure.parts) {
         let (mut is_suitable, mut distance) = (true, 0);
         for new in order.iter().filter_map(Action::new_part) {

@@ -361,6 +361,35 @@ fn sbc_on_the_only_lan_gets_a_partner() {
 }
 
 #[test]
+fn partner_of_an_sbc_carries_the_trunks_whose_risk_is_accepted() {
+    let dir = site(
+        "lans.lan.rate = '1 Gbit/s'\nservers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n\
+         clients.pc = { server = 'fax1', number = 'sbc' }\nload-balancers.sbc = { servers = ['fax'], lan = 'lan' }\n\
+         trunks = { a = { channels = 5, lan = 'lan' }, b = { channels = 5, lan = 'lan' } }\n\
+         failure-domains.appliance.parts = ['a', 'sbc', 'b']\nassume-redundant = ['a', 'b', 'lan']\n\
+         faults = [{ part = 'appliance', at = '10 min', repair-after = '1 h' }]\n",
+    );
+    for parts in ["--part appliance", ""] {
+        let text =
+            dir.faxsim(&format!("failover office.toml {parts} --force --report design")).stdout;
+        assert!(text.contains("carry a and b") && !text.contains("Add a trunk"), "{text}");
+        assert_eq!(dir.faxsim(&format!("failover design/proposed.toml {parts}")).code, 0);
+    }
+    // The trunks can still fail by themselves.
+    assert_eq!(dir.faxsim("failover design/proposed.toml --part a").code, 1);
+}
+
+#[test]
+fn growth_scales_a_batch_like_an_edit_of_the_file() {
+    let dir = TestDir::new(MAILING);
+    let command = "plan office.toml --json --replications 5 --target outgoing.offered<=1000";
+    let plan = dir.run(command.split(' ').chain(["--also=10 % more", "--also=50 % fewer"]));
+    for (index, faxes) in [100.0, 110.0, 50.0].into_iter().enumerate() {
+        assert_eq!(plan.json()["situations"][index]["targets"][0]["mean"], faxes);
+    }
+}
+
+#[test]
 fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
     // Erlang B for 1.5 erlangs: five lines block 1.4 %, but a full reservation takes seven.
     let dir = TestDir::new(
