@@ -423,8 +423,14 @@ impl<'s> Trial<'s> {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<TargetVerdict, E> {
+        let (case, scenario) = &self.cases[0];
+        let may_miss_elsewhere = self.evaluator.has_unscreened_window()
+            && source.offers(&self.situation.run(*case, scenario, Extent::Full, 1));
         let (evaluator, mut runs) = self.connect(source);
         match (evaluator.screen((&mut runs, purpose))?, pass) {
+            (Some(TargetVerdict::Undecided), Pass::Confirm) if may_miss_elsewhere => {
+                return self.decide(source, purpose);
+            }
             (Some(verdict @ (TargetVerdict::No | TargetVerdict::Undecided)), _) => {
                 return Ok(verdict);
             }

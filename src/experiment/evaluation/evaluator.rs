@@ -223,6 +223,15 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         self.excerpts.as_mut().map(|excerpts| excerpts.decide(runs)).transpose()
     }
 
+    /// Returns whether excerpts cannot measure some window, such as the hour of a batch.
+    pub(crate) fn has_unscreened_window(&self) -> bool {
+        let mut checks = self.criteria.checks.iter().enumerate();
+        checks.any(|(index, check)| {
+            self.criteria.probes[check.value_probe].window.is_some()
+                && self.excerpts_for(index).is_none()
+        })
+    }
+
     /// Returns whether the value of every check is on the passing side of its limit, in the excerpts
     /// if there are any and otherwise in the full runs. This is no test of significance.
     pub(crate) fn values_meet_targets(&self) -> bool {
