@@ -36,7 +36,7 @@ fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
     let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
     let mut recipes: Vec<_> =
         manual.split("```").filter_map(|block| block.strip_prefix("toml\n")).collect();
-    assert_eq!(recipes.len(), CASES.len() + 2);
+    assert_eq!(recipes.len(), CASES.len() + 3);
     for word in words.split(' ') {
         for search in ["keys", "help"] {
             let output = programs::faxsim().args([search, word]).output().unwrap();
@@ -70,12 +70,25 @@ fn recipes_have_their_effect() {
     }
     let plan = run_with_recipe("sla", "", "plan site.toml --replications 5");
     assert!(plan.contains("90 % of outgoing faxes within 15 minutes"), "{plan}");
-    let table =
-        run_with_recipe("raid mirror", "", "failover site.toml --at 10:00 --replications 2");
+    let table = run_with_recipe(
+        "raid mirror risk ups power",
+        "",
+        "failover site.toml --at 10:00 --replications 2",
+    );
     assert!(
         table.contains("of 2 failures") && table.contains("Assumed to be redundant"),
         "{table}"
     );
+}
+
+#[test]
+fn growth_multiplies_the_rates() {
+    let source = "traffic = [{ name = 'extra', from = 'desks', stages = [{ at = '09:00', rate = '1600 /h' }, { at = '10:00', rate = '0 /h' }] }]";
+    let text = run_with_recipe("growth", source, "run site.toml --json --causes none");
+    let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<serde_json::Value>();
+    let offered = documents.next().unwrap().unwrap()["metrics"]["extra.offered"].as_f64().unwrap();
+    // Four standard deviations of a Poisson count.
+    assert!((offered - 2000.0).abs() < 180.0, "{offered}");
 }
 
 #[test]
