@@ -19,6 +19,8 @@ pub(crate) struct Proposal {
     pub(crate) has_listed_sizes: bool,
     /// Whether the search could choose a shared queue.
     pub(crate) allows_queue: bool,
+    /// The servers that can fail a fax in whose call they have crashed.
+    pub(crate) servers_that_fail_faxes: Vec<String>,
     /// Whether parts fail only at a time that the user gave.
     pub(crate) has_chosen_time: bool,
     /// The gain from `hardened`, if it is large and the site may not use that policy.
@@ -63,6 +65,16 @@ impl Proposal {
             }
         }
         names
+    }
+
+    /// Returns whether a partner stands in for the load balancer or SBC `name`.
+    pub(crate) fn adds_partner_for(&self, name: &str) -> bool {
+        self.changes.iter().any(|change| match &change.kind {
+            ChangeKind::PairedBalancer { name: paired, domains, .. } => {
+                paired == name || domains.iter().any(|domain| domain == name)
+            }
+            _ => false,
+        })
     }
 
     /// Returns whether any change gives a number of lines or channels.

@@ -47,6 +47,19 @@ pub(crate) fn preferred_part(path: &str) -> String {
     respell_part(path, WordKind::preferred)
 }
 
+/// Respells a `--set` option that faxsim has made. Its strings are in single quotes.
+pub(crate) fn preferred_option(option: &str) -> String {
+    let Some((path, value)) = option.split_once('=') else { return option.to_owned() };
+    let (mut keys, mut value) = (path.split('.').collect::<Vec<_>>(), value.to_owned());
+    match &mut keys[..] {
+        [key @ "hunt-groups", ..] | ["servers", _, key] => *key = WordKind::Key.preferred(key),
+        ["servers", _] => value = value.replace("storage=", "disk="),
+        ["faults"] => value = value.replace(".storage'", ".disk'").replace(".unit'", ".modem'"),
+        _ => {}
+    }
+    format!("{}={value}", keys.join("."))
+}
+
 fn respell_part(path: &str, respell: fn(WordKind, &str) -> &str) -> String {
     match path.split_once('.') {
         Some((owner, part)) => format!("{owner}.{}", respell(WordKind::Part, part)),

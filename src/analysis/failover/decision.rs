@@ -38,11 +38,7 @@ impl FailoverRequest {
             })
         };
         let report = |misses: &[Miss]| {
-            store.monitor.note(&describe_unreachable(
-                misses,
-                findings.main(),
-                site.design.allows_queue(),
-            ));
+            store.monitor.note(&describe_unreachable(misses, findings.main(), site));
         };
         let proposal =
             propose((query, design), self.replications, findings.main(), &mut source, &report)

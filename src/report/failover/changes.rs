@@ -188,6 +188,8 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
     }
     match change.kind {
         ChangeKind::Redundant { .. } => sentences.push("No other permitted change helps enough. This is an assumption, not a failure survived.".to_owned()),
+        ChangeKind::Failover => sentences.push("For callers, a load balancer or your carrier must forward the calls.".to_owned()),
+        ChangeKind::PairedBalancer { .. } => sentences.push("The partner is assumed to take over at once.".to_owned()),
         ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
             sentences.push("A fax that is accepted with one copy is lost if the disk that holds it fails.".to_owned());
         }

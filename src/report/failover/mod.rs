@@ -30,6 +30,7 @@ use crate::record::failover::{
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::record::synonyms::preferred_option;
 
 const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
 
@@ -411,8 +412,13 @@ fn baseline_note(findings: &FailoverFindings) -> Option<String> {
     Some(format!("Without a failure, the result shown is that {}.", baseline_window(findings)?))
 }
 
-/// Formats `set` as options for a shell.
+/// Formats `set` as options for a shell, in the words of the guides.
 pub(crate) fn set_options(set: &[String]) -> String {
+    verbatim_options(&set.iter().map(|option| preferred_option(option)).collect::<Vec<_>>())
+}
+
+/// Like [`set_options`], for JSON, which keeps the older words.
+pub(super) fn verbatim_options(set: &[String]) -> String {
     let options: Vec<_> =
         set.iter().map(|option| format!("--set {}", shell_quote(option))).collect();
     options.join(" ")
@@ -435,8 +441,8 @@ fn explain_second_copy() -> String {
     )
 }
 
-/// Returns the command that repeats the first run of `failure` in the scenario `file`.
-pub(super) fn replay_command(file: &str, failure: &FailureFinding) -> String {
+/// Returns the command that repeats the first run of the scenario `file` with these `options`.
+pub(super) fn replay_command(file: &str, options: &str) -> String {
     let (command, file) = (format::command("run"), format::path_argument(file));
-    format!("{command} {file} --seed 1 {}", set_options(&failure.replay))
+    format!("{command} {file} --seed 1 {options}")
 }

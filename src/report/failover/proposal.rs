@@ -15,6 +15,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format::{self, join_with_and, shell_quote};
 use crate::report::headline::pluralise;
+use crate::scenario::LoadedScenario;
 use crate::statistics::interval::MeanEstimate;
 
 const ABOUT_HARDENED: &str =
@@ -74,11 +75,11 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
 }
 
 /// Says early in a search that its design will still have these `misses`. `findings` are those of the
-/// unchanged site.
+/// unchanged `site`.
 pub(crate) fn describe_unreachable(
     misses: &[Miss],
     findings: &PolicyFindings,
-    allows_queue: bool,
+    site: &LoadedScenario,
 ) -> String {
     let mut targets: Vec<_> =
         misses.iter().map(|miss| TargetLabels::new(&miss.result.target).requirement()).collect();
@@ -98,9 +99,14 @@ pub(crate) fn describe_unreachable(
             findings.failures.iter().filter(|failure| miss.failure == Some(failure.name()));
         own.any(|failure| delays_accepted_faxes(failure, &miss.result))
     };
-    if failures.is_some() && misses.iter().any(is_held_up) {
+    let can_have_peer = match &site.scenario.servers[..] {
+        [only] => site.permits_copy_of(&only.name) && site.permits("servers.new-server={}"),
+        _ => true,
+    };
+    if can_have_peer && failures.is_some() && misses.iter().any(is_held_up) {
         text.extend(
-            describe_held_faxes(findings.policy, allows_queue).map(|cause| format!(". {cause}")),
+            describe_held_faxes(findings.policy, site.design.allows_queue())
+                .map(|cause| format!(". {cause}")),
         );
     }
     text
@@ -203,7 +209,7 @@ fn describe_held_faxes(policy: &str, allows_queue: bool) -> Option<String> {
 
 fn describe_open_failures(
     outcome: &PolicyFindings,
-    Proposal { kept, allows_queue, .. }: &Proposal,
+    Proposal { kept, allows_queue, servers_that_fail_faxes, .. }: &Proposal,
 ) -> Vec<String> {
     let mut sentences = Vec::new();
     for (index, normal) in outcome.baseline.targets.iter().enumerate() {
@@ -231,12 +237,26 @@ fn describe_open_failures(
         sentences.push("New parts go only on the LANs that the file declares, and clients are cut off with theirs.".to_owned());
     }
     let holds_faxes = |failure: &FailureFinding| {
-        failure.impact.targets.iter().any(|result| delays_accepted_faxes(failure, result))
+        !failure.impact.stops_service()
+            && failure.impact.targets.iter().any(|result| delays_accepted_faxes(failure, result))
     };
     if outcome.baseline.verdict() != Some(TargetVerdict::No)
         && outcome.failures.iter().any(holds_faxes)
     {
         sentences.extend(describe_held_faxes(outcome.policy, *allows_queue));
+    }
+    for failure in outcome.failures.iter().filter(|failure| failure.kind == "server") {
+        let (name, impact) = (failure.name(), &failure.impact);
+        let misses_sent_faxes = |result: &TargetResult| {
+            result.verdict == TargetVerdict::No && !result.target.metric.contains("incoming.")
+        };
+        if impact.stops_service() && impact.verdict() == Some(TargetVerdict::No) {
+            sentences.push(format!("No other server does the work of {name} while it is down."));
+        } else if servers_that_fail_faxes.contains(&name)
+            && impact.targets.iter().any(misses_sent_faxes)
+        {
+            sentences.push(format!("A crash of {name} can fail the faxes that it is sending (`after-crash`). No purchase prevents that, so a target must allow for them."));
+        }
     }
     if !sentences.is_empty() && !kept.is_empty() {
         sentences.push(format!("`keep` rules out changes to {}.", names(kept)));

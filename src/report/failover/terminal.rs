@@ -102,7 +102,7 @@ pub(crate) fn render_text(
         let _ = write!(text, "\n{}", crate::report::year::text(year));
     }
     if let Some(worst) = main.failures.first() {
-        let (runs, command) = (findings.runs, replay_command(file, worst));
+        let (runs, command) = (findings.runs, replay_command(file, &set_options(&worst.replay)));
         let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.title());
         let _ = writeln!(text, "  {command}");
     }

@@ -12,7 +12,7 @@ use crate::record::failover::{
 use crate::record::failure_changes::PairComparison;
 use crate::record::metrics::Better;
 use crate::record::proposal::{Change, Item};
-use crate::report::failover::{changes, proposal, replay_command};
+use crate::report::failover::{changes, proposal, replay_command, verbatim_options};
 
 /// The name of the file that holds the JSON in a study's folder.
 pub(crate) const FILE: &str = "failover.json";
@@ -149,7 +149,7 @@ fn finding_json(failure: &FailureFinding) -> Json {
 
 fn failure_json(failure: &FailureFinding, file: &str) -> Json {
     let mut object = finding_json(failure);
-    object["replay"] = json!(replay_command(file, failure));
+    object["replay"] = json!(replay_command(file, &verbatim_options(&failure.replay)));
     object["set"] = json!(failure.replay);
     object["remedies"] = failure.remedies.iter().flatten().map(remedy_json).collect();
     object

@@ -38,7 +38,7 @@ use crate::record::capacity::TargetResult;
 use crate::record::failover::{Impact, PolicyFindings};
 use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{DesignOptions, ScenarioError, display_policy_name};
+use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_policy_name};
 
 /// The number of times that confirmation may reject a design.
 const MAX_REJECTIONS: usize = 6;
@@ -71,7 +71,14 @@ pub(crate) fn propose(
     let loaded = request.source.load(design.options(design.policies[0].baseline[0]).to_vec())?;
     let policy =
         request.policies.first().map(|policy| format!("rules={}", display_policy_name(policy)));
+    let mut servers_that_fail_faxes = Vec::new();
+    for (index, server) in loaded.scenario.servers.iter().enumerate() {
+        if loaded.scenario.behaviour_of(index.into()).after_crash == CrashRecovery::Hylafax {
+            servers_that_fail_faxes.push(server.name.clone());
+        }
+    }
     let mut proposal = Proposal {
+        servers_that_fail_faxes,
         changes: Vec::new(),
         set: Vec::from_iter(policy),
         prices: price_list(&loaded.design),

@@ -177,6 +177,6 @@ fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &
             @if !identical.is_empty() { " Stands for " (text::list(identical, text::MAX_LISTED)) " too." }
         }
         (chart.to_html())
-        pre { (text::replay_command(file, failure)) }
+        pre { (text::replay_command(file, &text::set_options(&failure.replay))) }
     } }
 }

@@ -71,6 +71,8 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
     let changed = decision.and_then(|decision| decision.proposal.changed_outcome());
     let assumed =
         decision.map(|decision| decision.proposal.assumed_redundant()).unwrap_or_default();
+    let has_partner =
+        |name: &str| decision.is_some_and(|decision| decision.proposal.adds_partner_for(name));
     let all = &findings.main().failures;
     let urgency = |it: &FailureFinding| {
         (
@@ -110,6 +112,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
                         Some(impact) => { (verdict(impact)) (remaining_loss(impact)) }
                         None if failure.is_pair() => "not tried",
                         None if assumed.contains(&failure.name()) => "assumed redundant",
+                        None if has_partner(&failure.name()) => "has a partner",
                         None => "part removed",
                     } }
                 }

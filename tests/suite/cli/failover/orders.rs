@@ -375,8 +375,44 @@ fn partner_of_an_sbc_carries_the_trunks_whose_risk_is_accepted() {
         assert!(text.contains("carry a and b") && !text.contains("Add a trunk"), "{text}");
         assert_eq!(dir.faxsim(&format!("failover design/proposed.toml {parts}")).code, 0);
     }
+    let page = fs::read_to_string(dir.path("design/index.html")).unwrap();
+    assert!(page.contains("has a partner") && !page.contains("part removed"));
     // The trunks can still fail by themselves.
     assert_eq!(dir.faxsim("failover design/proposed.toml --part a").code, 1);
+}
+
+#[test]
+fn lone_server_gets_no_advice_that_needs_a_peer() {
+    let dir = site("servers.fax = { lines = 10, disk = '20 GiB' }\ndesign.keep = ['count']\n");
+    let output = dir.faxsim("failover office.toml --part fax --replications 10 --propose new.toml");
+    let text = output.stdout + &output.stderr;
+    assert!(text.contains("No other server") && !text.contains("shared-queue"), "{text}");
+}
+
+#[test]
+fn printed_options_have_the_words_of_the_guides() {
+    let dir = site("servers.fax = { lines = 10, disk = '20 GiB' }\n");
+    let command = "failover office.toml --part fax.disk --replications 2";
+    let text = dir.faxsim(command).stdout;
+    assert!(text.contains("part='fax.disk'") && !text.contains("storage"), "{text}");
+    assert!(dir.faxsim(&format!("{command} --json")).stdout.contains("part='fax.storage'"));
+}
+
+#[test]
+fn size_that_a_batch_rules_out_is_not_left_open_by_a_close_result_in_another_hour() {
+    // One channel answers about 85 % of the calls, but none during the 23 minutes of the batch.
+    let dir = TestDir::new(
+        "policy = 'conventional'\nstart = 'Mon 18:00'\nlength = '5 h'\ntrunks.bri.channels = 3\n\
+         servers.fax = { lines = 4, incoming-only = 3, disk = '20 GiB' }\n\
+         traffic = [{ at = '19:00', batch = 25, deadline = '150 min' }, { from = 'remote', \
+         stages = [{ at = '18:00', rate = '12 /h' }, { at = '22:00', rate = '0 /h' }] }]\n",
+    );
+    for percent in [81, 83, 85] {
+        let command = format!(
+            "plan office.toml --json --set targets=['calls.incoming.answered>={percent}%']"
+        );
+        assert_eq!(dir.faxsim(&command).json()["situations"][0]["needed"]["too_few"], 1);
+    }
 }
 
 #[test]
