@@ -519,7 +519,8 @@ fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));
     for (rank, failure) in (1..).zip(failures(&findings)) {
-        assert!(page.contains(&failure["replay"].as_str().unwrap().replace('"', "&quot;")));
+        let replay = failure["replay"].as_str().unwrap().replace('"', "&quot;");
+        assert!(page.contains(&replay.replace(".storage", ".disk").replace(".unit", ".modem")));
         // Both sizes of the diagram and both tables link to the chart.
         assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 4);
         assert!(dir.path(&format!("page/{rank:02}-backlog.svg")).is_file());

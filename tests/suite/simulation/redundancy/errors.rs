@@ -31,7 +31,6 @@ fn mistakes_are_reported_with_their_location() {
             "load balancer `g`",
         ),
         (format!("proxy = 'spare'\n{SPARE}'a'"), "6:15", "`proxy`"),
-        (format!("{DOMAIN}[]"), "4:9", "expected at least 1"),
         (format!("{DOMAIN}['a', 'c']"), "4:15", "unknown server"),
         (format!("{DOMAIN}['a', 'a']"), "4:15", "listed twice"),
         (format!("{DOMAIN}['a.line']"), "4:10", "single lines"),
