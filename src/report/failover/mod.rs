@@ -67,7 +67,8 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
         let clauses: Vec<_> = findings.policies.iter().map(clause).collect();
         return format!("Single points of failure: {}.", clauses.join("; "));
     }
-    let scope = if findings.has_chosen_parts { " among the parts tried" } else { "" };
+    let skips_parts = findings.has_chosen_parts || !findings.assumed_redundant.is_empty();
+    let scope = if skips_parts { " among the parts tried" } else { "" };
     match &names[..] {
         [] => format!("There is no single point of failure{scope}."),
         [name] => format!("{} is a single point of failure.", failure_title(name)),

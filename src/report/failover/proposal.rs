@@ -38,6 +38,9 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
         _ if total == 0 => "while nothing fails".to_owned(),
         (true, false) => format!("in the {other}failures tried"),
         (true, true) => format!("in the {other}single failures tried"),
+        (false, _) if !findings.assumed_redundant.is_empty() => {
+            "whenever one part fails that is not assumed redundant".to_owned()
+        }
         (false, _) if other.is_empty() => "whenever one part fails".to_owned(),
         (false, _) => "whenever one part fails that is not made redundant".to_owned(),
     };
@@ -146,7 +149,8 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());
-    if proposal.changes.iter().any(needs_numbers) {
+    let has_lone_trunk = outcome.single_points().any(|failure| failure.kind == "trunk");
+    if has_lone_trunk || proposal.changes.iter().any(needs_numbers) {
         sentences.push(
             "A number that only one carrier can deliver goes unanswered while that carrier is down, whatever you buy. \
              To accept that risk, add its trunk to `assume-redundant`.".to_owned(),
