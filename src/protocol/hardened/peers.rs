@@ -319,10 +319,9 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether a silent peer is worth a call.
     fn needs_verdict(&self, id: ServerId) -> bool {
         let server = &*self.server;
-        let is_monitored = server.peers.iter().all(|peer| peer.id == id || peer.is_on_lan())
-            || self.is_replicating() && self.replication_depends_on(id);
-        is_monitored && !self.is_dispensable(id)
+        server.peers.iter().all(|peer| peer.id == id || peer.is_on_lan())
             || server.draining
+            || self.is_replicating() && self.replication_depends_on(id)
             || server.takeover_notices.iter().any(|notice| notice.former_owner == id)
             || server.jobs.iter().any(|job| job.depends_on(id))
     }

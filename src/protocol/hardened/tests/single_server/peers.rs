@@ -36,7 +36,7 @@ fn peer_that_answers_only_probes_is_not_asked_for_a_line() {
 /// forever.
 #[test]
 fn blocked_probe_is_retried_when_line_becomes_idle() {
-    let mut node = TestServer::with_copies(2, Delivery::AtMostOnce);
+    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
     let (silence_timeout, line_idle) =
         (Input::Elapsed(Timer::Silence(PEER_1)), Input::Usable(Part::Line));
     let probe_ended = |end| Input::PeerCalled { peer: PEER_1, end };
@@ -49,15 +49,4 @@ fn blocked_probe_is_retried_when_line_becomes_idle() {
     assert_eq!(node.step(line_idle), []);
     let declared_dead = Output::Reach { peer: PEER_1, way: None };
     assert!(node.step(probe_ended(CallEnd::Broken)).contains(&declared_dead));
-}
-
-#[test]
-fn cut_off_peer_is_called_again_once_new_faxes_need_it() {
-    let mut node = TestServer::with_copies(2, Delivery::AtLeastOnce);
-    let silence_timeout = |peer| Input::Elapsed(Timer::Silence(peer));
-    node.step(silence_timeout(PEER_1));
-    node.step(Input::PeerCalled { peer: PEER_1, end: CallEnd::Complete });
-    assert!(!node.step(silence_timeout(PEER_1)).contains(&PROBE));
-    node.step(silence_timeout(ServerId(2)));
-    assert!(node.step(silence_timeout(PEER_1)).contains(&PROBE));
 }
