@@ -6,6 +6,7 @@ use super::{clock, describe_count, policy_clause};
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
+use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
 };
@@ -149,7 +150,9 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());
-    let has_lone_trunk = outcome.single_points().any(|failure| failure.kind == "trunk");
+    let has_lone_trunk = outcome.single_points().any(|failure| {
+        failure.kind == "trunk" && failure.impact.stopped.contains(&Direction::Incoming)
+    });
     if has_lone_trunk || proposal.changes.iter().any(needs_numbers) {
         sentences.push(
             "A number that only one carrier can deliver goes unanswered while that carrier is down, whatever you buy. \
@@ -249,7 +252,10 @@ fn describe_open_failures(
     {
         sentences.extend(describe_held_faxes(outcome.policy, *allows_queue));
     }
-    for failure in outcome.failures.iter().filter(|failure| failure.kind == "server") {
+    let is_baseline_missed = outcome.baseline.verdict() == Some(TargetVerdict::No);
+    for failure in
+        outcome.failures.iter().filter(|failure| failure.kind == "server" && !is_baseline_missed)
+    {
         let (name, impact) = (failure.name(), &failure.impact);
         let misses_sent_faxes = |result: &TargetResult| {
             result.verdict == TargetVerdict::No && !result.target.metric.contains("incoming.")
