@@ -319,9 +319,12 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether a silent peer is worth a call.
     fn needs_verdict(&self, id: ServerId) -> bool {
         let server = &*self.server;
-        server.peers.iter().all(|peer| peer.id == id || peer.is_on_lan())
+        let is_monitored = server.peers.iter().all(|peer| peer.id == id || peer.is_on_lan())
+            || self.is_replicating() && self.replication_depends_on(id);
+        // Probes get the next idle line, so routine ones could keep waiting faxes off a small trunk.
+        let yields_to_faxes = !server.waiting_for_line.is_empty() && self.is_dispensable(id);
+        is_monitored && !yields_to_faxes
             || server.draining
-            || self.is_replicating() && self.replication_depends_on(id)
             || server.takeover_notices.iter().any(|notice| notice.former_owner == id)
             || server.jobs.iter().any(|job| job.depends_on(id))
     }

@@ -243,6 +243,21 @@ impl<O: Outbox> StepContext<'_, O> {
             || self.settings.accept_one_copy && !self.has_peer_on_lan()
     }
 
+    /// Returns whether `peer` is known to be cut off, has no part in any fax, and is not needed for
+    /// new ones.
+    pub(super) fn is_dispensable(&self, peer: ServerId) -> bool {
+        let involves_peer = |replica: &Replica| match replica.ownership() {
+            Some(ownership) => ownership.members.iter().any(|member| member.id == peer),
+            None => replica.promise.server == peer || replica.awaits_verdict(peer),
+        };
+        self.is_replicating()
+            && !self.settings.accept_one_copy
+            && !self.settings.fences_rivals()
+            && !self.has_lan_to(peer)
+            && self.has_peer_on_lan()
+            && !self.server.replicas.iter().any(involves_peer)
+    }
+
     /// Returns whether any replica needs to know if the silent `peer` is alive.
     pub(super) fn replication_depends_on(&self, peer: ServerId) -> bool {
         // New faxes need a live peer, and a claim that skips one that has restarted risks a duplicate.

@@ -92,6 +92,13 @@ fn ideal_pool_serves_its_clients_through_a_server_that_they_reach() {
     }
 }
 
+/// Under `hardened` with two copies, on a trunk that admits two calls a minute.
+#[test]
+fn probes_of_a_cut_off_peer_leave_the_trunk_to_waiting_faxes() {
+    let fractions = on_time_fractions(Site::generate(10_981), RUNS[1]);
+    assert!(!is_cut_worse(fractions), "{fractions:?}");
+}
+
 #[test]
 #[ignore = "slow"]
 fn cutting_a_server_off_is_no_worse_than_crashing_it_on_many_sites() {
