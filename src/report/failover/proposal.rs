@@ -263,6 +263,7 @@ fn describe_open_failures(
         if impact.stops_service() && impact.verdict() == Some(TargetVerdict::No) {
             sentences.push(format!("No other server does the work of {name} while it is down."));
         } else if servers_that_fail_faxes.contains(&name)
+            && impact.faxes.missed.value > impact.faxes.lost.value
             && impact.targets.iter().any(misses_sent_faxes)
         {
             sentences.push(format!("A crash of {name} can fail the faxes that it is sending (`after-crash`). No purchase prevents that, so a target must allow for them."));

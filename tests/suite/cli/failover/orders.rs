@@ -74,6 +74,21 @@ fn plan_and_remedies_name_listed_sizes() {
 }
 
 #[test]
+fn plan_names_a_smaller_listed_size_until_runs_rule_it_out() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '2 h'\ntargets = ['calls.incoming.answered >= 90 %']\n\
+         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
+         traffic = [{ from = 'remote', rate = '80 /h' }]\n\
+         servers.fax.lines = 2\ndesign.sizes.lines = [2, 4, 8]\n",
+    );
+    for (runs, is_open) in [(5, true), (400, false)] {
+        let text = dir.faxsim(&format!("plan office.toml --replications {runs}")).stdout;
+        assert!(text.contains("the next size is 8"), "{text}");
+        assert_eq!(text.contains("4 lines may be enough"), is_open, "{text}");
+    }
+}
+
+#[test]
 fn bad_sizes_get_an_error_at_their_place() {
     for (sizes, place, cause) in [
         ("{ 'fax.line' = [2] }", "8:18", "`fax.lines`"),

@@ -96,6 +96,24 @@ fn terminal_page_json_and_file_agree() {
     assert!(changes(&again["proposal"]).is_empty() && dir.path("again/proposed-2.toml").is_file());
 }
 
+/// HylaFAX fails an interrupted fax only once two of its pages are confirmed.
+#[test]
+fn a_crash_is_said_to_fail_faxes_only_if_it_does() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '2 h'\nfailover = true\n\
+         targets = ['outgoing.within(30 min) >= 99.9 %']\ndesign.keep = ['lines']\n\
+         servers.fax = { count = 2, lines = 80, disk = '20 GiB', modem = '4800 V.27ter', after-crash = 'hylafax' }\n\
+         documents.letter.pages = ['itu4']\ntraffic = [{ rate = '120 /h' }]\n",
+    );
+    for (pages, fails_faxes) in [(1, false), (8, true)] {
+        let options = format!("--part fax1 --replications 10 --set letter.count={pages}");
+        let text =
+            dir.faxsim(&format!("failover office.toml --propose better.toml {options}")).stdout;
+        assert!(text.contains("No change that was tried reaches"), "{text}");
+        assert_eq!(text.contains("`after-crash`"), fails_faxes, "{text}");
+    }
+}
+
 #[test]
 fn settings_and_a_standby_come_before_purchases() {
     for keep in first_if_quick(1, ["[]", "['health-check']"]) {
