@@ -91,6 +91,8 @@ pub(crate) struct DesignPlan {
     pub(crate) caveats: Vec<String>,
     pub(crate) changes: Vec<BottleneckChange>,
     pub(crate) batch_advice: Option<super::batch_advice::BatchAdvice>,
+    /// Sentences on settings that need less.
+    pub(crate) purchase_advice: Vec<String>,
 }
 
 impl DesignPlan {

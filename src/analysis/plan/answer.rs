@@ -108,6 +108,19 @@ impl Answer {
         }
     }
 
+    pub(super) fn set_purchase_advice(&mut self, advice: Vec<String>) {
+        match self {
+            Self::Capacity(plan) => plan.purchase_advice = advice,
+            Self::Designs(plan) => plan.purchase_advice = advice,
+            Self::KeySearch(search) => {
+                search.purchase_advice.clone_from(&advice);
+                if let Some(page) = &mut search.page {
+                    page.set_purchase_advice(advice);
+                }
+            }
+        }
+    }
+
     const fn batch_advice(&self) -> Option<&BatchAdvice> {
         match self {
             Self::Capacity(plan) => plan.batch_advice.as_ref(),
@@ -127,7 +140,7 @@ impl Answer {
                     sizing,
                     as_written,
                     busy_day.as_ref(),
-                    warnings,
+                    &[&warnings[..], &search.purchase_advice].concat(),
                 );
                 json::plan::with_page(own, page.as_ref().map(|page| page.to_json(revision)))
             }
@@ -144,6 +157,7 @@ impl Answer {
                     .as_ref()
                     .map(|day| days::describe_search(sizing, day))
                     .unwrap_or_default();
+                remarks.extend(search.purchase_advice.iter().map(|advice| format!("{advice}\n")));
                 remarks.extend(warnings.iter().map(|warning| verdict::warning(warning) + "\n"));
                 let advice = batch_advice::sentences(self.batch_advice()).into_iter();
                 advice.map(|sentence| sentence + "\n").collect::<String>()

@@ -16,14 +16,11 @@ impl PlanSearch<'_> {
         else {
             return Ok(None);
         };
-        let request =
-            &PlanRequest { targets, wants_page: false, loss_prices: None, ..self.request.clone() };
+        let request = &PlanRequest { targets, ..self.request.clone() };
         let requirements = &request.requirements(self.work_peaks);
-        let search = PlanSearch { site: &site, request, requirements, is_brief: true, ..*self };
-        let relaxed = Plan::new(search.search(&mut &self.analysis.store)?);
-        Ok(self
-            .smaller_design(plan, &relaxed)
-            .map(|design| BatchAdvice { design: Some(design), ..advice }))
+        let relaxed = PlanSearch { request, requirements, ..*self }.brief_plan(&site)?;
+        let design = relaxed.and_then(|relaxed| self.smaller_design(plan, &relaxed));
+        Ok(design.map(|design| BatchAdvice { design: Some(design), ..advice }))
     }
 
     /// Names the answer of `relaxed`, if it is smaller than that of `plan`.

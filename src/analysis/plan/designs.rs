@@ -49,7 +49,7 @@ impl PlanSearch<'_> {
 
 /// Sorts the values of `axis` and removes duplicates, if all are plain numbers. Other values stay
 /// in the order given.
-fn sort_numbers(axis: &mut Axis) {
+pub(super) fn sort_numbers(axis: &mut Axis) {
     let number = |value: &String| unquote(value).parse::<f64>().ok();
     if axis.values.iter().all(|value| number(value).is_some()) {
         let key = |value: &String| number(value).unwrap_or_default();

@@ -7,6 +7,7 @@ mod batches;
 mod capacity;
 mod designs;
 mod purchases;
+mod reservations;
 mod search;
 mod study;
 
@@ -21,7 +22,7 @@ use super::store::study::{check_replications, revision_note};
 use super::{Analysis, check_least_replications};
 use crate::experiment::capacity::candidates::Candidates;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{PlanRuns, SituationBuilder};
+use crate::experiment::capacity::{PlanRuns, RemedyRuns, SituationBuilder};
 use crate::experiment::cases::Requirements;
 use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::Prices;
@@ -270,6 +271,17 @@ impl<'a> PlanSearch<'a> {
             page.warnings_mut().extend(released.caveats());
         }
         Ok(Plan { answer, revision, has_outdated_folder: true })
+    }
+
+    /// Finds only the minimum, for a changed `site`. Returns `None` if the request does not fit that
+    /// site, for example because its servers no longer have equal lines.
+    fn brief_plan(self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
+        let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
+        let search = PlanSearch { site, request, is_brief: true, ..self };
+        match search.search(&mut RemedyRuns(&mut &self.analysis.store)) {
+            Err(AnalysisError::InvalidRequest(_)) => Ok(None),
+            answer => Ok(Some(Plan::new(answer?))),
+        }
     }
 
     /// Lines and channels also get formulas, curves and headroom.

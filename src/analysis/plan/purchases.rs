@@ -1,36 +1,32 @@
-//! Advises on a number of lines or channels that cannot be bought, or that a free setting makes needless.
+//! Advises on a number of lines or channels that cannot be bought.
 
-use super::{Answer, Plan, PlanRequest, PlanSearch};
+use super::{Answer, Plan, PlanSearch};
 use crate::analysis::error::AnalysisError;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::failover::proposal::RemedyList;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::format_capacity;
-use crate::report::failover::set_options;
 use crate::report::format::join_with_and;
 use crate::scenario::LoadedScenario;
 
-fn minimum(plan: &Plan) -> Option<u32> {
+pub(super) fn minimum(plan: &Plan) -> Option<u32> {
     plan.minimum()?[0].parse().ok()
 }
 
-/// Counts all lines and channels.
-fn total_size(LoadedScenario { scenario, .. }: &LoadedScenario) -> u32 {
-    let channels = scenario.trunks.iter().map(|trunk| trunk.channels);
-    scenario.servers.iter().map(|server| server.lines).chain(channels).sum()
-}
-
 /// Returns whether some channels are closed to voice calls. A smaller trunk would then be at their expense.
-fn restricts_voice(LoadedScenario { scenario, .. }: &LoadedScenario) -> bool {
+pub(super) fn restricts_voice(LoadedScenario { scenario, .. }: &LoadedScenario) -> bool {
     scenario.trunks.iter().any(|trunk| trunk.incoming_only > 0 && trunk.peak_other_erlangs() > 0.0)
 }
 
 impl PlanSearch<'_> {
-    /// There is none for the values of `--choose`, which are the user's.
+    /// The values of `--choose` are the user's, so listed sizes do not apply to them.
     pub(super) fn add_purchase_advice(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
-        let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) else { return Ok(()) };
+        let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) else {
+            let advice = self.reservation_for_choices(plan)?;
+            plan.answer.set_purchase_advice(Vec::from_iter(advice));
+            return Ok(());
+        };
         let (is_order_enough, mut advice) = (self.is_order_enough(plan)?, Vec::new());
         if let Some(needed) = minimum(plan).or(capacity.situations[0].needed.min_sufficient) {
             advice = self.describe_next_sizes(needed, capacity.resource, is_order_enough);
@@ -39,8 +35,8 @@ impl PlanSearch<'_> {
             );
         }
         advice.extend(self.reservation(capacity, minimum(plan).filter(|_| is_order_enough))?);
+        plan.answer.set_purchase_advice(advice);
         if let Answer::Capacity(capacity) = &mut plan.answer {
-            capacity.purchase_advice = advice;
             let caveats = self.purchase_caveats(capacity);
             capacity.caveats.extend(caveats);
         }
@@ -59,7 +55,12 @@ impl PlanSearch<'_> {
         warnings
     }
 
-    fn describe_next_sizes(&self, needed: u32, resource: &str, are_enough: bool) -> Vec<String> {
+    pub(super) fn describe_next_sizes(
+        &self,
+        needed: u32,
+        resource: &str,
+        are_enough: bool,
+    ) -> Vec<String> {
         let mut sentences = Vec::new();
         for (next, names) in &self.next_sizes(needed) {
             let advice = match next {
@@ -100,16 +101,8 @@ impl PlanSearch<'_> {
         ))
     }
 
-    /// Returns the brief plan of a changed `site`.
-    fn plan_of(&self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
-        let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
-        let search = PlanSearch { site, request, is_brief: true, ..*self };
-        let Ok(resource) = SizedResource::from_scenario(&site.scenario) else { return Ok(None) };
-        Ok(Some(Plan::new(search.capacity(&resource, &mut &self.analysis.store)?)))
-    }
-
     /// Runs the next listed sizes, because more channels can let a batch take more lines from callers.
-    fn is_order_enough(&self, plan: &Plan) -> Result<bool, AnalysisError> {
+    pub(super) fn is_order_enough(&self, plan: &Plan) -> Result<bool, AnalysisError> {
         let (Answer::Capacity(capacity), Some(needed)) = (&plan.answer, minimum(plan)) else {
             return Ok(true);
         };
@@ -127,7 +120,7 @@ impl PlanSearch<'_> {
         }
         let options: Vec<_> = set.into_iter().map(|(_, option)| option).collect();
         let Some(Plan { answer: Answer::Capacity(ordered), .. }) =
-            self.plan_of(&self.site.with_overrides(&options)?)?
+            self.brief_plan(&self.site.with_overrides(&options)?)?
         else {
             return Ok(true);
         };
@@ -136,51 +129,6 @@ impl PlanSearch<'_> {
             .iter()
             .filter(|situation| !matches!(situation.kind, SituationKind::BusyDay(_)));
         Ok(required.all(|situation| situation.at_current_capacity.verdict != TargetVerdict::No))
-    }
-
-    /// Names the way of keeping lines or channels for callers that needs the least, if that is less than `needed`.
-    fn reservation(
-        &self,
-        plan: &CapacityPlan,
-        needed: Option<u32>,
-    ) -> Result<Option<String>, AnalysisError> {
-        if plan
-            .situations
-            .iter()
-            .all(|situation| situation.at_current_capacity.verdict != TargetVerdict::No)
-        {
-            return Ok(None);
-        }
-        let (mut least, mut advice) = (needed.unwrap_or(u32::MAX), None);
-        let list = RemedyList::default();
-        // The full ones may leave too little for the batch, or need a purchase.
-        for remedy in
-            list.reservations(self.site).iter().chain(&list.smaller_reservations(self.site))
-        {
-            let site = &self.site.with_overrides(&remedy.set)?;
-            let search = PlanSearch { site, ..*self };
-            let is_free = |size| size <= plan.current && total_size(site) == total_size(self.site);
-            if let Some(changed) = self.plan_of(site)?
-                && let Answer::Capacity(capacity) = &changed.answer
-                && let Some(size) = minimum(&changed)
-                && let size = if restricts_voice(site) { size.max(capacity.current) } else { size }
-                && (size < least || is_free(size))
-                && search.is_order_enough(&changed)?
-            {
-                let mut sentences = vec![format!(
-                    "Batches take the lines that callers need. Remedy: {}. Then {} are enough: `{}`.",
-                    remedy.description,
-                    format_capacity(capacity, size),
-                    set_options(&remedy.set)
-                )];
-                if is_free(size) {
-                    return Ok(sentences.pop());
-                }
-                sentences.extend(search.describe_next_sizes(size, capacity.resource, true));
-                (least, advice) = (size, Some(sentences.join(" ")));
-            }
-        }
-        Ok(advice)
     }
 
     /// Returns the name and present size of each part of the kind that is sized.

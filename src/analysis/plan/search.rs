@@ -47,6 +47,7 @@ pub(crate) struct KeySearch {
     pub(super) warnings: Vec<String>,
     pub(super) notes: String,
     pub(super) batch_advice: Option<BatchAdvice>,
+    pub(super) purchase_advice: Vec<String>,
     /// The same result with the further figures of a report.
     pub(crate) page: Option<Answer>,
 }
@@ -111,6 +112,7 @@ impl PlanSearch<'_> {
             warnings,
             notes,
             batch_advice: None,
+            purchase_advice: Vec::new(),
             page,
         })))
     }

@@ -114,6 +114,7 @@ impl DesignRequest<'_> {
             caveats,
             changes: Vec::new(),
             batch_advice: None,
+            purchase_advice: Vec::new(),
         })
     }
 

@@ -103,6 +103,20 @@ impl<E> RunSource<RunSpec<'_>, RunObservation, E> for WithProgress<'_, E> {
     }
 }
 
+/// The runs of a search on a changed site. Its progress messages are replaced, because an
+/// interrupted command prints the last one, and their bounds do not hold for the user's site.
+pub(crate) struct RemedyRuns<'r, E>(pub(crate) PlanRuns<'r, E>);
+
+impl<E> RunSource<RunSpec<'_>, RunObservation, E> for RemedyRuns<'_, E> {
+    fn fetch(&mut self, _: &str, runs: &[RunSpec<'_>]) -> Result<Vec<Measured<RunObservation>>, E> {
+        self.0.fetch("trying a remedy", runs)
+    }
+
+    fn offers(&self, run: &RunSpec<'_>) -> bool {
+        self.0.offers(run)
+    }
+}
+
 /// Returns a preliminary answer for the baseline situation, from `completed_runs` runs at the
 /// current capacity.
 fn preliminary_answer<E>(

@@ -10,7 +10,7 @@ use super::request::CapacityRequest;
 use super::resource::SizedResource;
 use super::staffing::Staffing;
 use super::trial::{PlanRuns, Situation, Trial};
-use super::{contention, effort, remedy};
+use super::{RemedyRuns, contention, effort, remedy};
 use crate::experiment::formula;
 use crate::experiment::sizing::Search;
 use crate::ids::parts::Part;
@@ -484,7 +484,8 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             sizes_remedies: false,
             ..*self.request
         };
-        Planner::new(&request, &mut *self.source, &Cell::new(None)).evaluate_situation(0)
+        Planner::new(&request, &mut RemedyRuns(&mut *self.source), &Cell::new(None))
+            .evaluate_situation(0)
     }
 
     /// Returns `(capacity, mean of the limiting target's metric)` for capacities around the

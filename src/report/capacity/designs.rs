@@ -51,7 +51,8 @@ pub(crate) fn question(plan: &DesignPlan) -> String {
 }
 
 pub(crate) fn headline(plan: &DesignPlan) -> Vec<String> {
-    [batch_advice::sentences(plan.batch_advice.as_ref()), describe_answer(plan)].concat()
+    let deadlines = batch_advice::sentences(plan.batch_advice.as_ref());
+    [deadlines, describe_answer(plan), plan.purchase_advice.clone()].concat()
 }
 
 /// Returns the answer, and a sentence on the designs that could not be ruled out, if any.

@@ -168,7 +168,7 @@ pub(crate) fn designs_json(revision: u32, plan: &DesignPlan) -> Json {
             "current_cost": plan.current_cost,
         },
     });
-    finish(findings, None, &designs::warnings(plan))
+    finish(findings, None, &[designs::warnings(plan), plan.purchase_advice.clone()].concat())
 }
 
 /// Returns the JSON name of the verdict on whether a target is met.

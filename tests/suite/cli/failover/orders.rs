@@ -1,7 +1,10 @@
 //! Proposals can be ordered: their sizes are for sale, their parts have a place, and settings come first.
 
 use std::fs;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
+use faxsim::analysis::{Analysis, AnalysisError, PlanRequest};
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
@@ -10,7 +13,7 @@ use serde_json::{Value, json};
 use super::proposal::propose;
 use crate::cli::TestDir;
 use crate::support::repository;
-use crate::support::size::quick_or_full;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 /// Lenient targets, which a few runs decide.
 const COMMON: &str = "policy = 'conventional'\nlength = '2 h'\nfailover = true\n\
@@ -454,6 +457,56 @@ fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
     let options = text.split_once("kept for callers").expect(&text).1.split('`').nth(1).unwrap();
     let plan = dir.faxsim(&format!("plan office.toml --json {options}")).json();
     assert!(!options.contains(".lines=") && plan["situations"][0]["verdict"] == "met", "{text}");
+}
+
+#[test]
+fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
+    let choices = [
+        "--choose fax.lines=1..12",
+        "--choose fax.count=1..2 --choose fax.lines=1..12",
+        "--choose fax.lines=12,4,8 --also load=1.1",
+        "--choose fax.lines=1..12 --line-cost 5",
+    ];
+    for choices in first_if_quick(2, choices) {
+        let dir = TestDir::new(&MAILING.replace("lines = 24", "count = 1, lines = 4"));
+        let plan =
+            |options: &str| dir.faxsim(&format!("plan office.toml --replications 20 {options}"));
+        let output = plan(choices);
+        assert_eq!(output.code, 1, "{output:?}");
+        let (_, advice) =
+            output.stdout.split_once("the targets are met with ").expect(&output.stdout);
+        let (design, rest) = advice.split_once(": `").unwrap();
+        let design = design.replace(" = ", "=").replace(" and ", " --set ");
+        let options = format!("--json --set {design} {}", rest.split('`').next().unwrap());
+        assert_eq!(plan(&options).json()["situations"][0]["verdict"], "met", "{options}");
+        assert!(plan(&format!("{choices} --json")).stdout.contains("kept for callers"));
+
+        let kept = plan(&format!("{choices} --set design.keep=['incoming-only']"));
+        assert!(!kept.stdout.contains("kept for callers"), "{kept:?}");
+    }
+}
+
+/// No number of lines is enough without a reservation, but the search for that advice finds one.
+#[test]
+fn an_interrupted_plan_names_no_size_of_a_changed_site() {
+    let limit = Arc::new(AtomicU64::new(0));
+    let shared = Arc::clone(&limit);
+    let site = Analysis::parse("office.toml", MAILING, &["fax.lines=4"]).unwrap();
+    let site = site.on_progress(move |runs| runs < shared.load(Ordering::Relaxed));
+    let mut interruptions = 0;
+    let plan = loop {
+        limit.fetch_add(20, Ordering::Relaxed);
+        match site.plan(&PlanRequest::default().replications(20)) {
+            Err(AnalysisError::Cancelled(status)) => {
+                let others = status.replace("are 4 lines enough?", "");
+                assert!(!others.contains(|letter: char| letter.is_ascii_digit()), "{status}");
+                interruptions += 1;
+            }
+            result => break result.unwrap(),
+        }
+    };
+    assert!(plan.minimum().is_none() && plan.to_json().contains("kept for callers"));
+    assert!(interruptions > 5, "{interruptions}");
 }
 
 #[test]
