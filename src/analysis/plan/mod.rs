@@ -29,9 +29,9 @@ use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
 use crate::record::revision::REVISION;
 use crate::released::{ReleasedRequirements, SavedRuns};
+use crate::report::capacity::format_capacity;
 use crate::report::origin::{Command, option_args};
-use crate::scenario::Axis;
-use crate::scenario::LoadedScenario;
+use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::journal::read_headers;
 use crate::units::{Span, Time};
 
@@ -148,6 +148,7 @@ impl Analysis {
         let search = PlanSearch {
             work_peaks: &work_peaks,
             is_brief: false,
+            main_result: "",
             analysis: self,
             site: loaded,
             request,
@@ -161,6 +162,7 @@ impl Analysis {
         let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
         plan.answer.add_changes(loaded);
         if plan.revision == REVISION {
+            let search = PlanSearch { main_result: &search.summarise(&plan), ..search };
             plan.answer.set_batch_advice(search.batch_advice(&plan)?);
             search.add_purchase_advice(&mut plan)?;
         }
@@ -191,6 +193,8 @@ struct PlanSearch<'a> {
     /// Whether only the minimum is wanted.
     is_brief: bool,
     work_peaks: &'a [Time],
+    /// The answer for the user's site, which the searches for advice give as their progress.
+    main_result: &'a str,
 }
 
 impl<'a> PlanSearch<'a> {
@@ -273,12 +277,34 @@ impl<'a> PlanSearch<'a> {
         Ok(Plan { answer, revision, has_outdated_folder: true })
     }
 
+    /// Returns the `--set` options for the `values` of [`Plan::minimum`].
+    fn chosen_options(&self, values: &[String]) -> Vec<String> {
+        let mut options = Vec::new();
+        for (axis, value) in self.axes.iter().zip(values) {
+            let as_given = axis.values.iter().find(|given| unquote(given) == value);
+            options.push(format!("{}={}", axis.path, as_given.unwrap_or(value)));
+        }
+        options
+    }
+
+    fn summarise(&self, plan: &Plan) -> String {
+        let design = match (plan.minimum(), &plan.answer, self.axes) {
+            (None, ..) => return "no size was shown to be enough".to_owned(),
+            (Some(values), Answer::Capacity(capacity), []) => {
+                format_capacity(capacity, values[0].parse().expect("a capacity is a number"))
+            }
+            (Some(values), ..) => self.chosen_options(&values).join(" and "),
+        };
+        format!("the targets are met with {design}")
+    }
+
     /// Finds only the minimum, for a changed `site`. Returns `None` if the request does not fit that
     /// site, for example because its servers no longer have equal lines.
     fn brief_plan(self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
         let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
         let search = PlanSearch { site, request, is_brief: true, ..self };
-        match search.search(&mut RemedyRuns(&mut &self.analysis.store)) {
+        let source = &mut &self.analysis.store;
+        match search.search(&mut RemedyRuns { source, result: self.main_result }) {
             Err(AnalysisError::InvalidRequest(_)) => Ok(None),
             answer => Ok(Some(Plan::new(answer?))),
         }

@@ -101,20 +101,26 @@ impl PlanSearch<'_> {
         ))
     }
 
+    /// Returns the size to buy for each part that has less than `needed` of `key`, with its option.
+    /// Parts without a list get just what is needed.
+    pub(super) fn order(&self, needed: u32, key: &str) -> Vec<(u32, String)> {
+        let section = if key == "lines" { "servers" } else { "trunks" };
+        let mut order = Vec::new();
+        for (part, present) in self.sized_parts() {
+            if present < needed {
+                let size = self.next_size(part, present, needed).unwrap_or(needed);
+                order.push((size, format!("{section}.{part}.{key}={size}")));
+            }
+        }
+        order
+    }
+
     /// Runs the next listed sizes, because more channels can let a batch take more lines from callers.
     pub(super) fn is_order_enough(&self, plan: &Plan) -> Result<bool, AnalysisError> {
         let (Answer::Capacity(capacity), Some(needed)) = (&plan.answer, minimum(plan)) else {
             return Ok(true);
         };
-        let (key, mut set) = (capacity.resource, Vec::new());
-        let section = if key == "lines" { "servers" } else { "trunks" };
-        // Parts without a list get just what is needed.
-        for (part, present) in
-            self.sized_parts().into_iter().filter(|(_, present)| *present < needed)
-        {
-            let size = self.next_size(part, present, needed).unwrap_or(needed);
-            set.push((size, format!("{section}.{part}.{key}={size}")));
-        }
+        let set = self.order(needed, capacity.resource);
         if set.iter().all(|(size, _)| *size == needed) {
             return Ok(true);
         }

@@ -4,13 +4,13 @@ use super::designs::sort_numbers;
 use super::purchases::{minimum, restricts_voice};
 use super::{Answer, Plan, PlanSearch, ends_of};
 use crate::analysis::error::AnalysisError;
+use crate::experiment::design::path_of;
 use crate::experiment::failover::proposal::{Remedy, RemedyList};
 use crate::record::capacity::CapacityPlan;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::format_capacity;
 use crate::report::failover::set_options;
-use crate::report::format::join_with_and;
-use crate::scenario::{Axis, LoadedScenario, unquote};
+use crate::scenario::{Axis, LoadedScenario};
 
 /// Counts all lines and channels.
 fn total_size(LoadedScenario { scenario, .. }: &LoadedScenario) -> u32 {
@@ -26,11 +26,19 @@ fn reservations(site: &LoadedScenario) -> Vec<Remedy> {
     remedies
 }
 
-fn describe(remedy: &Remedy, result: &str) -> String {
+/// Returns the options of the whole design. Its `sizes` replace those that the remedy needs to be valid.
+fn design_options(remedy: &Remedy, sizes: Vec<String>) -> Vec<String> {
+    let mut options = remedy.set.clone();
+    options.retain(|option| sizes.iter().all(|size| path_of(size) != path_of(option)));
+    options.extend(sizes);
+    options
+}
+
+fn describe(remedy: &Remedy, result: &str, options: &[String]) -> String {
     format!(
         "Batches take the lines that callers need. Remedy: {}. Then {result}: `{}`.",
         remedy.description,
-        set_options(&remedy.set)
+        set_options(options)
     )
 }
 
@@ -60,10 +68,11 @@ impl PlanSearch<'_> {
                 && (size < least || is_free(size))
                 && search.is_order_enough(&changed)?
             {
-                let mut sentences = vec![describe(
-                    &remedy,
-                    &format!("{} are enough", format_capacity(capacity, size)),
-                )];
+                let result = format!("{} are enough", format_capacity(capacity, size));
+                let order = search.order(size, capacity.resource);
+                let sizes = order.into_iter().map(|(_, option)| option).collect();
+                let mut sentences =
+                    vec![describe(&remedy, &result, &design_options(&remedy, sizes))];
                 if is_free(size) {
                     return Ok(sentences.pop());
                 }
@@ -81,7 +90,7 @@ impl PlanSearch<'_> {
     ) -> Result<Option<String>, AnalysisError> {
         let (mut least, mut advice) = (u32::MAX, None);
         if let Some(values) = plan.minimum() {
-            least = self.size_with(self.site, &values)?;
+            least = total_size(&self.site.with_overrides(&self.chosen_options(&values))?);
         }
         let chooses_reservation = self.axes.iter().any(|axis| axis.path.ends_with("incoming-only"));
         if least <= total_size(self.site) || chooses_reservation {
@@ -93,39 +102,26 @@ impl PlanSearch<'_> {
         let largest = self.site.with_overrides(&last_values)?;
         for remedy in reservations(&largest) {
             let site = &largest.with_overrides(&remedy.set)?;
+            let axes: Vec<_> = ranges.iter().map(|axis| valid_values(site, axis)).collect();
             // The search could take the channels that voice calls need, and no target would notice.
             let endangers_voice = restricts_voice(site) && !restricts_voice(self.site);
-            if total_size(site) > total_size(&largest) || endangers_voice {
+            if endangers_voice || axes.iter().any(|axis| axis.values.is_empty()) {
                 continue;
             }
-            let axes: Vec<_> = ranges.iter().map(|axis| valid_values(site, axis)).collect();
             let changed = PlanSearch { axes: &axes, ..*self }.brief_plan(site)?;
             if let Some(values) = changed.as_ref().and_then(Plan::minimum)
-                && let size = self.size_with(site, &values)?
-                && size < least
+                && let options = design_options(&remedy, self.chosen_options(&values))
+                && let Ok(design) = self.site.with_overrides(&options)
+                && total_size(&design) < least
             {
-                let mut settings = Vec::new();
-                for (axis, value) in axes.iter().zip(&values) {
-                    settings.push(format!("{} = {value}", axis.path));
-                }
-                let result = format!("the targets are met with {}", join_with_and(&settings));
-                (least, advice) = (size, Some(describe(&remedy, &result)));
+                let result = "these options, in place of `--choose`, meet the targets";
+                (least, advice) = (total_size(&design), Some(describe(&remedy, result, &options)));
             }
             if least <= total_size(self.site) {
                 break;
             }
         }
         Ok(advice)
-    }
-
-    /// Counts the lines and channels of `site` with the `values` of [`Plan::minimum`].
-    fn size_with(&self, site: &LoadedScenario, values: &[String]) -> Result<u32, AnalysisError> {
-        let mut options = Vec::new();
-        for (axis, value) in self.axes.iter().zip(values) {
-            let as_given = axis.values.iter().find(|given| unquote(given) == value);
-            options.push(format!("{}={}", axis.path, as_given.unwrap_or(value)));
-        }
-        Ok(total_size(&site.with_overrides(&options)?))
     }
 }
 

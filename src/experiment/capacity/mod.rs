@@ -105,15 +105,19 @@ impl<E> RunSource<RunSpec<'_>, RunObservation, E> for WithProgress<'_, E> {
 
 /// The runs of a search on a changed site. Its progress messages are replaced, because an
 /// interrupted command prints the last one, and their bounds do not hold for the user's site.
-pub(crate) struct RemedyRuns<'r, E>(pub(crate) PlanRuns<'r, E>);
+pub(crate) struct RemedyRuns<'r, E> {
+    pub(crate) source: PlanRuns<'r, E>,
+    /// The result for the user's site.
+    pub(crate) result: &'r str,
+}
 
 impl<E> RunSource<RunSpec<'_>, RunObservation, E> for RemedyRuns<'_, E> {
     fn fetch(&mut self, _: &str, runs: &[RunSpec<'_>]) -> Result<Vec<Measured<RunObservation>>, E> {
-        self.0.fetch("trying a remedy", runs)
+        self.source.fetch(&format!("{}; trying a remedy", self.result), runs)
     }
 
     fn offers(&self, run: &RunSpec<'_>) -> bool {
-        self.0.offers(run)
+        self.source.offers(run)
     }
 }
 

@@ -484,8 +484,9 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             sizes_remedies: false,
             ..*self.request
         };
-        Planner::new(&request, &mut RemedyRuns(&mut *self.source), &Cell::new(None))
-            .evaluate_situation(0)
+        let result = "no size was shown to be enough in one situation";
+        let mut source = RemedyRuns { source: &mut *self.source, result };
+        Planner::new(&request, &mut source, &Cell::new(None)).evaluate_situation(0)
     }
 
     /// Returns `(capacity, mean of the limiting target's metric)` for capacities around the

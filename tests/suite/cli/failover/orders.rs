@@ -459,6 +459,28 @@ fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
     assert!(!options.contains(".lines=") && plan["situations"][0]["verdict"] == "met", "{text}");
 }
 
+fn advised_options(text: &str) -> &str {
+    let (_, advice) = text.split_once("kept for callers").expect(text);
+    advice.split_once(": `").expect(text).1.split('`').next().unwrap()
+}
+
+/// The reservation needs more lines than the server has, and the batch needs more again.
+#[test]
+fn advised_options_are_a_design_that_passes() {
+    for seed in 0..quick_or_full(1, 8) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let (lines, batch) = (random.random_range(3..=5), random.random_range(130..=200));
+        let site = MAILING.replace("lines = 24", &format!("lines = {lines}"));
+        let dir = TestDir::new(&site.replace("batch = 100", &format!("batch = {batch}")));
+        for choices in ["", "--choose fax.lines=1..14"] {
+            let command = "plan office.toml --replications 20";
+            let text = dir.faxsim(&format!("{command} {choices}")).stdout;
+            let plan = dir.faxsim(&format!("{command} --json {}", advised_options(&text))).json();
+            assert_eq!(plan["situations"][0]["verdict"], "met", "{text}");
+        }
+    }
+}
+
 #[test]
 fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
     let choices = [
@@ -473,11 +495,7 @@ fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
             |options: &str| dir.faxsim(&format!("plan office.toml --replications 20 {options}"));
         let output = plan(choices);
         assert_eq!(output.code, 1, "{output:?}");
-        let (_, advice) =
-            output.stdout.split_once("the targets are met with ").expect(&output.stdout);
-        let (design, rest) = advice.split_once(": `").unwrap();
-        let design = design.replace(" = ", "=").replace(" and ", " --set ");
-        let options = format!("--json --set {design} {}", rest.split('`').next().unwrap());
+        let options = format!("--json {}", advised_options(&output.stdout));
         assert_eq!(plan(&options).json()["situations"][0]["verdict"], "met", "{options}");
         assert!(plan(&format!("{choices} --json")).stdout.contains("kept for callers"));
 
