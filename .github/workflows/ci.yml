@@ -15,7 +15,8 @@ jobs:
   check:
     name: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || 'quick' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    # The longest time that GitHub's own runners allow. The start of .ci/full says how long it takes.
+    timeout-minutes: 360
     # The scripts install Debian packages, and the instruction budget holds for this compiler.
     container:
       image: rust:1.95-bookworm
