@@ -55,7 +55,7 @@ pub(in crate::cli) fn playground() -> Result<String, String> {
 
 fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result<String, String> {
     if WASM_MODULE.is_empty() {
-        let message = "this build does not include the what-if page; rebuild with `cargo install --path . --features what-if`";
+        let message = "this build does not include the what-if page; rebuild with `cargo install --locked --path . --features what-if`";
         return Err(message.to_owned());
     }
     if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {

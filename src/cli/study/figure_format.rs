@@ -31,7 +31,7 @@ impl FigureFormat {
             Exit::Usage,
             format_args!(
                 "--figure-format {}: this faxsim writes figures as SVG only; install it with the \
-                 feature `pictures`, in a clone: cargo install --features pictures --path .",
+                 feature `pictures`, in a clone: cargo install --locked --features pictures --path .",
                 self.extension()
             ),
         ))

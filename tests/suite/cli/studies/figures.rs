@@ -168,7 +168,7 @@ fn pdf_and_png_figures_require_the_pictures_feature() {
             assert!(fs::read(figure).unwrap().starts_with(magic_bytes));
         } else {
             let stderr = output.expect_error(2);
-            assert!(stderr.contains("cargo install --features pictures"), "{stderr}");
+            assert!(stderr.contains("cargo install --locked --features pictures"), "{stderr}");
             assert!(!dir.path("study").exists());
         }
     }
