@@ -1,5 +1,7 @@
 //! Code that the unit tests of several modules share.
 
+#[path = "../tests/suite/support/seeds.rs"]
+pub(crate) mod seeds;
 #[path = "../tests/suite/support/size.rs"]
 pub(crate) mod size;
 #[path = "../tests/suite/support/tools.rs"]

@@ -9,6 +9,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::systems::{Facts, System};
 use super::*;
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 
 const RINGING: u64 = 5;
@@ -277,5 +278,5 @@ fn logs_of_every_system_are_right_or_have_a_warning() {
 #[ignore = "reads 1,000 logs"]
 fn thousand_logs_are_right_or_have_a_warning_and_few_have_one() {
     // Detection was not developed on these seeds.
-    assert!(check_sites(50_000..51_000, 600) <= 100);
+    assert!(check_sites(experiment_seeds(50_000..51_000), 600) <= 100);
 }

@@ -13,6 +13,7 @@ use super::tests::{build_request, solve};
 use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::SituationResult;
 use crate::record::sizing::TargetVerdict;
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 
 /// Maximum runs for each capacity, as in `faxsim plan`.
@@ -263,7 +264,7 @@ fn verdicts_and_capacities_agree_with_erlang() {
 #[test]
 #[ignore = "sizes five hundred sites"]
 fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
-    assert_agrees_with_erlang(1_000..1_500);
+    assert_agrees_with_erlang(experiment_seeds(1_000..1_500));
 }
 
 /// Fails the only server or the only trunk, with a random policy, start time and duration. Asserts
@@ -317,5 +318,5 @@ fn total_outage_never_meets_targets() {
 #[test]
 #[ignore = "evaluates two thousand sites"]
 fn total_outage_never_meets_targets_on_many_sites() {
-    for_seeds(1_000..3_000, assert_total_outage_misses_targets);
+    for_seeds(experiment_seeds(1_000..3_000), assert_total_outage_misses_targets);
 }

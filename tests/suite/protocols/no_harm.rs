@@ -26,6 +26,7 @@ use faxsim::simulation;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 /// Harm in the first run counts if new seeds confirm it. Among thousands of cases, twenty runs alone
@@ -342,11 +343,11 @@ fn second_copy_does_no_harm() {
 #[test]
 #[ignore = "slow"]
 fn load_sharing_does_no_harm_on_many_sites() {
-    assert!(assert_no_harm(MANY_SITES, ONE_COPY, &[PATENT, CONVENTIONAL]) <= 0.1);
+    assert!(assert_no_harm(experiment_seeds(MANY_SITES), ONE_COPY, &[PATENT, CONVENTIONAL]) <= 0.1);
 }
 
 #[test]
 #[ignore = "slow"]
 fn second_copy_does_no_harm_on_many_sites() {
-    assert!(assert_no_harm(MANY_SITES, TWO_COPIES, &[ONE_COPY]) <= 0.1);
+    assert!(assert_no_harm(experiment_seeds(MANY_SITES), TWO_COPIES, &[ONE_COPY]) <= 0.1);
 }

@@ -3,8 +3,11 @@
 //! `reports/regenerate` runs the same tests with `FAXSIM_BLESS=1`, which rewrites the committed
 //! versions instead.
 
+use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 use std::{env, fs};
+
+use faxsim::record::revision::REVISION;
 
 use super::repository;
 
@@ -19,8 +22,33 @@ pub(crate) fn is_blessing() -> bool {
 }
 
 /// Compares `text` with the section `name` of the Markdown file `page`, or rewrites the section
-/// when blessing. A pair of HTML comments marks the section's start and end.
+/// when blessing.
 pub(crate) fn check_section(page: &str, name: &str, text: &str) {
+    let text = format!("\n{text}\n");
+    let committed = bless_and_read_section(page, name, &text);
+    assert!(
+        committed == text,
+        "{page}, {name}, is stale; run reports/regenerate. It says\n{committed}\nMeasured now:\n{text}"
+    );
+}
+
+/// Like [`check_section`], for the `table` of an experiment. A caption names the model revision and
+/// the `seeds`, if there are any. The tables are compared only if their captions are equal.
+pub(crate) fn check_experiment(page: &str, name: &str, table: &str, seeds: Option<Range<u64>>) {
+    let seeds = seeds.map(|seeds| format!(" and seeds {} to {}", seeds.start, seeds.end - 1));
+    let caption = format!("Measured with model revision {REVISION}{}.", seeds.unwrap_or_default());
+    let text = format!("\n{table}\n{caption}\n\n");
+    println!("{text}");
+    let committed = bless_and_read_section(page, name, &text);
+    assert!(
+        committed == text || !committed.contains(&caption),
+        "{page}, {name}, is stale; repeat the experiment with FAXSIM_BLESS=1. It says\n{committed}"
+    );
+}
+
+/// Returns the section `name` of `page`, after replacing it with `text` when blessing. A pair of HTML
+/// comments marks the section's start and end.
+fn bless_and_read_section(page: &str, name: &str, text: &str) -> String {
     let _lock = PAGE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let content = fs::read_to_string(repository().join(page))
         .unwrap_or_else(|error| panic!("{page}: {error}"));
@@ -33,17 +61,13 @@ pub(crate) fn check_section(page: &str, name: &str, text: &str) {
         + 1;
     let section_end =
         content.find(&end_marker).unwrap_or_else(|| panic!("{page}: {name} has no end marker"));
-    let text = format!("\n{text}\n");
     if is_blessing() {
         let updated = format!("{}{text}{}", &content[..section_start], &content[section_end..]);
-        return fs::write(repository().join(page), updated)
+        fs::write(repository().join(page), updated)
             .unwrap_or_else(|error| panic!("{page}: {error}"));
+        return text.to_owned();
     }
-    let committed = &content[section_start..section_end];
-    assert!(
-        committed == text,
-        "{page}, {name}, is stale; run reports/regenerate. It says\n{committed}\nMeasured now:\n{text}"
-    );
+    content[section_start..section_end].to_owned()
 }
 
 /// Compares the committed image at `path` with `rendered`, or rewrites it when blessing.

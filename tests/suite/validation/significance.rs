@@ -12,6 +12,8 @@ use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::statistics::moments::Moments;
 use faxsim::statistics::significance::{PairedVerdict, difference};
 
+use crate::support::seeds::first_seed;
+
 /// Two servers, each of which takes over the other's calls when all of the other's lines are busy.
 /// The total number of busy lines is the same stochastic process under every strategy for selecting
 /// a peer, so the blocking probability is the same too.
@@ -53,13 +55,16 @@ fn false_positive_rate_is_five_percent() {
     // Two selection strategies of the patent's protocol, the policy named `seed`.
     let [random, listed_order] =
         ["seed/random", "seed/listed-order"].map(|policy| design(&short_run, &[policy], "blocked"));
-    let left = run_metric(&random, 1..STUDIES * PAIRS + 1);
-    let right = run_metric(&listed_order, STUDIES * PAIRS + 1..2 * STUDIES * PAIRS + 1);
+    let first = u32::try_from(first_seed(1)).expect("the seed must be below 2^32");
+    let runs = STUDIES * PAIRS;
+    let left = run_metric(&random, first..first + runs);
+    let right = run_metric(&listed_order, first + runs..first + 2 * runs);
     let studies = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
     let significant = studies.filter(|(left, right)| {
         matches!(verdict(left, right), PairedVerdict::More | PairedVerdict::Less)
     });
     let significant = significant.count();
+    println!("{significant} of {STUDIES} studies found a difference");
     // The expected count is 50. The binomial count falls outside 29 to 72 with probability 0.003.
     assert!((29..=72).contains(&significant), "{significant} of {STUDIES}");
 }

@@ -149,13 +149,13 @@ fn hardened_table(mid_step_crashes: bool) -> String {
 #[test]
 #[ignore = "searches millions of states"]
 fn published_searches_of_hardened() {
-    doc_figures::check_section(PAGE, "hardened", &hardened_table(false));
+    doc_figures::check_experiment(PAGE, "hardened", &hardened_table(false), None);
 }
 
 #[test]
 #[ignore = "searches millions of states"]
 fn published_searches_with_mid_step_crashes() {
-    doc_figures::check_section(PAGE, "within-steps", &hardened_table(true));
+    doc_figures::check_experiment(PAGE, "within-steps", &hardened_table(true), None);
 }
 
 #[test]
@@ -180,10 +180,11 @@ fn published_searches_of_the_shared_queue() {
         let (system_cells, violations) = (format_system(&system), format_violations(&[&report]));
         rows.push(format!("| {system_cells} | {} | {violations} |\n", format_size(&report)));
     }
-    doc_figures::check_section(
+    doc_figures::check_experiment(
         PAGE,
         "shared-queue",
         &format_table("violated invariants, steps", &rows),
+        None,
     );
 }
 
@@ -215,5 +216,5 @@ fn published_searches_with_little_disk_space() {
             "| `{policy}` | {one_server_states} | {two_server_states} | {violations} |\n"
         ));
     }
-    doc_figures::check_section(PAGE, "little-room", &rows.concat());
+    doc_figures::check_experiment(PAGE, "little-room", &rows.concat(), None);
 }

@@ -9,6 +9,7 @@ use std::ops::Range;
 use super::sites::Site;
 use crate::scenario::{self, Overrides};
 use crate::simulation;
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 
 /// The fraction of faxes by which chance may favour the crash.
@@ -102,5 +103,5 @@ fn probes_of_a_cut_off_peer_leave_the_trunk_to_waiting_faxes() {
 #[test]
 #[ignore = "slow"]
 fn cutting_a_server_off_is_no_worse_than_crashing_it_on_many_sites() {
-    assert_relation_holds(10_000..11_500);
+    assert_relation_holds(experiment_seeds(10_000..11_500));
 }

@@ -9,6 +9,7 @@ use super::sites::Site;
 use crate::engine::RandomStreams;
 use crate::scenario::Scenario;
 use crate::simulation;
+use crate::tests::seeds::first_seed;
 use crate::tests::size::{first_if_quick, quick_or_full};
 use crate::verify::fuzz::random::Sampler;
 
@@ -194,7 +195,7 @@ fn changes_that_cannot_matter_change_nothing() {
 #[test]
 #[ignore = "slow"]
 fn changes_that_cannot_matter_change_nothing_on_many_sites() {
-    assert_relations_hold(10_000, |site_count| 15 * site_count);
+    assert_relations_hold(first_seed(10_000), |site_count| 15 * site_count);
 }
 
 #[test]

@@ -8,6 +8,7 @@ use super::sites::Site;
 use crate::engine::RandomStreams;
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{self, Simulation};
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 use crate::units::Time;
 use crate::verify::fuzz::InvariantObserver;
@@ -56,7 +57,7 @@ fn nothing_waits_beside_an_idle_resource_in_offices() {
 #[test]
 #[ignore = "slow"]
 fn nothing_waits_beside_an_idle_resource_on_many_sites() {
-    assert_nothing_is_wasted(Site::generate, 10_000..16_000);
+    assert_nothing_is_wasted(Site::generate, experiment_seeds(10_000..16_000));
 }
 
 /// A batch of one-minute faxes takes a minute for each round of calls, and a round has as many calls

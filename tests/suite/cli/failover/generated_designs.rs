@@ -11,6 +11,7 @@ use super::proposal::propose;
 use super::worst_moment::check_site;
 use crate::cli::TestDir;
 use crate::support::generated_sites::GeneratedSite;
+use crate::support::seeds::experiment_seeds;
 
 /// Calls take at most 90 s, so the faxes that a crash holds up stay within the default targets.
 fn traffic(random: &mut ChaCha8Rng) -> String {
@@ -89,7 +90,7 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
 #[ignore = "takes minutes"]
 fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
     let mut passed = 0;
-    for seed in 0..30 {
+    for seed in experiment_seeds(0..30) {
         let text = feasible_site(&mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&text);
         let (proposal, _) = propose(&dir, "");
@@ -115,7 +116,7 @@ fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
 #[ignore = "takes minutes"]
 fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
     const OWNED: u32 = 2;
-    for seed in 0..10 {
+    for seed in experiment_seeds(0..10) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let [line, channel, server, trunk] =
             [10..=40, 10..=40, 20..=300, 200..=400].map(|range| random.random_range(range));
@@ -187,7 +188,7 @@ fn assert_can_be_ordered(original: &str, proposed: &str) {
 #[ignore = "takes minutes"]
 fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
     let (mut feasible, mut passed) = (0, 0);
-    for seed in 2_001..2_200 {
+    for seed in experiment_seeds(2_001..2_200) {
         let mut site = GeneratedSite::new(seed);
         let redundant = TestDir::new(&site.redundant_design(LINES[3], CHANNELS[2]));
         let code = redundant.faxsim("failover office.toml").code;

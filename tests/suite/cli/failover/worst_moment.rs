@@ -14,6 +14,7 @@ use rand_chacha::ChaCha8Rng;
 use crate::cli::TestDir;
 use crate::support::generated_sites::{GeneratedSite, Promise};
 use crate::support::repository;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 const HOUR: u64 = 3_600;
@@ -22,7 +23,6 @@ const MINUTES_AFTER_BATCH: [u64; 5] = [0, 1, 2, 5, 10];
 /// Neither range has a seed of the command.
 const SWEEP_SEEDS: std::ops::Range<u64> = 5_000_001..5_000_003;
 const CONFIRMING_SEEDS: std::ops::Range<u64> = 6_000_001..6_000_013;
-/// `FAXSIM_FIRST_SITE` chooses other sites.
 const FIRST_SITE: u64 = 1_001;
 /// Leaves few remedies to simulate.
 const NO_REMEDIES: &str =
@@ -351,7 +351,7 @@ fn a_disk_fails_when_it_holds_most_of_a_batch() {
 }
 
 fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
-    let first = std::env::var("FAXSIM_FIRST_SITE").map_or(FIRST_SITE, |seed| seed.parse().unwrap());
+    let first = experiment_seeds(FIRST_SITE..FIRST_SITE + count).start;
     let (mut met, mut refutations) = (0, Vec::new());
     let check = |seed| check_site(&generate(seed), seed);
     thread::scope(|scope| {

@@ -9,6 +9,7 @@ use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 
 use crate::cli::TestDir;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 const OTHER_SEEDS: [u64; 5] = [900_001, 900_011, 900_021, 900_031, 900_041];
@@ -150,10 +151,9 @@ fn holds(dir: &TestDir, rerun: &Value, unchanged: &[Value]) -> bool {
 
 #[test]
 fn stated_causes_hold_with_other_seeds_and_include_the_largest_planted_one() {
-    let first: u64 = std::env::var("FAXSIM_FIRST_SITE").map_or(0, |text| text.parse().unwrap());
     let (count, mut stated, mut harmful) = (quick_or_full(8, 200), 0, 0);
     let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
-    for seed in first..first + count {
+    for seed in experiment_seeds(0..count) {
         let site = generate(seed, "");
         let dir = TestDir::new(&site.text);
         let run = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();

@@ -15,6 +15,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::cli::TestDir;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 /// The policies to sample from; `seed` is the patent's. A repeated entry is sampled twice as often.
@@ -426,8 +427,8 @@ fn overload_is_not_blamed_on_an_outage() {
 #[test]
 #[ignore = "needs thousands of runs"]
 fn counts_and_causes_are_right_on_many_sites() {
-    assert!(check_seeds(1_000..4_000, check_run_counts) > 1_500);
-    assert!(check_seeds(1_000..1_300, check_plan_counts) > 150);
-    assert!(check_seeds(1_000..2_000, check_attributed_delay) > 250);
-    assert!(check_seeds(1_000..4_000, check_single_fault_attribution) > 900);
+    assert!(check_seeds(experiment_seeds(1_000..4_000), check_run_counts) > 1_500);
+    assert!(check_seeds(experiment_seeds(1_000..1_300), check_plan_counts) > 150);
+    assert!(check_seeds(experiment_seeds(1_000..2_000), check_attributed_delay) > 250);
+    assert!(check_seeds(experiment_seeds(1_000..4_000), check_single_fault_attribution) > 900);
 }

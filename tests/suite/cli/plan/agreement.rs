@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::repository;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::{first_if_quick, quick_or_full};
 
 fn fixture_dir(name: &str) -> TestDir {
@@ -146,7 +147,7 @@ fn what_if_page_tries_every_peak() {
 #[test]
 #[ignore = "takes minutes"]
 fn what_if_page_agrees_with_plan_on_many_sites() {
-    for seed in 200..206 {
+    for seed in experiment_seeds(200..206) {
         let site = generate_site(seed).0.replace("lines = 4", "lines = 8");
         assert_what_if_page_agrees(
             &site,
@@ -197,7 +198,7 @@ fn output_options_do_not_change_the_answer() {
 #[test]
 #[ignore = "takes minutes"]
 fn output_options_do_not_change_the_answer_on_many_sites() {
-    assert!(assert_answers_agree(100..120, 60) >= 10);
+    assert!(assert_answers_agree(experiment_seeds(100..120), 60) >= 10);
 }
 
 /// One server must send 90 of the evening's 100 one-minute faxes in ten minutes.
@@ -303,7 +304,7 @@ fn longer_run_changes_no_verdict() {
 #[test]
 #[ignore = "takes minutes"]
 fn longer_run_changes_no_verdict_on_many_sites() {
-    let counts = assert_longer_runs_agree(100..124, &["1 d", "2 d", "4 d"]);
+    let counts = assert_longer_runs_agree(experiment_seeds(100..124), &["1 d", "2 d", "4 d"]);
     assert!(counts.iter().all(|&count| count >= 5), "{counts:?}");
 }
 

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::cli::TestDir;
 use crate::support::doc_figures;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 const COMMANDS: [&str; 4] = ["compare", "test", "plan", "failover"];
@@ -136,7 +137,8 @@ fn commands_agree_with_erlang_b() {
 #[test]
 #[ignore = "takes minutes"]
 fn published_coverage_of_intervals() {
-    let coverage = check_sites(0..240);
+    let seeds = experiment_seeds(0..240);
+    let coverage = check_sites(seeds.clone());
     let mut table = "| Command | Intervals | Cover the truth |\n|---|---:|---:|\n".to_owned();
     let percentages = coverage.map(|[covered, all]| 100.0 * f64::from(covered) / f64::from(all));
     for (index, command) in COMMANDS.into_iter().enumerate() {
@@ -147,7 +149,7 @@ fn published_coverage_of_intervals() {
         );
     }
     assert!(percentages.iter().all(|percent| (92.0..=99.0).contains(percent)), "{table}");
-    doc_figures::check_section("docs/accuracy.md", "coverage", &table);
+    doc_figures::check_experiment("docs/accuracy.md", "coverage", &table, Some(seeds));
 }
 
 #[test]

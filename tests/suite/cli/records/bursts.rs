@@ -8,6 +8,7 @@ use faxsim::engine::{RandomStream, RandomStreams};
 
 use crate::cli::TestDir;
 use crate::support::doc_figures;
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::{first_if_quick, quick_or_full};
 
 const HOUR: f64 = 3_600.0;
@@ -294,10 +295,11 @@ fn published_lines_for_generated_logs() {
     let mut table = "| Traffic | Logs | Right | Right, with a warning | Too many lines | Too few, with a warning | \
                      Too few, without |\n|---|---:|---:|---:|---:|---:|---:|\n"
         .to_owned();
+    let seeds = experiment_seeds(1..26);
     let mut totals = [0; 5];
     for kind in KINDS {
         let mut counts = [0; 5];
-        for seed in 1..=25 {
+        for seed in seeds.clone() {
             let mut stream = RandomStreams::new(seed, 0).stream(kind);
             let traffic = Traffic::draw(kind, &mut stream);
             let (dir, _) = fit(&traffic.calls(2 + stream.below(4), &mut stream), "in");
@@ -320,7 +322,7 @@ fn published_lines_for_generated_logs() {
             counts.map(|it: u32| it.to_string()).join(" | ")
         );
     }
-    doc_figures::check_section("docs/accuracy.md", "fitted-lines", &table);
+    doc_figures::check_experiment("docs/accuracy.md", "fitted-lines", &table, Some(seeds));
     let right = totals[0] + totals[1];
     // A log can lack the rare large bursts of its site, and nothing in it then shows that.
     assert!(right >= 90 && totals[1] * 7 <= right && totals[4] <= 1, "{table}");

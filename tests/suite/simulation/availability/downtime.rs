@@ -10,6 +10,7 @@ use faxsim::units::Time;
 
 use super::broken_sites::{BrokenSite, FIRST_SEEDS};
 use super::{fault, observe, run, stream};
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
 /// Counts, by direction, the outbound faxes that were delivered and the others that were accepted.
@@ -111,7 +112,9 @@ fn availability_is_the_fraction_of_faxes_that_get_through() {
 #[ignore = "needs tens of thousands of runs"]
 fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
     let sites = std::env::var("FAXSIM_CASES").map_or(10_000, |it| it.parse().expect("a number"));
-    assert_availability_matches_deliveries(FIRST_SEEDS.end..FIRST_SEEDS.end + sites);
+    assert_availability_matches_deliveries(experiment_seeds(
+        FIRST_SEEDS.end..FIRST_SEEDS.end + sites,
+    ));
 }
 
 #[test]
