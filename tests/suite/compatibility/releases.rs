@@ -12,7 +12,8 @@ use tempfile::TempDir;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 6] = ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee"];
+const RELEASES: [&str; 7] =
+    ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -208,6 +209,9 @@ fn failover_folder_is_merged_to_the_same_results() {
         ("852759ee", "failover"),
         ("852759ee", "decision"),
         ("852759ee", "two-designs"),
+        ("478abab4", "failover"),
+        ("478abab4", "decision"),
+        ("478abab4", "two-designs"),
     ] {
         let files = ReleaseFiles::new(release);
         let tables = ["failures.csv", "backlog.csv"].map(|table| format!("{folder}/{table}"));
@@ -332,6 +336,68 @@ fn released_search_answers_from_its_runs_or_starts_again_and_its_folder_stays() 
     }
 }
 
+/// Returns the commands with which `tests/stored/record` saves an answer. Each ends with its folder.
+fn commands_with_saved_answers() -> [String; 9] {
+    let plan = "--replications 10 --target outgoing.delivery_time.mean\u{a0}<=\u{a0}2\u{a0}min";
+    let growth = "--also 20\u{a0}%\u{a0}more";
+    let compare = "--replications 2 --metric delivered";
+    let failover = "--for 1\u{a0}h --replications 2";
+    [
+        format!("compare site.toml --rules conventional,hardened {compare} --out study"),
+        format!("compare busy.toml larger.toml {compare} --out two-files"),
+        format!("plan busy.toml --choose fax.lines=1..3 {plan} --out plan"),
+        format!("plan busy.toml {plan} {growth} --out capacity"),
+        format!("plan no-policy.toml {plan} {growth} --out no-policy"),
+        format!(
+            "plan busy.toml {plan} --choose fax.lines=1..3 --choose sip.channels=1..4 --out designs"
+        ),
+        format!("failover busy.toml {failover} --out failover"),
+        format!("failover busy.toml {failover} --report decision"),
+        format!("failover busy.toml larger.toml {failover} --part fax1,sip --out two-designs"),
+    ]
+}
+
+#[test]
+fn saved_answers_of_478abab4_are_printed_by_other_revisions() {
+    let files = ReleaseFiles::new("478abab4");
+    for command in commands_with_saved_answers() {
+        let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
+        let mut answers = files.json(&name);
+        let answer = answers.as_object_mut().unwrap().values_mut().next().expect(&name);
+        // An answer of the current revision would be found again from its runs.
+        if answer["revision"] == REVISION {
+            answer["revision"] = (REVISION + 1).into();
+        }
+        let answer = answer.clone();
+        fs::write(files.path(&name), answers.to_string()).unwrap();
+        let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
+        for (option, field) in [("", "text"), (" --json", "json")] {
+            let printed = files.faxsim(&format!("{command}{option}"), exit_code);
+            let notes = printed.strip_prefix(answer[field].as_str().unwrap());
+            assert!(
+                notes.is_some_and(|notes| notes.contains("saved answer")),
+                "{command}: {printed}"
+            );
+        }
+    }
+}
+
+#[test]
+fn folders_of_478abab4_give_their_verdicts_without_further_runs() {
+    let files = ReleaseFiles::new("478abab4");
+    for command in commands_with_saved_answers() {
+        let folder = command.rsplit(' ').next().unwrap();
+        let answers = files.json(&format!("{folder}/answers.json"));
+        let answer = answers.as_object().unwrap().values().next().expect(folder);
+        let journals = ["journal-0-of-1.csv", "plan-runs.jsonl", "design-runs.jsonl"];
+        let read_runs = || journals.map(|name| fs::read(files.path(folder).join(name)).ok());
+        let originals = read_runs();
+        assert!(originals.iter().any(Option::is_some), "{folder} has no runs");
+        files.faxsim(&command, answer["exit_code"].as_i64().unwrap() as i32);
+        assert!(read_runs() == originals, "the runs in {folder} have changed");
+    }
+}
+
 #[test]
 fn saved_proposal_and_its_page_stay() {
     let files = ReleaseFiles::new("852759ee");
@@ -353,34 +419,36 @@ fn saved_proposal_and_its_page_stay() {
 
 #[test]
 fn comparison_of_two_files_is_merged_to_the_same_results() {
-    let files = ReleaseFiles::new("852759ee");
-    let tables =
-        ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
-    let read_tables = || tables.each_ref().map(|table| files.read(table));
-    let originals = read_tables();
-    // The folder has its own copies of both scenarios.
-    for name in tables.iter().map(String::as_str).chain(["busy.toml", "larger.toml"]) {
-        fs::remove_file(files.path(name)).expect("the file exists");
+    for files in ["852759ee", "478abab4"].map(ReleaseFiles::new) {
+        let tables =
+            ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
+        let read_tables = || tables.each_ref().map(|table| files.read(table));
+        let originals = read_tables();
+        // The folder has its own copies of both scenarios.
+        for name in tables.iter().map(String::as_str).chain(["busy.toml", "larger.toml"]) {
+            fs::remove_file(files.path(name)).expect("the file exists");
+        }
+        let printed = files.faxsim("merge two-files", 0);
+        assert!(printed.contains("servers.fax.lines: 2 → 3"), "{printed}");
+        assert_eq!(read_tables(), originals);
     }
-    let printed = files.faxsim("merge two-files", 0);
-    assert!(printed.contains("servers.fax.lines: 2 → 3"), "{printed}");
-    assert_eq!(read_tables(), originals);
 }
 
 /// The log has 60 outgoing faxes, 60 incoming ones and 60 voice calls. Only the mapping says which
 /// extension is the fax.
 #[test]
 fn saved_mapping_keeps_its_meaning() {
-    let files = ReleaseFiles::new("852759ee");
-    files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
-    for name in ["fitted.toml", "again.toml"] {
-        let model = files.read(name);
-        for expected in
-            ["{ fax-sent = 60 }", "{ fax-received = 60 }", "other-call-time = \"300 s\""]
-        {
-            assert!(model.contains(expected), "{name} lacks {expected}:\n{model}");
+    for files in ["852759ee", "478abab4"].map(ReleaseFiles::new) {
+        files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
+        for name in ["fitted.toml", "again.toml"] {
+            let model = files.read(name);
+            for expected in
+                ["{ fax-sent = 60 }", "{ fax-received = 60 }", "other-call-time = \"300 s\""]
+            {
+                assert!(model.contains(expected), "{name} lacks {expected}:\n{model}");
+            }
+            files.faxsim(&format!("run {name}"), 0);
         }
-        files.faxsim(&format!("run {name}"), 0);
     }
 }
 
@@ -425,11 +493,12 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 5] = [
+    let commits: [(_, &[&str]); 6] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
         ("980094f6", &["front", "back"]),
         ("852759ee", &["front", "back"]),
+        ("478abab4", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -444,7 +513,7 @@ fn live_journals_are_replayed() {
 /// These journals name the type of the replicated records by the Rust path that it had then.
 #[test]
 fn journals_with_two_copies_match_the_simulation() {
-    for files in ["980094f6", "852759ee"].map(ReleaseFiles::new) {
+    for files in ["980094f6", "852759ee", "478abab4"].map(ReleaseFiles::new) {
         assert!(files.read("live-two-copies/servers/front/journal").contains("::RecordMessage"));
         let replayed = files.faxsim("replay live-two-copies", 0);
         assert!(replayed.contains("match the simulation"), "{replayed}");
@@ -541,6 +610,20 @@ fn protocol_written_for_852759ee_can_be_run_and_checked() {
     assert_ring_can_be_run_and_checked("852759ee");
 }
 
+#[test]
+fn analysis_program_written_for_478abab4_gets_the_known_answers() {
+    let printed = ReleaseFiles::new("478abab4").run(&programs::example("compat-478abab4"), "", 0);
+    let expected = [
+        "takeovers: 1",
+        "takeovers: 0",
+        "lines: 3",
+        "site: Some(No)",
+        "without fax: Some(No)",
+        "proposal: Yes",
+    ];
+    assert_eq!(printed.lines().collect::<Vec<_>>(), expected);
+}
+
 fn assert_ring_can_be_run_and_checked(release: &'static str) {
     let files = ReleaseFiles::new(release);
     let program = programs::example(&format!("compat-{release}"));
@@ -557,6 +640,11 @@ fn python_node_of_980094f6_matches_its_golden_record_and_counterexample() {
 #[test]
 fn python_node_of_852759ee_matches_its_golden_record_and_counterexample() {
     assert_python_node_matches_its_files("852759ee", 3);
+}
+
+#[test]
+fn python_node_of_478abab4_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("478abab4", 3);
 }
 
 fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
