@@ -7,6 +7,8 @@ which takes the faxes over when the renewals stop. A lease ends well before a ta
 lists the faxes that were taken over, so that a returning primary leaves them alone (fencing).
 The price is that the primary sends nothing while the backup is down.
 """
+from __future__ import annotations
+
 import json
 import sys
 from typing import Any

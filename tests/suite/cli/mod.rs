@@ -16,7 +16,7 @@ mod studies;
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Output};
+use std::process::{Command, Output};
 use std::sync::LazyLock;
 use std::{env, fs};
 
@@ -79,7 +79,8 @@ fn endless_office() -> String {
 static SEARCH_PATH: LazyLock<OsString> = LazyLock::new(|| {
     let script = "import os, sys; print(os.path.dirname(sys.executable), end='')";
     let output = Command::new("python3").args(["-c", script]).output();
-    let folder = output.ok().and_then(|output| String::from_utf8(output.stdout).ok());
+    let output = output.ok().filter(|output| output.status.success());
+    let folder = output.and_then(|output| String::from_utf8(output.stdout).ok());
     let folder = folder.filter(|folder| !folder.is_empty()).map(PathBuf::from);
     let path = env::var_os("PATH").unwrap_or_default();
     env::join_paths(folder.into_iter().chain(env::split_paths(&path))).unwrap()
@@ -159,7 +160,8 @@ fn file_names(folder: &Path) -> Vec<String> {
 }
 
 /// Sends SIGINT to `child`, as Ctrl-C does, and waits for it to exit.
-fn interrupt(child: Child) -> CommandOutput {
+#[cfg(unix)]
+fn interrupt(child: std::process::Child) -> CommandOutput {
     let kill = Command::new("kill").args(["-INT", &child.id().to_string()]).status();
     assert!(kill.unwrap().success());
     CommandOutput::from(child.wait_with_output().unwrap())

@@ -25,7 +25,7 @@ pub(crate) fn faxsim_path() -> &'static str {
 /// Returns the path of an example's executable, or that of a program in `tests/compat`.
 pub(crate) fn example(name: &str) -> PathBuf {
     static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| build("--examples").join("examples"));
-    FOLDER.join(name)
+    FOLDER.join(name).with_extension(env::consts::EXE_EXTENSION)
 }
 
 /// Builds the targets that an option of Cargo selects, and returns the profile's folder.

@@ -13,12 +13,20 @@ pub(crate) fn is_installed(program: &'static str) -> bool {
 
 /// Like [`is_installed`], for a program with several `names`. Returns the first that can be run.
 pub(crate) fn find_installed(names: &[&'static str]) -> Option<&'static str> {
-    let found = names.iter().find(|name| Command::new(name).arg("--version").output().is_ok());
+    let found = names.iter().find(|name| runs_successfully(name));
     if found.is_none() {
         assert!(env::var_os("CI").is_none(), "{} must be installed under CI", names[0]);
         report_skipped(&format!("{} is not installed", names[0]));
     }
     found.copied()
+}
+
+/// Returns whether `program` starts and succeeds. Windows and macOS have a placeholder for `python3`
+/// that starts, but fails.
+fn runs_successfully(program: &str) -> bool {
+    // libtiff's tools have no `--version`.
+    let option = if program == "tiffcp" { "-h" } else { "--version" };
+    Command::new(program).arg(option).output().is_ok_and(|output| output.status.success())
 }
 
 /// Prints that the current test, or a part of it, did not run.

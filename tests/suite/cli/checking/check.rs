@@ -6,7 +6,9 @@
 use std::process::Stdio;
 use std::time::Duration;
 
-use crate::cli::{OFFICE, TestDir, interrupt};
+#[cfg(unix)]
+use crate::cli::interrupt;
+use crate::cli::{OFFICE, TestDir};
 
 #[test]
 fn search_at_state_limit_reports_its_progress() {

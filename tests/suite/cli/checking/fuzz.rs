@@ -6,7 +6,9 @@ use std::fs;
 use std::process::Stdio;
 use std::time::Duration;
 
-use crate::cli::{OFFICE, TestDir, file_names, interrupt};
+#[cfg(unix)]
+use crate::cli::interrupt;
+use crate::cli::{OFFICE, TestDir, file_names};
 
 /// Fuzzes the patent's policy (named `seed`), which delivers a fax twice in at least one of 60
 /// runs. Returns the test directory and the relative path of that counterexample's log.

@@ -1,9 +1,13 @@
 //! Tests protocols that other programs implement (`--node`).
 
 use std::ffi::OsString;
-use std::process::{Command, Stdio};
-use std::time::Duration;
-use std::{fs, thread};
+use std::fs;
+#[cfg(target_os = "linux")]
+use std::{
+    process::{Command, Stdio},
+    thread,
+    time::Duration,
+};
 
 use faxsim::scenario::{self, Overrides};
 use faxsim::units::Span;
@@ -471,10 +475,12 @@ fn invalid_options_declarations_and_settings_are_named() {
 }
 
 /// Returns whether the process exists and has not ended.
+#[cfg(target_os = "linux")]
 fn is_running(pid: &str) -> bool {
     fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
 }
 
+#[cfg(target_os = "linux")]
 fn eventually(condition: impl Fn() -> bool) -> bool {
     (0..3_000).any(|_| {
         thread::sleep(Duration::from_millis(20));

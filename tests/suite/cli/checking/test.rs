@@ -7,7 +7,9 @@
 use std::fs;
 use std::process::Stdio;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, interrupt};
+#[cfg(unix)]
+use crate::cli::interrupt;
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office};
 use crate::support::repository;
 
 /// Returns an office scenario with random arrivals, so that results depend on the seed.

@@ -143,6 +143,7 @@ fn second_sentence_names_every_single_point() {
 }
 
 #[test]
+#[cfg(unix)]
 fn replay_commands_reproduce_the_counts() {
     let dir = TestDir::new(INBOUND);
     let findings = failover(&dir, "--json|--replications|2|--at|09:10|--for|20 min").json();

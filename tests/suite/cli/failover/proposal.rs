@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::cli::{TestDir, interrupt};
+use crate::cli::TestDir;
+#[cfg(unix)]
+use crate::cli::interrupt;
 use crate::support::repository;
 use crate::support::size::{first_if_quick, quick_or_full};
 

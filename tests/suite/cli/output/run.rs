@@ -8,7 +8,9 @@ use std::fs;
 use std::io::pipe;
 use std::process::Stdio;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, interrupt, svg_body};
+#[cfg(unix)]
+use crate::cli::interrupt;
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, svg_body};
 
 /// Returns the contents of each file in `folder`, by file name.
 fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {

@@ -11,7 +11,9 @@ use std::fs;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use crate::cli::{CommandOutput, TestDir, endless_office, file_names, interrupt, strip_run_count};
+#[cfg(unix)]
+use crate::cli::interrupt;
+use crate::cli::{CommandOutput, TestDir, endless_office, file_names, strip_run_count};
 
 /// Returns a six-hour scenario with two servers, only one of which has traffic.
 fn busy_office() -> String {
@@ -202,6 +204,7 @@ fn results_do_not_depend_on_threads_or_interruptions() {
 }
 
 #[test]
+#[cfg(unix)]
 fn ctrl_c_keeps_finished_replications() {
     // In the second case, each run is so short that it never checks for an interrupt, so the study
     // must stop between runs.
@@ -212,6 +215,7 @@ fn ctrl_c_keeps_finished_replications() {
 
 /// Interrupts a study as soon as it has saved a replication, and checks the message that says how
 /// many were saved.
+#[cfg(unix)]
 fn interrupt_study(length: &str, replications: &str) {
     let dir = TestDir::new(&endless_office());
     let length_override = format!("length={length}");
