@@ -15,7 +15,7 @@ mod scenarios;
 mod studies;
 
 use std::ffi::{OsStr, OsString};
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::LazyLock;
 use std::{env, fs};
@@ -148,6 +148,12 @@ impl TestDir {
 pub(crate) fn strip_run_count(compare_output: &str) -> String {
     let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
     paragraphs.collect::<Vec<_>>().join("\n\n")
+}
+
+/// Replaces each `/` in `text` with the platform's path separator, which faxsim prints between a
+/// folder and a name that it has added. The part of a path that the user gave is printed as given.
+fn native(text: &str) -> String {
+    text.replace('/', MAIN_SEPARATOR_STR)
 }
 
 /// Returns the sorted names of the entries in `folder`.

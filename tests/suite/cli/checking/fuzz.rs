@@ -8,7 +8,7 @@ use std::time::Duration;
 
 #[cfg(unix)]
 use crate::cli::interrupt;
-use crate::cli::{OFFICE, TestDir, file_names};
+use crate::cli::{OFFICE, TestDir, file_names, native};
 
 /// Fuzzes the patent's policy (named `seed`), which delivers a fax twice in at least one of 60
 /// runs. Returns the test directory and the relative path of that counterexample's log.
@@ -38,7 +38,7 @@ fn counterexample_can_be_kept_as_a_regression_test() {
 #[test]
 fn replay_finds_the_scenario_from_a_subfolder() {
     let (dir, log_path) = find_counterexample();
-    let mut replay = dir.command(["replay", log_path.strip_prefix("found/").unwrap()]);
+    let mut replay = dir.command(["replay", log_path.strip_prefix(&native("found/")).unwrap()]);
     let output = replay.current_dir(dir.path("found")).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "{output:?}");
 }

@@ -376,9 +376,11 @@ else:
 
 #[test]
 fn each_failure_gets_one_error_with_its_input_and_standard_error() {
+    let exit = if cfg!(windows) { "exit code" } else { "exit status" };
+    let no_reply = format!("ended without a reply ({exit}: 0)");
     let cases = [
         ("1 / 0", 2, "ZeroDivisionError"),
-        ("sys.exit(0)", 2, "ended without a reply (exit status: 0)"),
+        ("sys.exit(0)", 2, no_reply.as_str()),
         ("os.close(1); time.sleep(60)", 2, "it closed its standard output"),
         ("time.sleep(60)", 2, "did not reply within 3 s"),
         (

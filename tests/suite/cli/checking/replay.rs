@@ -10,7 +10,7 @@
 use std::fs;
 use std::io::pipe;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::cli::{CommandOutput, OFFICE, TestDir, native};
 use crate::verification::searches::invariants;
 
 /// The path of a counterexample log for the `seed` policy. In its seven actions, `s0` sends a fax,
@@ -31,7 +31,7 @@ fn dir_with_logs(options: &str, violation_count: usize) -> TestDir {
     assert_eq!(logs.len(), violation_count);
     for log in logs {
         assert!(
-            output.stdout.contains(&format!("\nfaxsim replay found/{log}\n")),
+            output.stdout.contains(&native(&format!("\nfaxsim replay found/{log}\n"))),
             "{}",
             output.stdout
         );
@@ -92,12 +92,12 @@ fn edited_log_is_not_overwritten() {
     let dir = dir_with_log();
     let rerun_check =
         || dir.faxsim("check --rules seed --faults 0 --room 1 --out found").expect_exit(1).0;
-    assert!(rerun_check().contains(&format!("\nfaxsim replay {LOG_PATH}\n")));
+    assert!(rerun_check().contains(&native(&format!("\nfaxsim replay {LOG_PATH}\n"))));
     fs::write(dir.path(LOG_PATH), "# mine\n").unwrap();
     let second_log = LOG_PATH.replace(".log", "-2.log");
     // The second iteration finds an identical `-2.log` and reuses it.
     for _ in 0..2 {
-        assert!(rerun_check().contains(&format!("\nfaxsim replay {second_log}\n")));
+        assert!(rerun_check().contains(&native(&format!("\nfaxsim replay {second_log}\n"))));
     }
     assert_eq!(fs::read_to_string(dir.path(LOG_PATH)).unwrap(), "# mine\n");
     assert_eq!(crate::cli::file_names(&dir.path("found")).len(), 2);

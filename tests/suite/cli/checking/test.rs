@@ -9,7 +9,7 @@ use std::process::Stdio;
 
 #[cfg(unix)]
 use crate::cli::interrupt;
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office};
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, native};
 use crate::support::repository;
 
 /// Returns an office scenario with random arrivals, so that results depend on the seed.
@@ -266,12 +266,14 @@ fn scenarios_with_checks_are_discovered_in_sorted_order() {
         let office = with_expectations(OFFICE, &["that = \"lost == 0\"", "that = \"late == 0\""]);
         fs::write(dir.path(folder).join("of.toml"), office).unwrap();
     }
-    let all_checks = "a/of.toml: lost == 0\na/of.toml: late == 0\n\
-               b/of.toml: lost == 0\nb/of.toml: late == 0\n";
+    let all_checks = native(
+        "a/of.toml: lost == 0\na/of.toml: late == 0\n\
+         b/of.toml: lost == 0\nb/of.toml: late == 0\n",
+    );
     assert_eq!(dir.faxsim("test --list").expect_success(), all_checks);
     assert_eq!(dir.faxsim("test ./ b a/of.toml --list").expect_success(), all_checks);
-    let filtered = dir.faxsim("test --list --filter b/of.toml").expect_success();
-    assert_eq!(filtered, "b/of.toml: lost == 0\nb/of.toml: late == 0\n");
+    let filtered = dir.faxsim(&native("test --list --filter b/of.toml")).expect_success();
+    assert_eq!(filtered, native("b/of.toml: lost == 0\nb/of.toml: late == 0\n"));
     let text = dir.faxsim("test a b --filter late").expect_verdict(0);
     assert!(text.ends_with("\n2 passed\n"), "{text}");
     let stderr = dir.faxsim("test --filter happiness").expect_error(4);

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::cli::{OFFICE, TestDir, file_names};
+use crate::cli::{OFFICE, TestDir, file_names, native};
 
 /// Returns an office scenario with one passing and one failing expectation.
 fn office_with_failing_check() -> String {
@@ -22,7 +22,7 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
     let without_report = dir.faxsim("test office.toml");
     assert_eq!(
         (output.code, &output.stdout),
-        (1, &(without_report.stdout + "Plots and report: page/index.html\n")),
+        (1, &(without_report.stdout + &native("Plots and report: page/index.html\n"))),
         "a report changes nothing else"
     );
     let expected_files = ["checks.csv", "exact-values.csv", "index.html", "origin.json"];
@@ -91,7 +91,8 @@ fn fuzz_report_includes_counterexamples() {
     for expected in [format!("{stem}.toml"), "marks.csv".to_owned(), "marks.svg".to_owned()] {
         assert!(files.contains(&expected), "{expected}: {files:?}");
     }
-    assert!(output.stdout.contains(&format!("faxsim replay page/{log}")), "{}", output.stdout);
+    let suggestion = native(&format!("faxsim replay page/{log}"));
+    assert!(output.stdout.contains(&suggestion), "{}", output.stdout);
     let replayed = dir.faxsim(&format!("replay page/{log}"));
     assert_eq!(replayed.code, 1, "the log should reproduce the violation: {replayed:?}");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::cli::TestDir;
 #[cfg(unix)]
 use crate::cli::interrupt;
+use crate::cli::{TestDir, native};
 use crate::support::repository;
 use crate::support::size::{first_if_quick, quick_or_full};
 
@@ -343,7 +343,7 @@ fn only_an_unedited_proposal_is_replaced() {
         assert_eq!([dir.faxsim(&command).code, dir.faxsim(&command).code], [1, 1]);
         let edited = fs::read_to_string(dir.path(file)).unwrap().replace("cellar", "attic");
         fs::write(dir.path(file), &edited).unwrap();
-        assert!(dir.faxsim(&command).expect_error(2).contains(file));
+        assert!(dir.faxsim(&command).expect_error(2).contains(&native(file)));
         assert_eq!(fs::read_to_string(dir.path(file)).unwrap(), edited);
     }
     assert!(

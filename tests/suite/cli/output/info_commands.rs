@@ -1,6 +1,7 @@
 //! Tests the help text and the informational commands, such as `explain`, `keys`, `metrics`,
 //! `schema` and `man`.
 
+use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::process::Command;
 
@@ -50,7 +51,7 @@ fn every_command_is_listed_and_has_help_with_examples_and_exit_codes() {
 fn without_a_command_the_help_is_shown() {
     let dir = TestDir::new(OFFICE);
     let help = dir.faxsim("").expect_error(2);
-    assert!(help.contains("\nUsage: faxsim <COMMAND>\n"), "{help}");
+    assert!(help.contains(&format!("\nUsage: faxsim{EXE_SUFFIX} <COMMAND>\n")), "{help}");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use std::process::Stdio;
 
 #[cfg(unix)]
 use crate::cli::interrupt;
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, svg_body};
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, native, svg_body};
 
 /// Returns the contents of each file in `folder`, by file name.
 fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
@@ -150,8 +150,8 @@ fn output_folder_contains_the_result_files() {
 fn report_is_self_contained_and_comes_with_its_data() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("run office.toml --report page").expect_success();
-    let location = "\nPlots and report: page/index.html\n";
-    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + location);
+    let location = native("\nPlots and report: page/index.html\n");
+    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + &location);
     let files = read_files(&dir, "page");
     let inlined_charts = ["load", "load-balance", "network", "storage"];
     let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);

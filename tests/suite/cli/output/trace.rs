@@ -12,7 +12,7 @@ use std::fs;
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, svg_body};
+use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, native, svg_body};
 
 #[test]
 fn letters_format_lists_sender_receiver_letter_and_medium() {
@@ -442,7 +442,7 @@ fn report_shows_the_chart_and_the_expected_sequence() {
     let dir = TestDir::new(OFFICE);
     assert_eq!(
         dir.faxsim("trace office.toml --report page").expect_success(),
-        "Plots and report: page/index.html\n"
+        native("Plots and report: page/index.html\n")
     );
     let files = [
         "chart.svg",

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::cli::TestDir;
+use crate::cli::{TestDir, native};
 use crate::support::repository;
 
 const SITE: &str = r#"policy = "conventional"
@@ -64,11 +64,11 @@ fn project_passes_after_a_move() {
     fs::rename(dir.path("old"), dir.path("new")).unwrap();
 
     let output = dir.faxsim("test new");
+    let unchecked = ["new/page/proposed.toml", "new/page/site.toml", "new/site/replay.toml"];
     assert!(
         output.code == 0
             && output.stdout.contains("better.toml")
-            && output.unchecked
-                == ["new/page/proposed.toml", "new/page/site.toml", "new/site/replay.toml"],
+            && output.unchecked == unchecked.map(native),
         "{output:?}"
     );
     for command in [

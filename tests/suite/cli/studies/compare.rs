@@ -13,7 +13,7 @@ use std::process::Stdio;
 
 #[cfg(unix)]
 use crate::cli::interrupt;
-use crate::cli::{CommandOutput, TestDir, endless_office, file_names, strip_run_count};
+use crate::cli::{CommandOutput, TestDir, endless_office, file_names, native, strip_run_count};
 
 /// Returns a six-hour scenario with two servers, only one of which has traffic.
 fn busy_office() -> String {
@@ -300,14 +300,16 @@ fn merged_shards_match_an_unsharded_run() {
     fs::write(dir.path("parts/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n")).unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
     assert!(
-        message.starts_with("error: parts/journal-9-of-10.csv:2 and parts/journal-"),
+        message.starts_with(&native("error: parts/journal-9-of-10.csv:2 and parts/journal-")),
         "{message}"
     );
     assert!(message.contains(" have different results for replication "), "{message}");
     fs::write(dir.path("parts/journal-9-of-10.csv"), "1,2,three\n").unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
     assert!(
-        message.starts_with("error: parts/journal-9-of-10.csv:1 is not a valid journal line; "),
+        message.starts_with(&native(
+            "error: parts/journal-9-of-10.csv:1 is not a valid journal line; "
+        )),
         "{message}"
     );
 }
