@@ -1,7 +1,7 @@
 //! Tests of invalid scenarios and their error messages, and of the text encodings and CSV logs that
 //! the loader accepts. Most messages are stored as snapshots.
 
-use super::{FULL_SCENARIO, parse_text};
+use super::{FULL_SCENARIO, parse_text, with_placeholder, with_unix_wording};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
@@ -281,7 +281,7 @@ fn invalid_scenarios_give_actionable_errors() {
         assert!(FULL_SCENARIO.contains(original), "nothing to replace: {original}");
         match parse_text(&FULL_SCENARIO.replacen(original, replacement, 1)) {
             Ok(_) => accepted.push(replacement),
-            Err(error) => messages.push(error.to_string()),
+            Err(error) => messages.push(with_unix_wording(&error.to_string())),
         }
     }
     assert!(accepted.is_empty(), "these should have been refused: {accepted:#?}");
@@ -313,7 +313,7 @@ fn error_for_file(name: &str, content: Option<&[u8]>) -> String {
         std::fs::write(&path, content).unwrap();
     }
     let message = load(&path, &Overrides::default()).unwrap_err().to_string();
-    message.replace(&directory.path().display().to_string(), "DIRECTORY")
+    with_placeholder(&message, directory.path())
 }
 
 #[test]
@@ -421,9 +421,9 @@ fn load_with_log(content: &[u8]) -> Result<Scenario, String> {
         "from = \"pc52\"\nto = \"fax57\"\ndocuments = \"letter\"\nrate = \"0.5 /min\"";
     let text = FULL_SCENARIO.replace(traffic_keys, "log = \"calls.csv\"");
     let loaded = parse(&scenario_path, &text, &Overrides::default());
-    loaded.map(|loaded| loaded.scenario).map_err(|error| {
-        error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
-    })
+    loaded
+        .map(|loaded| loaded.scenario)
+        .map_err(|error| with_placeholder(&error.to_string(), directory.path()))
 }
 
 #[test]

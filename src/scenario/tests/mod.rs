@@ -11,6 +11,9 @@ mod options;
 mod schema;
 mod xferfaxlog;
 
+use std::io;
+use std::path::{MAIN_SEPARATOR, Path};
+
 use super::*;
 use crate::engine::Distribution;
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId};
@@ -34,6 +37,19 @@ const FULL_SCENARIO: &str = include_str!("full.toml");
 
 fn parse_text(text: &str) -> Result<LoadedScenario, ScenarioError> {
     parse("office.toml", text, &Overrides::default())
+}
+
+/// Shortens the paths in `message` that lie in the temporary `directory` to `DIRECTORY/NAME`, on
+/// every platform.
+fn with_placeholder(message: &str, directory: &Path) -> String {
+    message.replace(&format!("{}{MAIN_SEPARATOR}", directory.display()), "DIRECTORY/")
+}
+
+/// Replaces the system's wording for a missing file with that of Unix, which the snapshots have.
+fn with_unix_wording(message: &str) -> String {
+    // The number is both `ENOENT` and Windows's `ERROR_FILE_NOT_FOUND`.
+    let not_found = io::Error::from_raw_os_error(2).to_string();
+    message.replace(&not_found, "No such file or directory (os error 2)")
 }
 
 /// Returns the simulation time `hours` after the start of the run.

@@ -1,6 +1,7 @@
 //! Tests of replaying HylaFAX activity logs (`xferfaxlog`): row selection, arrival times and
 //! errors.
 
+use super::{with_placeholder, with_unix_wording};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::{Arrivals, Direction, LoadedScenario, Overrides, Replay, parse};
 use crate::units::{Span, Time};
@@ -45,9 +46,8 @@ fn load_with_logs(
     }
     let scenario_path = directory.path().join("office.toml").display().to_string();
     let text = format!("{top_level_keys}{NETWORK}{traffic}");
-    parse(&scenario_path, &text, &Overrides::default()).map_err(|error| {
-        error.to_string().replace(&directory.path().display().to_string(), "DIRECTORY")
-    })
+    parse(&scenario_path, &text, &Overrides::default())
+        .map_err(|error| with_placeholder(&error.to_string(), directory.path()))
 }
 
 fn replays(loaded: &LoadedScenario) -> Vec<&Replay> {
@@ -299,5 +299,5 @@ fn log_errors_include_line_and_column() {
     ];
     let messages =
         cases.iter().map(|(traffic, log)| load_with_logs("", traffic, &[log]).unwrap_err());
-    insta::assert_snapshot!(messages.collect::<Vec<_>>().join("\n"));
+    insta::assert_snapshot!(with_unix_wording(&messages.collect::<Vec<_>>().join("\n")));
 }
