@@ -58,12 +58,14 @@ fn headings_reflect_the_results() {
     for (path_and_options, expected) in HEADINGS {
         // `office.toml` is in the test directory; the other paths are relative to the repository.
         let folder = if path_and_options.starts_with("office.toml") { Path::new("") } else { root };
-        let arguments = folder.join(path_and_options);
-        dir.faxsim(&format!("run {} --report page --force --causes none", arguments.display()))
-            .expect_success();
+        let arguments = format!("{path_and_options} --report page --force --causes none");
+        let mut words = arguments.split_whitespace();
+        // The repository's path may contain spaces, so it is added after the split.
+        let file = folder.join(words.next().unwrap());
+        dir.run(["run", file.to_str().unwrap()].into_iter().chain(words)).expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
         let actual =
             page.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());
-        assert_eq!(actual.collect::<Vec<_>>(), expected, "{}", arguments.display());
+        assert_eq!(actual.collect::<Vec<_>>(), expected, "{path_and_options}");
     }
 }

@@ -63,7 +63,7 @@ fn story_format_prints_sentences() {
     let dir = TestDir::new(OFFICE);
     let busy_line_scenario =
         concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-2.toml");
-    let story = dir.faxsim(&format!("trace {busy_line_scenario} --format story")).expect_success();
+    let story = dir.run(["trace", busy_line_scenario, "--format", "story"]).expect_success();
     insta::assert_snapshot!(story);
 }
 
@@ -149,7 +149,7 @@ fn drain_is_reported_only_while_it_lasts() {
     assert!(!story_of(3).contains("drain"), "{}", story_of(3));
     // In this scenario, server 14 has drained, stopped and restarted before job 5 arrives.
     let drained = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/hardened/drain.toml");
-    let later = dir.faxsim(&format!("trace {drained} --job 5 --format story")).expect_success();
+    let later = dir.run(["trace", drained, "--job", "5", "--format", "story"]).expect_success();
     assert!(!later.contains("server14 goes down") && !later.contains("drain"), "{later}");
 }
 
@@ -299,8 +299,7 @@ fn an_animation_plays_the_run_on_a_map() {
 fn long_run_is_rejected_for_animation() {
     let dir = TestDir::new(OFFICE);
     let full_day_scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/office-1993.toml");
-    let stderr =
-        dir.faxsim(&format!("trace {full_day_scenario} --format animation")).expect_error(2);
+    let stderr = dir.run(["trace", full_day_scenario, "--format", "animation"]).expect_error(2);
     assert!(stderr.contains("too many for an animation") && stderr.contains("--job"), "{stderr}");
 }
 
@@ -319,25 +318,22 @@ fn scenario_text_is_escaped_in_the_animation_page() {
     assert!(read("film/index.html").contains("href=\"film.html\""));
 }
 
-/// The folder of the patent's own scenarios. `seed` is the older name for the patent.
-const PATENT_SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/");
+/// One of the patent's own scenarios. `seed` is the older name for the patent.
+const EMBODIMENT_2: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-2.toml");
 
 #[test]
 fn chart_shows_events_besides_messages() {
     let dir = TestDir::new(OFFICE);
-    let text = dir.faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml")).expect_success();
+    let text = dir.run(["trace", EMBODIMENT_2]).expect_success();
     // A `*` marks an event that is not a message.
     let event_rows: Vec<_> = text.lines().filter(|line| line.contains('*')).collect();
     assert_eq!(event_rows.len(), 2, "{text}");
     assert!(event_rows[0].starts_with("00:00:00.000    |           *             |"), "{text}");
     assert!(event_rows[1].ends_with("  Line 1 of server16 is unavailable."), "{text}");
-    let letters = dir
-        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format letters"))
-        .expect_success();
+    let letters = dir.run(["trace", EMBODIMENT_2, "--format", "letters"]).expect_success();
     assert_eq!(letters.lines().count(), 9, "messages only: {letters}");
-    let json = dir
-        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format json"))
-        .expect_success();
+    let json = dir.run(["trace", EMBODIMENT_2, "--format", "json"]).expect_success();
     assert_eq!(json.lines().count(), 9, "messages only: {json}");
 }
 
@@ -365,9 +361,9 @@ fn chart_omits_a_call_hold_that_ends_at_once() {
     let dir = TestDir::new(OFFICE);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/hardened/");
     let instant_hold =
-        dir.faxsim(&format!("trace {folder}server-gone.toml --job 1")).expect_success();
+        dir.run(["trace", &format!("{folder}server-gone.toml"), "--job", "1"]).expect_success();
     assert!(!instant_hold.contains("waiting"), "{instant_hold}");
-    let long_hold = dir.faxsim(&format!("trace {folder}nobody-has-room.toml")).expect_success();
+    let long_hold = dir.run(["trace", &format!("{folder}nobody-has-room.toml")]).expect_success();
     assert!(long_hold.contains("keeps the caller of job 2 waiting (RNR)"), "{long_hold}");
 }
 
@@ -393,9 +389,7 @@ fn single_job_chart_shows_concurrent_faults_of_its_participants() {
 #[test]
 fn svg_shows_calls_outages_and_time_gaps() {
     let dir = TestDir::new(OFFICE);
-    let svg = dir
-        .faxsim(&format!("trace {PATENT_SCENARIOS}embodiment-2.toml --format svg"))
-        .expect_success();
+    let svg = dir.run(["trace", EMBODIMENT_2, "--format", "svg"]).expect_success();
     // The CSS class `out` marks the bar of an outage.
     assert_eq!(svg.matches("class=\"out\"").count(), 3, "two servers and the legend: {svg}");
     assert_eq!(svg.matches("class=\"call\"").count(), 1, "{svg}");
