@@ -67,9 +67,10 @@ fn full_disk_destroys_no_record_and_leaves_no_part_of_a_result() {
     fs::copy(crate::support::repository().join("tests/fixtures/Master.csv"), dir.path("log.csv"))
         .unwrap();
     let files = dir.file_names();
+    // A block has 512 bytes, or 1,024 in the shell of macOS. Either way, only `c.csv` exceeds five.
     for (blocks, command) in [
         (0, "test office.toml --bless"),
-        (8, "new a.toml --replay --from-log log.csv --write-mapping b.toml --write-calls c.csv"),
+        (5, "new a.toml --replay --from-log log.csv --write-mapping b.toml --write-calls c.csv"),
     ] {
         assert_ne!(
             in_shell(&dir, &format!("trap '' 25; ulimit -f {blocks}"), command).code,
