@@ -3,8 +3,8 @@
 //!
 //! Exit code 2 means invalid input, 5 an inconclusive result, and 130 an interrupt.
 
-use std::process::Stdio;
-use std::time::Duration;
+#[cfg(unix)]
+use std::{process::Stdio, time::Duration};
 
 #[cfg(unix)]
 use crate::cli::interrupt;

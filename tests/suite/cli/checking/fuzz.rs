@@ -3,8 +3,8 @@
 //! that an invariant is violated.
 
 use std::fs;
-use std::process::Stdio;
-use std::time::Duration;
+#[cfg(unix)]
+use std::{process::Stdio, time::Duration};
 
 #[cfg(unix)]
 use crate::cli::interrupt;

@@ -7,9 +7,9 @@
 use std::fs;
 use std::process::Stdio;
 
+use crate::cli::{CommandOutput, OFFICE, TestDir, native};
 #[cfg(unix)]
-use crate::cli::interrupt;
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, native};
+use crate::cli::{endless_office, interrupt};
 use crate::support::repository;
 
 /// Returns an office scenario with random arrivals, so that results depend on the seed.

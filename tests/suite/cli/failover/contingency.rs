@@ -5,6 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::cli::{CommandOutput, TestDir};
+#[cfg(unix)]
 use crate::support::programs;
 use crate::support::size::quick_or_full;
 

@@ -4,11 +4,15 @@ use std::fs;
 
 use serde_json::Value;
 
+#[cfg(unix)]
 use crate::browser;
 use crate::cli::TestDir;
+use crate::support::programs;
 use crate::support::size::{first_if_quick, quick_or_full};
-use crate::support::{doc_figures, programs, showcase};
+#[cfg(unix)]
+use crate::support::{doc_figures, showcase};
 
+#[cfg(unix)]
 const EXAMPLE: &str = include_str!("../../../../scenarios/two-data-centres.toml");
 
 /// Returns a small site in which `servers` share the traffic of one number.
@@ -49,6 +53,7 @@ fn open_text(page: &str) -> String {
     text
 }
 
+#[cfg(unix)]
 fn read_proposal(dir: &TestDir) -> String {
     fs::read_to_string(dir.path("page/proposed.toml")).unwrap()
 }

@@ -1,8 +1,8 @@
 //! The proposal of `faxsim failover`. Its claims are checked in the file that it writes.
 
 use std::fs;
-use std::process::Stdio;
-use std::time::Duration;
+#[cfg(unix)]
+use std::{process::Stdio, time::Duration};
 
 use serde_json::{Value, json};
 

@@ -6,9 +6,13 @@
 //! written.
 
 use std::fs;
+#[cfg(unix)]
 use std::process::{Command, Stdio};
 
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, strip_run_count};
+#[cfg(unix)]
+use crate::cli::{CommandOutput, endless_office, strip_run_count};
+use crate::cli::{OFFICE, TestDir, file_names};
+#[cfg(unix)]
 use crate::support::programs;
 
 #[test]

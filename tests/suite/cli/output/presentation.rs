@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::cli::{OFFICE, TestDir};
+#[cfg(target_os = "linux")]
 use crate::support::programs;
 
 const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");

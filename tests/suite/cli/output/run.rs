@@ -6,11 +6,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::pipe;
+#[cfg(unix)]
 use std::process::Stdio;
 
+use crate::cli::{CommandOutput, OFFICE, TestDir, file_names, native, svg_body};
 #[cfg(unix)]
-use crate::cli::interrupt;
-use crate::cli::{CommandOutput, OFFICE, TestDir, endless_office, file_names, native, svg_body};
+use crate::cli::{endless_office, interrupt};
 
 /// Returns the contents of each file in `folder`, by file name.
 fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
