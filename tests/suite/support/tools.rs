@@ -13,7 +13,7 @@ pub(crate) fn is_installed(program: &'static str) -> bool {
 
 /// Like [`is_installed`], for a program with several `names`. Returns the first that can be run.
 pub(crate) fn find_installed(names: &[&'static str]) -> Option<&'static str> {
-    let found = names.iter().find(|name| runs_successfully(name));
+    let found = names.iter().find(|name| can_be_run(name));
     if found.is_none() {
         assert!(env::var_os("CI").is_none(), "{} must be installed under CI", names[0]);
         report_skipped(&format!("{} is not installed", names[0]));
@@ -21,12 +21,11 @@ pub(crate) fn find_installed(names: &[&'static str]) -> Option<&'static str> {
     found.copied()
 }
 
-/// Returns whether `program` starts and succeeds. Windows and macOS have a placeholder for `python3`
-/// that starts, but fails.
-fn runs_successfully(program: &str) -> bool {
-    // libtiff's tools have no `--version`.
-    let option = if program == "tiffcp" { "-h" } else { "--version" };
-    Command::new(program).arg(option).output().is_ok_and(|output| output.status.success())
+/// Returns whether `program` starts. Python must also succeed, because Windows and macOS have a
+/// placeholder for it that starts, but fails. Real tools such as `tiffcp` and `sbatch` can fail here.
+fn can_be_run(program: &str) -> bool {
+    let output = Command::new(program).arg("--version").output();
+    output.is_ok_and(|output| output.status.success() || program != "python3")
 }
 
 /// Prints that the current test, or a part of it, did not run.
