@@ -52,9 +52,9 @@ pub(in crate::scenario) fn read_octets(
         return Err("Windows reserves this name for a device; use another file name".to_owned());
     }
     read_limited(path, max_mb.saturating_mul(1_000_000)).map_err(|error| match error.kind() {
-        ErrorKind::NotFound => format!("file not found; {missing_hint}"),
-        // Windows reports a directory only as "access denied", so test the path itself.
+        // Windows reports a directory as "access denied" or "not found", so test the path itself.
         _ if path.is_dir() => format!("this is a directory; expected {file_kind} file"),
+        ErrorKind::NotFound => format!("file not found; {missing_hint}"),
         ErrorKind::FileTooLarge => {
             format!(
                 "this file exceeds the limit of {max_mb} MB for {file_kind}; use a smaller file"
