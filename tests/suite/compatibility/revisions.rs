@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{Read as _, Write as _};
 use std::iter;
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use faxsim::record::revision::REVISION;
 use flate2::Compression;
@@ -89,7 +89,9 @@ fn current_results() -> ResultsByScenario {
                 .with_extension("toml");
             let scenario = Path::new(scenario_dir).join(relative);
             let golden = fs::read_to_string(path).expect("the golden record is readable");
-            (scenario.display().to_string(), GoldenResult::new(&scenario, &golden))
+            // The stored keys have forward slashes.
+            let key = scenario.display().to_string().replace(MAIN_SEPARATOR, "/");
+            (key, GoldenResult::new(&scenario, &golden))
         })
     });
     results.collect()
