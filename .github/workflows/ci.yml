@@ -1,33 +1,56 @@
-# The quick checks on every push, and the slow ones every night or when started by hand.
+# The quick checks, on every push. full.yml has the slow ones.
 name: ci
 
 on:
   push:
   pull_request:
-  schedule:
-    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
-  check:
-    name: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || 'quick' }}
+  quick:
     runs-on: ubuntu-24.04
-    # The longest time that GitHub's own runners allow. The start of .ci/full says how long it takes.
-    timeout-minutes: 360
-    # The scripts install Debian packages, and the instruction budget holds for this compiler.
+    timeout-minutes: 90
+    # The script installs Debian packages.
     container:
       image: rust:1.95-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v6
-        with:
-          # The API is compared with an earlier commit.
-          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: rustup component add clippy rustfmt
+      - uses: actions/cache@v5
+        with:
+          path: |
+            /usr/local/cargo/registry
+            target/debug
+            target/release
+          key: quick-${{ hashFiles('Cargo.lock') }}
       - run: .ci/run
-      - run: .ci/full
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+
+  readme-tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        on: [windows-2025, macos-15]
+    runs-on: ${{ matrix.on }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - run: rustup default 1.95
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cargo/registry
+            target/release
+          key: ${{ matrix.on }}-${{ hashFiles('Cargo.lock') }}
+      # Without the variable CI, a test that lacks its tool is skipped, as on a user's machine.
+      - run: |
+          Remove-Item Env:CI
+          cargo test --release --locked --no-fail-fast
+        shell: pwsh

@@ -1,8 +1,8 @@
 //! The integration tests, built as one binary so that they are linked once and run in parallel.
 //! Only the files in `standalone` are binaries of their own.
 //!
-//! Tests that are slow, or that check numbers and images in the docs, are ignored by default; the
-//! script `.ci/full` runs them, and the others at their full size (see `support/size.rs`).
+//! Tests that are slow, or that check numbers and images in the docs, are ignored by default.
+//! `tests/tiers.txt` says when they run, and when others run at full size (see `support/size.rs`).
 
 mod browser;
 mod cli;

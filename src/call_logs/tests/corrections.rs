@@ -11,6 +11,7 @@ use super::sites::{KnownCall, random_calls, read_files, readings, split};
 use super::systems::Facts;
 use super::*;
 use crate::tests::repository;
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 
 /// The direction of a voice call does not matter for its load.
@@ -68,7 +69,7 @@ fn true_options(log: &CallLog, calls: &[KnownCall], random: &mut ChaCha8Rng) -> 
 fn true_information_changes_no_call_or_names_the_missing_fact() {
     let (systems, mut failures, mut tested) = (systems::all(), Vec::new(), 0);
     let count = systems.len() as u64 * quick_or_full(1, 20);
-    for (seed, system) in (0..count).zip(systems.iter().cycle()) {
+    for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let calls = random_calls(random, system.facts, 90);
         let files = split(&calls, system, random);
@@ -113,9 +114,8 @@ fn true_information_changes_no_call_or_names_the_missing_fact() {
 #[test]
 fn saved_mapping_reads_the_next_log_as_detection_does() {
     let systems = systems::all();
-    for (seed, system) in
-        (0..systems.len() as u64 * quick_or_full(1, 20)).zip(systems.iter().cycle())
-    {
+    let count = systems.len() as u64 * quick_or_full(1, 20);
+    for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let calls = random_calls(random, system.facts, 300);
         let weeks = <[_; 2]>::from(calls.split_at(random.random_range(20..50)));

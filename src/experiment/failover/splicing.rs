@@ -299,6 +299,7 @@ mod tests {
     use crate::experiment::cases::{Outage, Requirements};
     use crate::scenario::{Overrides, parse};
     use crate::statistics::moments::Moments;
+    use crate::tests::seeds::first_seed;
     use crate::tests::size::quick_or_full;
 
     const POLICIES: [&str; 7] = [
@@ -427,7 +428,8 @@ mod tests {
     #[test]
     fn short_runs_have_the_means_of_full_runs() {
         let sites = quick_or_full(3_usize, 80);
-        let savings = compare_with_full_runs(0..sites as u32);
+        let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");
+        let savings = compare_with_full_runs(first..first + sites as u32);
         assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
     }
 }

@@ -337,7 +337,7 @@ fn load_sharing_does_no_harm() {
 
 #[test]
 fn second_copy_does_no_harm() {
-    assert_no_harm(0..quick_or_full(1, 10), TWO_COPIES, &[ONE_COPY]);
+    assert_no_harm(experiment_seeds(0..quick_or_full(1, 10)), TWO_COPIES, &[ONE_COPY]);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::protocol::Node;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::scenario::{Arrivals, Route, Scenario};
 use crate::simulation::{self, Direction, FinishedCall, Observer, TraceEvent};
+use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 use crate::units::{Span, Time};
 
@@ -95,7 +96,7 @@ fn permits(keys: &toml::Value, key: &str, name: &str) -> bool {
 #[test]
 fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
     let (mut calls_in_network_outages, mut timeouts) = (0, 0);
-    for seed in 0..quick_or_full(25, 1_500) {
+    for seed in experiment_seeds(0..quick_or_full(25, 1_500)) {
         let site = Site::with_offices(seed);
         let (scenario, mut trace) = (site.load().unwrap().scenario, Trace::default());
         simulation::run(&scenario, &mut trace, &mut |_| true).unwrap();

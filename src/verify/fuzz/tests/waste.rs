@@ -51,7 +51,7 @@ fn nothing_waits_beside_an_idle_resource() {
 
 #[test]
 fn nothing_waits_beside_an_idle_resource_in_offices() {
-    assert_nothing_is_wasted(Site::with_offices, 0..quick_or_full(10, 1_500));
+    assert_nothing_is_wasted(Site::with_offices, experiment_seeds(0..quick_or_full(10, 1_500)));
 }
 
 #[test]

@@ -16,6 +16,7 @@ use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 use crate::support::{repository, tools};
 
@@ -116,7 +117,7 @@ fn python_and_rust_deliver_the_same_faxes_at_the_same_times() {
 #[test]
 #[ignore = "needs hundreds of runs"]
 fn python_and_rust_agree_on_many_scenarios() {
-    assert_python_equals_rust(21..400);
+    assert_python_equals_rust(experiment_seeds(21..400));
 }
 
 #[test]

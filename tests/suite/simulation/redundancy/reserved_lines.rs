@@ -4,6 +4,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::{POLICIES, metric, parse, run_with};
+use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
 
 /// A server whose callers are lost and whose own faxes wait. Calls take one unit of time on average.
@@ -53,7 +54,8 @@ impl Chain {
 
 #[test]
 fn blocking_agrees_with_the_markov_chain_under_every_policy() {
-    let (mut random, mut largest_gain) = (ChaCha8Rng::seed_from_u64(1), 0.0_f64);
+    let mut random = ChaCha8Rng::seed_from_u64(first_seed(1));
+    let mut largest_gain = 0.0_f64;
     for policy in POLICIES.iter().cycle().take(quick_or_full(8, 48)) {
         let lines = random.random_range(2..=6);
         let reserved = random.random_range(1..=lines / 2);
