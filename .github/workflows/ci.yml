@@ -54,3 +54,11 @@ jobs:
           Remove-Item Env:CI
           cargo test --release --locked --no-fail-fast
         shell: pwsh
+
+  # The containers of full.yml cannot install this linter, so the group `lints` skips it there.
+  workflows:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v6
+      - uses: docker://rhysd/actionlint:1.7.12

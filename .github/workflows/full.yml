@@ -91,7 +91,8 @@ jobs:
     timeout-minutes: ${{ matrix.minutes }}
     container:
       image: rust:1.95-bookworm
-      options: --init
+      # The HylaFAX rig needs namespaces and real-time priority.
+      options: ${{ matrix.group == 'hylafax' && '--init --privileged' || '--init' }}
     steps:
       - uses: actions/checkout@v6
         with:
