@@ -169,7 +169,7 @@ pub(super) fn shaded_noise(
     let length = (u64::from(width) * bits * samples).div_ceil(8) * u64::from(height);
     let colours = if photometric == 3 { 3 << bits } else { 0 };
     let palette: Vec<_> = (0..colours).map(|_| rng.random_range(0..=0xFFFF)).collect();
-    TestPage::new(width, height, (0..length).map(|_| rng.random()).collect())
+    TestPage::new(width, height, (0..length).map(|_| rng.random::<u8>()).collect())
         .with(258, &vec![bits; samples as usize])
         .with(262, &[photometric])
         .with(277, &[samples])

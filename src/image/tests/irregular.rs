@@ -13,7 +13,7 @@ const FAX_SCHEMES: [EncodingScheme; 3] =
 /// Packs a string of binary digits, ignoring spaces.
 fn pack(digits: &str) -> Vec<u8> {
     let bits: Vec<_> = digits.bytes().filter(|&it| it != b' ').map(|it| it - b'0').collect();
-    let octet = |bits: &[u8]| (0..).zip(bits).map(|(index, bit)| bit << (7 - index)).sum();
+    let octet = |bits: &[u8]| (0..).zip(bits).map(|(index, bit)| bit << (7 - index)).sum::<u8>();
     bits.chunks(8).map(octet).collect()
 }
 
@@ -183,7 +183,7 @@ fn grey_turns_black_below_the_middle() {
 fn palette_values_may_have_any_size() {
     let image = strokes(&mut rng(5), WIDTH, 3);
     let octet_per_pixel =
-        (0..3 * WIDTH).map(|at| is_black(&image, at % WIDTH, at / WIDTH).into()).collect();
+        (0..3 * WIDTH).map(|at| u8::from(is_black(&image, at % WIDTH, at / WIDTH))).collect();
     let shaded = TestPage::new(WIDTH, 3, octet_per_pixel).with(258, &[8]);
     for light in [0xFF, 0xFFFF, u32::MAX.into(), u64::MAX] {
         for (page, colours) in [(TestPage::uncompressed(&image), 2), (shaded.clone(), 256)] {

@@ -72,6 +72,7 @@ fn rerun(dir: &TestDir, page: &str) -> Value {
 }
 
 /// Returns the names of the failures with `verdict`, or of all.
+#[cfg(unix)]
 fn failures(findings: &Value, verdict: Option<&str>) -> Vec<String> {
     let mut names = Vec::new();
     for failure in findings["failures"].as_array().unwrap() {
