@@ -5,7 +5,7 @@
 use super::evaluation::has_uneven_runs;
 use super::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
-use crate::record::metrics::{self, canonical_name};
+use crate::record::metrics::{self, MetricSpec, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
@@ -134,6 +134,20 @@ pub(crate) struct LossProbes {
     counts_delivered: bool,
 }
 
+/// Returns whether `count` exceeds half of `total` by two binomial standard deviations.
+pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
+    count > total / 2.0 + total.sqrt()
+}
+
+/// Returns whether a limit on `metric` is missed if most faxes never arrive.
+pub(crate) fn needs_deliveries(metric: &str) -> bool {
+    let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
+    // The keys of released searches have no probes of losses for the wait of a traffic source.
+    is_time
+        && metrics::is_about_jobs(metric)
+        && !metrics::template(metric).starts_with("TRAFFIC.wait.")
+}
+
 impl TargetCheck {
     /// Returns whether this is a time per fax, and clearly most faxes of its window never arrive.
     /// The time of the few others then says nothing about the service.
@@ -142,8 +156,7 @@ impl TargetCheck {
         let [count, offered] = [probes.outcome, probes.offered]
             .map(|probe| runs.iter().filter_map(|run| run.as_ref()[probe]).sum::<f64>());
         let undelivered = if probes.counts_delivered { offered - count } else { count };
-        // The margin is two binomial standard deviations.
-        undelivered > offered / 2.0 + offered.sqrt()
+        is_clear_majority(undelivered, offered)
     }
 
     /// Returns whether all its faxes had ended before the outage began, in each of `runs`.
@@ -400,12 +413,8 @@ impl Criteria {
     ) -> Option<LossProbes> {
         let (claim, offered) = (&self.claims[target], metrics::offered_metric(metric));
         let scope = offered.strip_suffix("offered")?;
-        // The keys of released searches have no such probes for the wait of a traffic source.
         let is_of_source = !["", "outgoing.", "incoming.", "internal."].contains(&scope);
-        if claim.unit != "s"
-            || !metrics::is_about_jobs(metric)
-            || metrics::template(metric).starts_with("TRAFFIC.wait.")
-        {
+        if !needs_deliveries(metric) {
             return None;
         }
         // A fax that nobody can read has no outcome. If half the faxes of a window stay unread, many of

@@ -121,14 +121,12 @@ impl<'s> TargetWindows<'s> {
         let (all_hours_metric, scope) =
             (metrics::without_busy_hour(&metric), FaxScope::of_metric(scenario, &metric));
         let is_of_command = targets.origin == TargetOrigin::Command;
-        // Only the faxes of a window are followed to a deadline beyond the end of the run.
-        let follows_faxes = metrics::span(&metric).is_some_and(|limit| match targets.origin {
-            _ if scope.source.is_some() => true,
-            TargetOrigin::Default => needs_own_window(scenario, &metric, period),
-            TargetOrigin::File | TargetOrigin::Command => limit * 2 > run.length(),
-        });
-        let (whole_run, mut probes) = (follows_faxes.then_some(run), Vec::new());
-        let is_idle_source = follows_faxes && scope.source.is_some() && !scope.has_faxes(run);
+        let has_own_window = targets.are_default()
+            && metrics::span(&metric).is_some()
+            && (scope.source.is_some() || needs_own_window(scenario, &metric, period));
+        let (whole_run, mut probes) = (has_own_window.then_some(run), Vec::new());
+        let is_idle_source =
+            metrics::span(&metric).is_some() && scope.source.is_some() && !scope.has_faxes(run);
         if !is_idle_source && (!is_of_command || targets.compared_windows.is_none()) {
             probes.push(WindowedMetric { metric: metric.clone(), window: whole_run });
         }
@@ -201,8 +199,7 @@ fn with_unfinished_faxes(
 }
 
 /// Returns whether a default target on the arrival of incoming faxes takes the whole run as a window.
-/// Unlike a run's metric, that of a window has a value in a short run, and counts a fax as arrived
-/// even if a failure destroys it later.
+/// Unlike a run's metric, that of a window counts a fax as arrived even if a failure destroys it later.
 pub(crate) fn needs_own_window(scenario: &Scenario, metric: &str, period: Period) -> bool {
     let direction = metrics::direction(metric);
     let (Some(limit), Some(Direction::Incoming)) = (metrics::span(metric), direction) else {

@@ -11,7 +11,8 @@ pub(crate) struct LateLimits {
 }
 
 impl LateLimits {
-    fn deadline(&self, flow: u32) -> Option<Span> {
+    /// Returns the deadline of the source `flow`, if it has its own.
+    pub(crate) fn deadline(&self, flow: u32) -> Option<Span> {
         self.deadlines.iter().find(|(source, ..)| *source == flow).map(|(.., deadline)| *deadline)
     }
 

@@ -213,6 +213,47 @@ pub(crate) fn population_suffix(name: &str) -> &'static str {
     }
 }
 
+/// Returns whether the metric is a time until faxes reach their destination, or a server's disk.
+pub(crate) fn is_delivery_time(name: &str) -> bool {
+    matches!(measured_time(name), Some("delivery_time" | "stored_time"))
+}
+
+/// Returns whether the metric is a time that faxes take to reach some stage. It leaves out those that
+/// have not got there.
+pub(crate) fn is_time_of_faxes(name: &str) -> bool {
+    is_delivery_time(name) || matches!(measured_time(name), Some("result_time" | "wait"))
+}
+
+/// Returns the part of a time's name that precedes the statistic, such as `wait` in `wait.p95`.
+fn measured_time(name: &str) -> Option<&'static str> {
+    let spec = MetricSpec::find(name).filter(|spec| matches!(spec.kind, ValueKind::Time(_)))?;
+    spec.metric.name.rsplit('.').nth(1)
+}
+
+/// Returns whether a limit on the metric covers the faxes that are unfinished at the end of a run, which
+/// are then followed beyond it.
+pub(crate) fn is_followed(name: &str) -> bool {
+    is_time_of_faxes(name) || span(name).is_some() || template(name).ends_with("undelivered")
+}
+
+/// A value that leaves out more than this fraction of its faxes gets a note.
+pub(crate) const MAX_LEFT_OUT: f64 = 0.05;
+
+/// If the metric can leave out faxes, returns the names of two counts: the faxes that its value in a run
+/// covers, and those that it should cover.
+pub(crate) fn coverage_counts(name: &str) -> Option<[String; 2]> {
+    let offered = offered_metric(name);
+    if span(name).is_some() {
+        return Some([offered.clone(), offered]);
+    }
+    if !is_time_of_faxes(name) {
+        return None;
+    }
+    let (time, _) = name.rsplit_once('.')?;
+    let covered = weight_of(&format!("{time}.mean"))?;
+    Some([covered, if time == "wait" { "outgoing.offered".to_owned() } else { offered }])
+}
+
 /// Returns whether the metric is meaningful only if jobs were offered. This holds for all metrics
 /// except those of availability, repairs and recovery.
 pub fn is_about_jobs(name: &str) -> bool {
@@ -243,6 +284,11 @@ pub(crate) fn offered_metric(name: &str) -> String {
     } else {
         OFFERED.to_owned()
     }
+}
+
+/// Like [`offered_metric`], for the faxes that are undelivered.
+pub(crate) fn undelivered_metric(name: &str) -> String {
+    format!("{}undelivered", offered_metric(name).trim_end_matches("offered"))
 }
 
 /// Starts the name of a metric's denominator. Journals and probes have such values, but no table does.
@@ -343,6 +389,9 @@ pub(crate) fn with_preferred_names(text: &str) -> String {
 /// The delivery time limits that every run reports. A scenario can name further limits.
 pub const DEFAULT_LIMITS: [Span; 4] =
     [Span::from_secs(60), Span::from_secs(300), Span::from_secs(900), Span::from_secs(3_600)];
+
+/// The fraction of the offered faxes that a run delivers.
+pub(crate) const DELIVERED_SHARE: &str = "delivered.share";
 
 /// The count of the faults whose trigger a run never reached.
 pub(crate) const UNTRIGGERED_FAULTS: &str = "untriggered_faults";

@@ -44,6 +44,8 @@ pub struct ExtendedMetrics {
     /// Callers who gave up after getting a busy signal on every attempt. Set only for a server that
     /// shares its telephone number with no other server.
     pub always_busy: u64,
+    /// Runs only: unfinished faxes that are not due yet, or still within the deadline of their source.
+    pub(crate) on_schedule: u64,
     /// Runs only: faxes that were accepted without a second copy (a replica on a peer).
     pub(crate) with_one_copy: u64,
     /// Runs only: faxes that got through with errors in a page.

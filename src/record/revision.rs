@@ -14,4 +14,5 @@
 /// | 5 | `980094f6` |
 /// | 6 | `852759ee` |
 /// | 7 | `478abab4` |
-pub const REVISION: u32 = 7;
+/// | 8 | not yet released |
+pub const REVISION: u32 = 8;

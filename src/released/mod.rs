@@ -21,6 +21,12 @@ pub(crate) use self::plan::ReleasedRequirements;
 pub(crate) use self::proposal::SavedProposal;
 pub(crate) use self::saved_runs::{SavedRuns, Unanswered};
 
+/// Returns whether this module reads the runs of a model `revision`. Later ones only have their saved
+/// answers.
+pub(crate) fn reads(revision: Option<u32>) -> bool {
+    revision <= Some(6)
+}
+
 /// The rules by which a release chose its cases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CaseRules {

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestCase, TestSuite};
 use super::culprit::FailedRun;
+use super::followed::FaxAccount;
 use super::protocol_checks::ProtocolChecker;
 use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
 use super::{Host, TestError};
@@ -222,7 +223,7 @@ fn check_claim<'r>(
     // The allowance is how far the exact value may lie outside the confidence interval.
     let relative_allowance = expectation.allowance.unwrap_or(0.0);
     let allowance = relative_allowance * claim.limit;
-    let evaluation = if is_exact_comparison {
+    let mut evaluation = if is_exact_comparison {
         expect::evaluate_pooled_agreement(
             claim,
             relative_allowance,
@@ -232,7 +233,14 @@ fn check_claim<'r>(
     } else {
         expect::evaluate_pooled(claim, is_mean_claim, &values)
     };
-    let summary = match evaluation.mean {
+    let mut account = FaxAccount::default();
+    for own in runs.iter().filter_map(|output| output.account(spec)) {
+        account.add(own);
+    }
+    if account.are_most_undelivered(claim) {
+        evaluation.verdict = CheckVerdict::Failed;
+    }
+    let mut summary = match evaluation.mean {
         Some(mean) if is_mean_claim => {
             format_mean(claim, mean) + format::per_run_note(&claim.measure)
         }
@@ -240,6 +248,11 @@ fn check_claim<'r>(
         None if !runs.iter().any(|output| output.has_jobs) => "no faxes were submitted".to_owned(),
         None => format!("{} has no value", claim.measure),
     };
+    let note = match evaluation.verdict {
+        CheckVerdict::Passed => account.note_on_pass(claim),
+        _ => account.note_on_miss(claim, runs.len()),
+    };
+    summary.extend(note.map(|note| format!("; {note}")));
     // For a claim about blocked faxes, the summary also counts the calls that got a busy signal.
     let busy_signal_counts =
         runs.iter().filter_map(|output| output.busy_calls(spec)).reduce(|sum, next| sum + next);
@@ -284,7 +297,12 @@ fn check_claim<'r>(
         (evaluation.verdict, is_exact_comparison, evaluation.worst)
     {
         let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
-        if let Some(job) = failed_run.find_culprit(claim, value)? {
+        let followed = output_for_seed(worst_seed).account(spec).and_then(|own| own.culprit);
+        let suspect = match followed {
+            Some(job) => Some(job),
+            None => failed_run.find_culprit(claim, value)?,
+        };
+        if let Some(job) = suspect {
             report += &failed_run.format_story(job)?;
             culprit = Some((spec.variant, worst_seed, job));
         }

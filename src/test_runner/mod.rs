@@ -11,6 +11,7 @@ mod culprit;
 mod diff;
 mod evaluate;
 mod find;
+mod followed;
 mod golden;
 mod protocol_cases;
 mod protocol_checks;

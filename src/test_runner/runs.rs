@@ -4,10 +4,12 @@
 use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestSuite};
+use super::followed::{FaxAccount, FollowedRun, follows_faxes};
 use super::protocol_cases::ProtocolCase;
 use super::{Host, TestError};
 use crate::ordering::{CompactMap, CompactSet};
-use crate::record::metrics;
+use crate::record::Results;
+use crate::record::metrics::{self, MetricValue};
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
 use crate::report::story::{self, StoryLine};
@@ -77,6 +79,8 @@ pub(crate) struct RunOutput {
     pub(super) has_jobs: bool,
     /// The value of each claim's metric.
     values: CompactMap<ClaimKey, Option<Observation>>,
+    /// What became of the faxes of each claim that [follows](follows_faxes) them.
+    accounts: CompactMap<ClaimKey, FaxAccount>,
     /// Whether a fault never happened, because its trigger was not reached.
     pub(super) lacks_fault: bool,
     /// Counts of calls that got a busy signal, for claims about blocked faxes.
@@ -99,6 +103,11 @@ impl RunOutput {
     /// Returns the value of the claim's metric, if the run has one.
     pub(super) fn value(&self, spec: CheckSpec) -> Option<Observation> {
         self.values[&(spec.expectation, spec.claim)]
+    }
+
+    /// Returns what became of the claim's faxes, if it follows them.
+    pub(super) fn account(&self, spec: CheckSpec) -> Option<&FaxAccount> {
+        self.accounts.get(&(spec.expectation, spec.claim))
     }
 
     /// Returns the counts of calls that got a busy signal, if the claim is about blocked faxes.
@@ -258,14 +267,7 @@ fn record_run(
     let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
     let golden = golden_recorder.0.map(|recorder| recorder.finish(&results));
     let named_golden = golden_recorder.1.map(|recorder| recorder.finish(&results));
-    let claim_value = |&(expectation, claim): &ClaimKey| {
-        // `that` holds the expectation's claims.
-        let assertion = &scenario.expect[expectation].that[claim];
-        let weight = metrics::weight_of(&assertion.measure)
-            .and_then(|name| results.values_of(&[&name]).first()?.value);
-        let value = expect::find_metric_value(assertion, &values);
-        ((expectation, claim), value.map(|value| Observation { value, weight }))
-    };
+    let claims = measure_claims(scenario, &required.claims, &results, &values, progress)?;
     let busy_calls = |&(expectation, claim): &ClaimKey| {
         let assertion = &scenario.expect[expectation].that[claim];
         Some((
@@ -281,7 +283,6 @@ fn record_run(
             .iter()
             .any(|metric| metric.name == metrics::UNTRIGGERED_FAULTS && metric.value > Some(0.0)),
         has_jobs: record.jobs().offered > 0,
-        values: required.claims.iter().map(claim_value).collect(),
         best_matches: required
             .sequence_expectations
             .iter()
@@ -292,8 +293,46 @@ fn record_run(
         named_golden,
         story: has_story.then_some(lines),
         letters: message_recorder.map(|message_recorder| message_recorder.lines),
-        ..RunOutput::default()
+        ..claims
     })
+}
+
+/// Returns an output with only the values and accounts of the claims `keys`. `results` and `values`
+/// describe the run of `scenario` as it ended.
+fn measure_claims(
+    scenario: &Scenario,
+    keys: &CompactSet<ClaimKey>,
+    results: &Results,
+    values: &[MetricValue],
+    progress: Progress,
+) -> Option<RunOutput> {
+    // `that` holds the expectation's claims.
+    let claim_at = |&(expectation, claim): &ClaimKey| &scenario.expect[expectation].that[claim];
+    let following: Vec<_> =
+        keys.iter().map(claim_at).filter(|claim| follows_faxes(claim)).collect();
+    let mut followed = None;
+    if !following.is_empty() && results.record.jobs().in_flight > 0 {
+        followed = Some(FollowedRun::simulate(scenario, &following, progress)?);
+    }
+    let mut output = RunOutput::default();
+    for key in keys.iter() {
+        let claim = claim_at(key);
+        let weight_name = metrics::weight_of(&claim.measure);
+        let weights = results.values_of(weight_name.as_deref().as_slice());
+        let (values, weights) = match &followed {
+            Some(run) if follows_faxes(claim) => (&run.values[..], &run.values),
+            _ => (values, &weights),
+        };
+        let weight = weights.iter().find(|weight| Some(&weight.name) == weight_name.as_ref());
+        let weight = weight.and_then(|weight| weight.value);
+        let value = expect::find_metric_value(claim, values);
+        output.values.insert(*key, value.map(|value| Observation { value, weight }));
+    }
+    for key in keys.iter().filter(|key| follows_faxes(claim_at(key))) {
+        let account = FaxAccount::new(scenario, claim_at(key), values, followed.as_ref());
+        output.accounts.insert(*key, account);
+    }
+    Some(output)
 }
 
 /// Records one line for each message that is sent.

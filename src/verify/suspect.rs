@@ -55,6 +55,9 @@ impl Criterion {
                 Self::FirstSettlement(|it| it.outcome == Some(Refused))
             }
             ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Abandoned)),
+            ("undelivered", true) => {
+                Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Refused | Abandoned)))
+            }
             ("in_flight", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
             ("delivered", false) => Self::FirstSettlement(|it| it.outcome != Some(Delivered)),
             ("blocked", true) => Self::FirstSettlement(|it| it.blocked),

@@ -18,7 +18,7 @@ pub use self::answer::Plan;
 use super::error::{AnalysisError, invalid};
 use super::files::ComparedFile;
 use super::store::folder::Storage;
-use super::store::study::{check_replications, revision_note};
+use super::store::study::{check_replications, restart_note, revision_note};
 use super::{Analysis, check_least_replications};
 use crate::experiment::capacity::candidates::Candidates;
 use crate::experiment::capacity::resource::SizedResource;
@@ -28,7 +28,7 @@ use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
 use crate::record::revision::REVISION;
-use crate::released::{ReleasedRequirements, SavedRuns};
+use crate::released::{self, ReleasedRequirements, SavedRuns};
 use crate::report::capacity::format_capacity;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
@@ -212,6 +212,12 @@ impl<'a> PlanSearch<'a> {
         let (Some(study), Some(folder)) = (storage.outdated_study(), &storage.folder) else {
             return Ok(Plan::new(self.along_key(storage)?));
         };
+        if let Some(revision) = study.revision
+            && !released::reads(study.revision)
+            && study.is_search()
+        {
+            return self.start_again(revision, folder, &|| self.along_key(&Storage::default()));
+        }
         let released = ReleasedRequirements::new(self.request.requirements(&[]), study.revision);
         let limit = released.limit(self.limit, KEY_SEARCH_RUNS);
         let site = &self.site.read_as_released()?;
@@ -232,6 +238,9 @@ impl<'a> PlanSearch<'a> {
             if let Some(revision) =
                 log.revision.filter(|revision| *revision != REVISION && !storage.force)
             {
+                if !released::reads(Some(revision)) {
+                    return self.start_again(revision, folder, &|| self.search(&mut &*store));
+                }
                 let released =
                     ReleasedRequirements::new(self.request.requirements(&[]), Some(revision));
                 let limit = released.limit(self.limit, self.limit.usual);
@@ -257,17 +266,11 @@ impl<'a> PlanSearch<'a> {
         (released, revision, folder): (&ReleasedRequirements<'_>, u32, &Path),
         search_again: &dyn Fn() -> Result<Answer, AnalysisError>,
     ) -> Result<Plan, AnalysisError> {
-        let monitor = &self.analysis.store.monitor;
         if let Err(AnalysisError::Incomplete(_)) = saved {
-            monitor.note(&format!(
-                "the runs of model revision {revision} in {} do not answer this search, so it starts again; \
-                 to save the new runs, choose another folder or add --force",
-                folder.display()
-            ));
-            return Ok(Plan { has_outdated_folder: true, ..Plan::new(search_again()?) });
+            return self.start_again(revision, folder, search_again);
         }
         let mut answer = saved?;
-        monitor.note(&revision_note(revision, folder));
+        self.analysis.store.monitor.note(&revision_note(revision, folder));
         answer.warnings_mut().extend(released.caveats());
         if let Answer::KeySearch(search) = &mut answer
             && let Some(page) = &mut search.page
@@ -275,6 +278,17 @@ impl<'a> PlanSearch<'a> {
             page.warnings_mut().extend(released.caveats());
         }
         Ok(Plan { answer, revision, has_outdated_folder: true })
+    }
+
+    /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
+    fn start_again(
+        &self,
+        revision: u32,
+        folder: &Path,
+        search: &dyn Fn() -> Result<Answer, AnalysisError>,
+    ) -> Result<Plan, AnalysisError> {
+        self.analysis.store.monitor.note(&restart_note(revision, folder));
+        Ok(Plan { has_outdated_folder: true, ..Plan::new(search()?) })
     }
 
     /// Returns the `--set` options for the `values` of [`Plan::minimum`].

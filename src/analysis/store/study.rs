@@ -234,6 +234,16 @@ pub(crate) fn revision_note(revision: u32, folder: &Path) -> String {
     )
 }
 
+/// Says that a request is answered from new runs, because its `folder` has those of another model
+/// `revision`.
+pub(crate) fn restart_note(revision: u32, folder: &Path) -> String {
+    format!(
+        "the runs of model revision {revision} in {} do not answer this request, so it starts again \
+         and writes nothing there; to save the new results, choose another folder or add --force",
+        folder.display()
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

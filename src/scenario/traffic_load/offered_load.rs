@@ -8,7 +8,7 @@ use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::sections::faults::FaultSchedule;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic, TrafficMix};
-use crate::scenario::{LogRow, Scenario, SiteFault};
+use crate::scenario::{Endpoint, LogRow, Scenario, SiteFault};
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -78,9 +78,13 @@ impl Traffic {
             Route::ToFacsimile(..) => direction == Direction::Outgoing,
             Route::ToTerminal(..) => direction == Direction::Incoming,
             Route::BetweenTerminals(..) => direction == Direction::Internal,
-            // The recipients of a broadcast or the like can be remote machines or clients, so it
-            // counts for both directions.
-            Route::ToAll(..) => direction != Direction::Incoming,
+            // The recipients of a broadcast or the like can be remote machines, clients or both.
+            Route::ToAll(_, _, ref recipients) => {
+                recipients.iter().any(|recipient| match recipient {
+                    Endpoint::Facsimile(_) => direction == Direction::Outgoing,
+                    Endpoint::Terminal(_) => direction == Direction::Internal,
+                })
+            }
         })
     }
 

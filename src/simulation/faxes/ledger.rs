@@ -284,10 +284,17 @@ impl Core<'_, '_> {
         self.faxes.remove(id);
     }
 
-    /// At the end of a run, settles as lost the accepted jobs that have no copy left, or only
-    /// copies on servers that will never restart. Such jobs can still be referenced, for example by
-    /// a terminal that keeps requesting the image.
+    /// At the end of a run, settles the [lost jobs](Self::lost_jobs).
     pub(crate) fn settle_lost_jobs(&mut self) {
+        for id in self.lost_jobs() {
+            self.settle(id, Outcome::Lost);
+        }
+    }
+
+    /// Returns the accepted jobs without an outcome that have no copy left, or only copies on servers
+    /// that will never restart, in the order of their IDs. Such jobs can still be referenced, for
+    /// example by a terminal that keeps requesting the image.
+    pub(crate) fn lost_jobs(&self) -> Vec<JobId> {
         let is_permanently_down = |&server: &ServerId| self.servers[server].is_permanently_down;
         // A fax that has failed is deleted before its result arrives.
         let mut is_being_reported = BTreeSet::new();
@@ -302,16 +309,21 @@ impl Core<'_, '_> {
                 && job.handovers().is_empty()
                 && job.holders.iter().all(is_permanently_down)
         };
-        let lost: Vec<JobId> = self
-            .faxes
-            .iter()
-            .filter(|job| job.outcome.is_none())
-            .filter(is_lost)
-            .map(|job| job.id)
-            .collect();
-        for id in lost {
-            self.settle(id, Outcome::Lost);
-        }
+        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
+        unsettled.filter(is_lost).map(|job| job.id).collect()
+    }
+
+    /// Reports a measured job as in flight, and from then on treats it like one from the warm-up.
+    pub(crate) fn stop_measuring(&mut self, id: JobId) {
+        self.charge_final_backlog(id);
+        let job = self.faxes.get_mut(id);
+        job.counted = false;
+        let state = settlement(job);
+        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
+        self.faxes.stats.ledger.offered -= 1;
+        self.faxes.stats.ledger.in_flight -= 1;
+        self.emit(&TraceEvent::Settled(state));
+        self.emit_latency(&state, &breakdown);
     }
 
     /// Counts a job that has just arrived, and starts accounting for its time, unless its sender is down.

@@ -1,8 +1,7 @@
-//! Continues a run beyond its end for the faxes whose fate a verdict depends on.
+//! Continues a run beyond its end, so that no limit leaves out a fax.
 //!
-//! A fax that an outage touches is followed to its end, and counts as failed if it is stuck. A fax in
-//! the window of an on-time fraction is followed until its deadline. Later faxes still compete for the
-//! lines, but are not measured, and nothing else fails.
+//! Every fax that is due and unfinished is followed to its end, and counts as failed if it is stuck.
+//! Later faxes still compete for the lines, but are not measured, and nothing else fails.
 
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, LatencyBreakdown};
@@ -17,7 +16,7 @@ use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Core, Progress, RunStopped};
 use crate::units::{Span, Time};
 
-/// A fax that has not ended this long after the repair is stuck.
+/// A fax that has not ended this long after the run and its last repair is stuck.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 
 /// A repair that comes more days than this after the end of the run counts as none.
@@ -55,67 +54,66 @@ fn repair_times(scenario: &Scenario) -> Vec<Option<Time>> {
 /// The faxes that are followed after the end of a run.
 pub(super) struct Aftermath {
     end: Time,
-    /// The last repair, or the end of the run if that is later and a part stays down.
+    /// The last repair, or the end of the run if that is later.
     repaired_at: Time,
     lacks_repair: bool,
-    /// The faxes that an outage has touched.
-    touched: Vec<JobId>,
-    /// The faxes of on-time fractions, with their deadlines.
+    /// The faxes that were due and unfinished at the end, in the order of their IDs.
+    followed: Vec<JobId>,
+    /// The faxes of on-time fractions, with their latest deadlines.
     timed: Vec<(JobId, Time)>,
 }
 
 impl Aftermath {
-    /// Returns `None` if no fax of `run`, which has reached its end, needs to be followed. The faxes of
-    /// an `outage` are followed even if nothing fails in it, so that runs can be compared.
+    /// Returns `None` if no fax of `run`, which has reached its end, needs to be followed. The end of
+    /// an `outage` counts as a repair even if nothing fails in it, so that runs can be compared.
     pub(super) fn of(
-        run: &mut Core<'_, '_>,
+        run: &Core<'_, '_>,
         probes: &[WindowedMetric],
         outage: Option<Window>,
     ) -> Option<Self> {
-        let (end, mut repairs) = (run.context.now, repair_times(run.context.scenario));
+        let end = run.context.now;
+        let mut repairs = repair_times(run.context.scenario);
         repairs.extend(outage.map(|outage| Some(outage.until)));
-        let repaired_at = repairs.iter().map(|repair| repair.unwrap_or(end)).max();
-        let (mut touched, mut timed) = (Vec::new(), Vec::new());
-        let limits: Vec<_> = probes
-            .iter()
-            .filter_map(|probe| probe.window.zip(metrics::span(&probe.metric)))
-            .collect();
-
-        let repair_hours = run.context.scenario.repair_hours();
-        // Later faxes count as touched only while the backlog of the outage lasts.
-        let is_recovering = run.service.unrecovered_since(end).is_some();
-        for id in in_flight(run).map(|job| job.id).collect::<Vec<_>>() {
-            let account = run.faxes.get(id).time_account;
-            run.charge_final_backlog(id);
-            let job = run.faxes.get_mut(id);
-            let (spent, _) = job.time_account.totals_at(end);
-            let is_delayed = is_recovering && spent.on(Cause::Down) > Span::ZERO
-                || repair_hours.iter().any(|hour| hour.from == job.arrived);
-            if repaired_at.is_some_and(|repair| is_delayed || job.due < repair.min(end)) {
-                // A fax that goes on is charged for the backlog when it is dialled.
-                job.time_account = account;
-                touched.push(id);
-            }
-            let own_limits = limits.iter().filter(|(window, _)| window.contains(job.due));
-            timed.extend(own_limits.map(|&(_, limit)| (id, job.due + limit)));
+        let mut aftermath = Self {
+            end,
+            repaired_at: repairs.iter().flatten().copied().fold(end, Time::max),
+            lacks_repair: repairs.contains(&None),
+            followed: Vec::new(),
+            timed: Vec::new(),
+        };
+        let mut limits = Vec::new();
+        for probe in probes {
+            let window = probe.window.unwrap_or(Window { from: Time::ZERO, until: end });
+            limits.extend(metrics::span(&probe.metric).map(|limit| (window, limit)));
         }
-        let (repaired_at, lacks_repair) = (repaired_at.unwrap_or(end), repairs.contains(&None));
-        let aftermath = Self { end, repaired_at, lacks_repair, touched, timed };
-        let is_needed =
-            aftermath.unfinished(run).next().is_some() || aftermath.awaits_deadline(run);
-        is_needed.then_some(aftermath)
+        let repair_hours = run.context.scenario.repair_hours();
+        for job in in_flight(run).filter(|job| !job.has_no_copy()) {
+            // A batch that waits for a repair at the very end still belongs to its outage.
+            if job.due < end || repair_hours.iter().any(|hour| hour.from == job.arrived) {
+                aftermath.followed.push(job.id);
+                let own_limits = limits.iter().filter(|(window, _)| window.contains(job.due));
+                let longest = own_limits.map(|&(_, limit)| limit).max();
+                aftermath.timed.extend(longest.map(|limit| (job.id, job.due + limit)));
+            }
+        }
+        (!aftermath.followed.is_empty()).then_some(aftermath)
     }
 
-    /// Returns the faxes in flight that no outage has touched, as the end of a run reports them.
-    pub(super) fn untouched(&self, run: &Core<'_, '_>) -> Vec<(Settlement, LatencyBreakdown)> {
-        let jobs = in_flight(run)
-            .filter(|job| self.touched.binary_search(&job.id).is_err() && !job.has_no_copy());
-        jobs.map(|job| (settlement(job), latency_breakdown(job, self.end, run.context.scenario)))
-            .collect()
+    /// Reports the faxes that are not due as in flight, and stops measuring them. Their results would
+    /// otherwise depend on how long the other faxes are followed.
+    pub(super) fn leave_out_later_faxes(&self, run: &mut Core<'_, '_>) {
+        let lost = run.lost_jobs();
+        let mut later: Vec<_> = in_flight(run).map(|job| job.id).collect();
+        later.retain(|id| {
+            self.followed.binary_search(id).is_err() && lost.binary_search(id).is_err()
+        });
+        for id in later {
+            run.stop_measuring(id);
+        }
     }
 
+    /// Simulates until every followed fax has an outcome, or none can get any further.
     pub(super) fn run(&self, run: &mut Core<'_, '_>, progress: Progress) -> Result<(), RunStopped> {
-        let deadline = self.repaired_at + MAX_AFTERMATH;
         // The limits on further traffic bound the cost of a site that never catches up.
         let length = run.context.scenario.length;
         let further_traffic = if self.lacks_repair { length.min(TAKEOVER_TIME) } else { length };
@@ -124,29 +122,48 @@ impl Aftermath {
             let now = run.context.now;
             let mut until =
                 now + MIN_STEP.max(Span::from_nanos(now.since(self.end).as_nanos() / 2));
-            if now < deadline && self.can_progress(run) {
-                until = until.min(deadline);
+            if now < self.deadline() && self.can_progress(run) {
+                until = until.min(self.deadline());
             } else if !self.awaits_deadline(run) {
                 break;
+            }
+            if self.unfinished(run).all(is_stored) {
+                // A fax that only waits to be read does not compete with other calls.
+                run.traffic_until = run.traffic_until.min(now);
             }
             run.run_until(until, progress)?;
         }
         run.settle_lost_jobs();
-        let stuck = self.unfinished(run).filter(|job| self.is_stuck(job));
-        for id in stuck.map(|job| job.id).collect::<Vec<_>>() {
-            fail_stuck_fax(run, id);
-        }
         Ok(())
     }
 
-    /// Returns the touched faxes that wait for anything but their reader.
-    fn unfinished<'r>(&self, run: &'r Core<'_, '_>) -> impl Iterator<Item = &'r Job> {
-        self.touched.iter().filter_map(|&id| unsettled(run, id)).filter(|job| {
-            job.time_account.cause() != Cause::Reader || job.time_account.blocked_by().is_some()
-        })
+    /// Returns the faxes that [`Self::run`] has left unfinished, each with the time until which it would
+    /// wait.
+    pub(super) fn open_faxes(&self, run: &Core<'_, '_>) -> Vec<(Settlement, Time)> {
+        let mut faxes = Vec::new();
+        for job in self.unfinished(run) {
+            let given_up_at = job.expires.unwrap_or(Time::MAX).min(self.deadline());
+            faxes.push((settlement(job), given_up_at.max(run.context.now)));
+        }
+        faxes
     }
 
-    /// Returns whether a touched fax waits for something that may still come.
+    pub(super) fn fail_stuck_faxes(&self, run: &mut Core<'_, '_>) {
+        let stuck = self.unfinished(run).filter(|job| is_stuck(job));
+        for id in stuck.map(|job| job.id).collect::<Vec<_>>() {
+            fail_stuck_fax(run, id);
+        }
+    }
+
+    fn deadline(&self) -> Time {
+        self.repaired_at + MAX_AFTERMATH
+    }
+
+    fn unfinished<'r>(&self, run: &'r Core<'_, '_>) -> impl Iterator<Item = &'r Job> {
+        self.followed.iter().filter_map(|&id| unsettled(run, id))
+    }
+
+    /// Returns whether a followed fax waits for something that may still come.
     fn can_progress(&self, run: &Core<'_, '_>) -> bool {
         let patience = TAKEOVER_TIME.max(run.context.scenario.late_after);
         let is_final = self.lacks_repair && run.context.now > self.repaired_at + patience;
@@ -161,12 +178,25 @@ impl Aftermath {
         let open = self.timed.iter().filter(|(_, deadline)| run.context.now <= *deadline);
         open.filter_map(|&(id, _)| unsettled(run, id)).any(|job| !is_stored(job))
     }
+}
 
-    /// A received fax has arrived even if nobody can read it.
-    fn is_stuck(&self, job: &Job) -> bool {
-        job.arrived < self.repaired_at
-            && !is_stored(job)
-            && job.time_account.cause() != Cause::Later
+/// Tells `observer` what the end of `run` would, but leaves the run as it is.
+pub(super) fn report_end(run: &Core<'_, '_>, observer: &mut dyn Observer) {
+    let now = run.context.now;
+    let lost = run.lost_jobs();
+    for job in run.faxes.iter().filter(|job| job.counted) {
+        let mut state = settlement(job);
+        if job.outcome.is_none() {
+            state.outcome = lost.binary_search(&job.id).is_ok().then_some(Outcome::Lost);
+            observer.see(now, &TraceEvent::Settled(state));
+            observer.reckon(now, &state, &latency_breakdown(job, now, run.context.scenario));
+        }
+        if !job.has_result && matches!(state.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
+            let deferral = job.due.since(job.arrived);
+            let timed_fax = AnnotationKind::TimedFax { flow: job.flow, deferral };
+            observer.annotate(now, &Annotation(timed_fax));
+            observer.see(now, &TraceEvent::NoResult(now.since(job.arrived)));
+        }
     }
 }
 
@@ -185,6 +215,11 @@ fn is_stored(job: &Job) -> bool {
     job.direction != Direction::Outgoing && job.stored_at.is_some()
 }
 
+/// A received fax has arrived even if nobody can read it.
+fn is_stuck(job: &Job) -> bool {
+    !is_stored(job) && job.time_account.cause() != Cause::Later
+}
+
 fn fail_stuck_fax(run: &mut Core<'_, '_>, id: JobId) {
     let job = run.faxes.get_mut(id);
     let (_, outage) = job.time_account.totals_at(run.context.now);
@@ -196,26 +231,11 @@ fn fail_stuck_fax(run: &mut Core<'_, '_>, id: JobId) {
     }
 }
 
-/// Shows an observer the run until its end, and after that only the outcomes of the touched faxes.
+/// Shows an observer the run until its end, and after that only the outcomes of the followed faxes.
 /// Heartbeats are left out.
 pub(super) struct UntilEnd<'o> {
-    observer: &'o mut dyn Observer,
-    end: Time,
-    /// The faxes that were reported as in flight at the end, in order.
-    reported: Vec<JobId>,
-}
-
-impl<'o> UntilEnd<'o> {
-    pub(super) fn new(observer: &'o mut dyn Observer, end: Time) -> Self {
-        Self { observer, end, reported: Vec::new() }
-    }
-
-    pub(super) fn report_in_flight(&mut self, faxes: &[(Settlement, LatencyBreakdown)]) {
-        for (job, breakdown) in faxes {
-            self.observer.reckon(self.end, job, breakdown);
-            self.reported.push(job.job);
-        }
-    }
+    pub(super) observer: &'o mut dyn Observer,
+    pub(super) end: Time,
 }
 
 impl Observer for UntilEnd<'_> {
@@ -232,7 +252,7 @@ impl Observer for UntilEnd<'_> {
     }
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        if job.arrived <= self.end && self.reported.binary_search(&job.job).is_err() {
+        if job.arrived <= self.end {
             self.observer.reckon(now, job, breakdown);
         }
     }

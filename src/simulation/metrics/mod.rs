@@ -113,6 +113,8 @@ pub struct MetricsCollector {
     blocking: BlockingCounter,
     /// Faxes that were delivered, or are stored on a server and waiting to be read.
     delivered_or_stored: u64,
+    /// Faxes that are unfinished at the end, but [on schedule](Self::is_on_schedule).
+    on_schedule: u64,
     /// For each terminal, the only server that answers its number, if there is just one.
     sole_answerers: Vec<Option<ServerId>>,
 }
@@ -179,6 +181,7 @@ impl MetricsCollector {
             traffic: scenario.traffic.iter().map(|flow| empty_traffic_record(&flow.name)).collect(),
             harm: HarmCounts::default(),
             delivered_or_stored: 0,
+            on_schedule: 0,
             sole_answerers: sole_answerers(scenario),
         }
     }
@@ -198,6 +201,23 @@ impl MetricsCollector {
     /// end of the interval.
     pub(super) fn record_on_time_only(&mut self, now: Time, settlement: &Settlement) {
         self.on_time.add(now, settlement);
+    }
+
+    /// Counts `waited` as the delivery time of a fax that does not arrive.
+    fn record_time_without_delivery(&mut self, job: &Settlement, waited: Span) {
+        self.outcomes.announce_duration(job.flow, Span::ZERO);
+        self.outcomes.add_delivery(job.direction, waited);
+        if job.direction == Direction::Incoming && job.stored.is_none() {
+            self.stored_time.record(waited);
+        }
+    }
+
+    /// Returns whether an unfinished fax is not due yet, or is within the deadline of its source and has
+    /// met no outage.
+    fn is_on_schedule(&self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) -> bool {
+        let deadline = self.outcomes.limits.deadline(job.flow).unwrap_or(Span::ZERO);
+        let has_met_outage = breakdown.spent.on(Cause::Down) > Span::ZERO;
+        now < breakdown.due || now < breakdown.due + deadline && !has_met_outage
     }
 
     #[inline(never)]
@@ -269,7 +289,10 @@ impl Observer for MetricsCollector {
         false
     }
 
-    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        if job.outcome.is_none() && self.is_on_schedule(now, job, breakdown) {
+            self.on_schedule += 1;
+        }
         self.outcomes.add_causes(job, breakdown);
         self.harm.add(job, breakdown, self.outcomes.limits.of(job.flow));
         self.taken_over.settle(job.job, job.direction);
@@ -630,6 +653,7 @@ impl MetricsCollector {
         run_metrics.stored_time = self.stored_time.statistics();
         run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
+        run_metrics.on_schedule = self.on_schedule;
         run_metrics.damaged = self.damaged;
         run_metrics.taken_over = self.taken_over.results();
         (run_metrics.with_one_copy, run_metrics.referred) =

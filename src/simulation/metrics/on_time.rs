@@ -38,6 +38,7 @@ pub(crate) struct OnTimeCounter {
     /// See [`sole_directions`].
     sole_directions: Vec<Option<Direction>>,
     follows_jobs: bool,
+    ignores_later_losses: bool,
 }
 
 /// The counts for the jobs of one direction.
@@ -88,6 +89,7 @@ impl OnTimeCounter {
                 .collect(),
             sole_directions,
             follows_jobs: false,
+            ignores_later_losses: false,
             limits,
         }
     }
@@ -102,10 +104,15 @@ impl OnTimeCounter {
         self.sources.fill(None);
     }
 
-    /// Declares that the run goes on until each job has met or missed its limit. A received job then
-    /// counts as delivered even if a failure destroys it, because that is reported separately.
+    /// Declares that the run goes on until each job has met or missed its limit.
     pub(super) const fn follow_jobs(&mut self) {
         self.follows_jobs = true;
+    }
+
+    /// Counts a received job as delivered even if a failure destroys it, because that is reported
+    /// separately.
+    pub(super) const fn ignore_later_losses(&mut self) {
+        self.ignores_later_losses = true;
     }
 
     /// Returns the earliest time at which `job` could be sent.
@@ -129,7 +136,7 @@ impl OnTimeCounter {
             Some(Outcome::Delivered) if is_outgoing => Some(now),
             Some(Outcome::Delivered) => job.stored.or(Some(now)),
             None if !is_outgoing => job.stored,
-            Some(Outcome::Lost) if !is_outgoing && self.follows_jobs => job.stored,
+            Some(Outcome::Lost) if !is_outgoing && self.ignores_later_losses => job.stored,
             _ => None,
         };
         let observed = if self.follows_jobs { Span::MAX } else { self.until.since(due) };
@@ -213,7 +220,8 @@ impl DirectionCounts {
     }
 
     /// Returns the offered and on-time counts for each limit, including the estimate for jobs in
-    /// flight. Both counts are zero for a limit that is longer than any job was observed for.
+    /// flight. If there are such jobs, both counts are zero for a limit that is longer than any job
+    /// was observed for.
     fn estimate_on_time(&self, limits: &[Span]) -> Vec<OnTimeCounts> {
         if self.offered == 0 && self.also_missed.is_empty() {
             return vec![OnTimeCounts::default(); limits.len()];
@@ -248,7 +256,7 @@ impl DirectionCounts {
             .map(|(index, (&limit, buckets))| {
                 let delivered = self.on_time.get(index).copied().unwrap_or(0);
                 let also_missed = self.also_missed.get(index).copied().unwrap_or(0);
-                if self.max_observed < limit && (self.offered > 0 || also_missed == 0) {
+                if self.max_observed < limit && !ages.is_empty() {
                     return OnTimeCounts::default();
                 }
                 // Go through the jobs in flight, oldest first. The two sums cover the samples that

@@ -1,5 +1,6 @@
 //! Measures the calls and faxes offered in given time windows of one run.
 
+use std::mem;
 use std::ops::{ControlFlow, RangeInclusive};
 
 use super::aftermath::{self, Aftermath, UntilEnd};
@@ -21,7 +22,9 @@ use crate::units::{Span, Time};
 ///
 /// If `outage` is given, time-weighted means such as the number of busy lines cover only that
 /// window. The service metrics, such as `availability`, always cover the window of their probe.
-/// Some faxes are [followed beyond the end of the run](super::aftermath).
+///
+/// Unfinished faxes are [followed beyond the end of the run](super::aftermath). They count in every
+/// window, but over the whole run only in the [metrics that follow them](metrics::is_followed).
 pub(crate) fn measure_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -70,7 +73,7 @@ pub(crate) fn measure_with_checkpoints(
 ) -> Result<Vec<Option<f64>>, RunStopped> {
     let end = Time::ZERO + scenario.length;
     let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, outage);
-    let mut run = Simulation::new(scenario, (&mut collectors, UntilEnd::new(observer, end)));
+    let mut run = Simulation::new(scenario, (&mut collectors, UntilEnd { observer, end }));
     let simulation = run.core_mut();
     let watch_service = |probe: &WindowedMetric| {
         let (get, measured) =
@@ -92,15 +95,12 @@ pub(crate) fn measure_with_checkpoints(
     }
     let is_at_end = checkpoints.run_until(simulation, end, progress)?.is_continue();
     let mut in_flight = vec![None; probes.len()];
-    let finished = match is_at_end.then(|| Aftermath::of(simulation, probes, outage)).flatten() {
+    let may_follow = is_at_end && (!probes.is_empty() || outage.is_some());
+    let finished = match may_follow.then(|| Aftermath::of(simulation, probes, outage)).flatten() {
         None => simulation.finish(),
         Some(aftermath) => {
             in_flight = probes.iter().map(|probe| count_in_flight(simulation, probe)).collect();
-            let (parts, events) = (ResourceMetrics::read(simulation), simulation.event_count);
-            let untouched = aftermath.untouched(simulation);
-            run.state.observer.1.report_in_flight(&untouched);
-            aftermath.run(run.core_mut(), progress)?;
-            FinishedRun { events, parts, ..run.core_mut().finish() }
+            finish_after(&aftermath, &mut run, progress)?
         }
     };
     drop(run);
@@ -129,11 +129,38 @@ pub(crate) fn measure_with_checkpoints(
     Ok((0..probes.len()).map(probe_value).collect())
 }
 
-/// Returns the present value of `probe` if it counts the faxes in flight.
+/// Ends a `run` that has reached its length, once the faxes of its `aftermath` have been followed.
+fn finish_after(
+    aftermath: &Aftermath,
+    run: &mut Simulation<'_, (&mut ScopedCollectors, UntilEnd<'_>)>,
+    progress: Progress,
+) -> Result<FinishedRun<()>, RunStopped> {
+    let parts = ResourceMetrics::read(run.core());
+    let events = run.state.event_count;
+    aftermath.leave_out_later_faxes(run.core_mut());
+
+    let mut scoped = mem::take(&mut run.state.observer.0.scoped);
+    for collector in scoped.iter_mut().filter(|collector| collector.scope.ends_with_run) {
+        aftermath::report_end(run.core(), &mut collector.metrics);
+        collector.is_closed = true;
+    }
+    run.state.observer.0.scoped = scoped;
+
+    run.state.observer.0.times_failures = true;
+    aftermath.run(run.core_mut(), progress)?;
+    run.state.observer.0.times_failures = false;
+    for (job, given_up_at) in aftermath.open_faxes(run.core()) {
+        run.state.observer.0.add_time_without_delivery(&job, given_up_at);
+    }
+    aftermath.fail_stuck_faxes(run.core_mut());
+    Ok(FinishedRun { events, parts, ..run.core_mut().finish() })
+}
+
+/// Returns the present value of `probe` if it counts the faxes in flight for a window.
 fn count_in_flight(run: &Core<'_, '_>, probe: &WindowedMetric) -> Option<f64> {
     probe.metric.strip_suffix("in_flight")?;
     let scope = FaxScope::of_metric(run.context.scenario, &probe.metric);
-    let until = probe.window.map_or(Time::MAX, |window| window.until);
+    let until = probe.window?.until;
     let jobs = aftermath::in_flight(run).filter(|job| job.arrived < until && !job.has_no_copy());
     Some(jobs.filter(|job| scope.includes(job.flow as usize, job.direction)).count() as f64)
 }
@@ -160,23 +187,30 @@ struct MetricScope {
     /// Whether an outage starts in the window. The on-time and delivery time metrics then include
     /// the earlier faxes that the outage holds up.
     opens_outage: bool,
+    /// Whether the metrics are those of the run itself, whatever happens to its faxes after the end.
+    ends_with_run: bool,
 }
 
 impl MetricScope {
     fn of(metric: &str, window: Option<Window>, outages: &[Window], end: Time) -> Self {
         let whole_run = Window { from: Time::ZERO, until: end + Span::from_nanos(1) };
+        let mut scope = Self {
+            window: window.unwrap_or(whole_run),
+            earliest_arrival: Time::ZERO,
+            opens_outage: false,
+            ends_with_run: false,
+        };
         match window {
-            Some(window) if !metrics::is_count(metric) => {
-                let opens_outage = outages.iter().any(|outage| window.contains(outage.from));
-                Self { window, earliest_arrival: window.from, opens_outage }
-            }
             // A count also includes the faxes that are already in flight when the window opens.
-            _ => Self {
-                window: window.unwrap_or(whole_run),
-                earliest_arrival: Time::ZERO,
-                opens_outage: false,
-            },
+            Some(_) if metrics::is_count(metric) => {}
+            Some(window) => {
+                scope.earliest_arrival = window.from;
+                scope.opens_outage = outages.iter().any(|outage| window.contains(outage.from));
+            }
+            // Offers and dials after the end are in no scope, so they need no collector of their own.
+            None => scope.ends_with_run = !metrics::is_followed(metric) && !is_basic_metric(metric),
         }
+        scope
     }
 
     fn includes_arrival(self, arrived: Time) -> bool {
@@ -194,6 +228,8 @@ struct ScopedCollector {
     /// Whether any of the metrics to be read is not a [basic metric](is_basic_metric). If none
     /// is, all the other metrics stay incomplete.
     needs_all_events: bool,
+    /// Whether its metrics are final, although the simulation goes on.
+    is_closed: bool,
 }
 
 impl ScopedCollector {
@@ -291,6 +327,8 @@ struct ScopedCollectors {
     scoped: Vec<ScopedCollector>,
     /// Whether any of the collectors needs all events.
     needs_all_events: bool,
+    /// Whether a fax that fails now counts in the delivery times.
+    times_failures: bool,
 }
 
 impl ScopedCollectors {
@@ -304,7 +342,8 @@ impl ScopedCollectors {
         let mut outages = scenario.scheduled_outages();
         outages.extend(outage);
         let template = MetricsCollector::new(scenario);
-        let mut collectors = Self { scoped: Vec::new(), needs_all_events: false };
+        let mut collectors =
+            Self { scoped: Vec::new(), needs_all_events: false, times_failures: false };
         let mut indices = vec![None; probes.len()];
         for (probe, index) in probes.iter().zip(&mut indices) {
             let metric = metrics::without_weight(&probe.metric);
@@ -313,8 +352,10 @@ impl ScopedCollectors {
                     MetricScope::of(metric, probe.window, &outages, Time::ZERO + scenario.length);
                 let added =
                     *index.insert(collectors.add(scope, metric, || template.fresh(scenario)));
+                let on_time = &mut collectors.scoped[added].metrics.on_time;
+                on_time.follow_jobs();
                 if probe.window.is_some() {
-                    collectors.scoped[added].metrics.on_time.follow_jobs();
+                    on_time.ignore_later_losses();
                 }
             }
         }
@@ -341,6 +382,7 @@ impl ScopedCollectors {
                 jobs: None,
                 metrics,
                 needs_all_events: false,
+                is_closed: false,
             });
             self.scoped.len() - 1
         });
@@ -350,9 +392,30 @@ impl ScopedCollectors {
         index
     }
 
+    fn open(&mut self) -> impl Iterator<Item = &mut ScopedCollector> {
+        self.scoped.iter_mut().filter(|scoped| !scoped.is_closed)
+    }
+
     #[inline(never)]
     fn forward(&mut self, now: Time, event: &TraceEvent) {
-        self.scoped.iter_mut().for_each(|scoped| scoped.on_event(now, event));
+        self.open().for_each(|scoped| scoped.on_event(now, event));
+        if self.times_failures
+            && let TraceEvent::Settled(job) = event
+            && matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned))
+        {
+            self.add_time_without_delivery(job, now);
+        }
+    }
+
+    /// Counts a followed fax that never arrives with its time until it is `given_up_at`.
+    fn add_time_without_delivery(&mut self, job: &Settlement, given_up_at: Time) {
+        for scoped in self.open() {
+            let scope = scoped.scope;
+            let is_held_up = scope.opens_outage && job.arrived < scope.window.from;
+            if scope.includes_arrival(job.arrived) || is_held_up {
+                scoped.metrics.record_time_without_delivery(job, given_up_at.since(job.arrived));
+            }
+        }
     }
 }
 
@@ -366,7 +429,7 @@ impl Observer for ScopedCollectors {
     }
 
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(now)) {
+        for scoped in self.open().filter(|it| it.scope.window.contains(now)) {
             scoped.metrics.heartbeats(now, from, peers);
         }
     }
@@ -376,7 +439,7 @@ impl Observer for ScopedCollectors {
     }
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        for scoped in &mut self.scoped {
+        for scoped in self.open() {
             let MetricScope { window, opens_outage, .. } = scoped.scope;
             if opens_outage && breakdown.due < window.from && window.from <= now {
                 scoped.add_earlier_fax(now, job, breakdown);
@@ -391,7 +454,7 @@ impl Observer for ScopedCollectors {
         if !self.needs_all_events && !matches!(annotation.0, AnnotationKind::Unanswered(_)) {
             return;
         }
-        for scoped in self.scoped.iter_mut().filter(|it| it.covers_annotation(now, annotation)) {
+        for scoped in self.open().filter(|it| it.covers_annotation(now, annotation)) {
             scoped.metrics.annotate(now, annotation);
         }
     }

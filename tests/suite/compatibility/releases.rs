@@ -2,6 +2,7 @@
 //! the files that each release wrote can still be read. `tests/stored/README.md` describes the
 //! files.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -209,9 +210,6 @@ fn failover_folder_is_merged_to_the_same_results() {
         ("852759ee", "failover"),
         ("852759ee", "decision"),
         ("852759ee", "two-designs"),
-        ("478abab4", "failover"),
-        ("478abab4", "decision"),
-        ("478abab4", "two-designs"),
     ] {
         let files = ReleaseFiles::new(release);
         let tables = ["failures.csv", "backlog.csv"].map(|table| format!("{folder}/{table}"));
@@ -362,14 +360,8 @@ fn saved_answers_of_478abab4_are_printed_by_other_revisions() {
     let files = ReleaseFiles::new("478abab4");
     for command in commands_with_saved_answers() {
         let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
-        let mut answers = files.json(&name);
-        let answer = answers.as_object_mut().unwrap().values_mut().next().expect(&name);
-        // An answer of the current revision would be found again from its runs.
-        if answer["revision"] == REVISION {
-            answer["revision"] = (REVISION + 1).into();
-        }
-        let answer = answer.clone();
-        fs::write(files.path(&name), answers.to_string()).unwrap();
+        let answers = files.json(&name);
+        let answer = answers.as_object().unwrap().values().next().expect(&name);
         let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
         for (option, field) in [("", "text"), (" --json", "json")] {
             let printed = files.faxsim(&format!("{command}{option}"), exit_code);
@@ -396,6 +388,61 @@ fn folders_of_478abab4_give_their_verdicts_without_further_runs() {
         files.faxsim(&command, answer["exit_code"].as_i64().unwrap() as i32);
         assert!(read_runs() == originals, "the runs in {folder} have changed");
     }
+}
+
+#[test]
+fn failover_folders_of_478abab4_are_merged_to_their_saved_answers() {
+    let files = ReleaseFiles::new("478abab4");
+    for folder in ["failover", "decision", "two-designs"] {
+        let answers = files.json(&format!("{folder}/answers.json"));
+        let answer = answers.as_object().unwrap().values().next().expect(folder);
+        let printed = files.faxsim(&format!("merge {folder}"), 1);
+        assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
+    }
+}
+
+/// Returns the contents of all files in `folder` and its subfolders, by their paths.
+fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+    let mut contents = BTreeMap::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            contents.extend(contents_of(&path));
+        } else {
+            contents.insert(path.clone(), fs::read(path).unwrap());
+        }
+    }
+    contents
+}
+
+#[test]
+fn searches_of_478abab4_start_again_for_another_request_or_if_unfinished() {
+    let files = ReleaseFiles::new("478abab4");
+    let searches = commands_with_saved_answers().into_iter();
+    for command in searches.filter(|command| !command.starts_with("compare")) {
+        let folder = files.path(command.rsplit(' ').next().unwrap());
+        let starts_again = |command: &str| {
+            let before = contents_of(&folder);
+            let printed =
+                files.faxsim(&format!("{command} --json"), command.starts_with("failover").into());
+            assert!(printed.contains("starts again"), "{command}: {printed}");
+            assert!(printed.contains(&format!("\"revision\": {REVISION}")), "{command}: {printed}");
+            assert!(contents_of(&folder) == before, "{command} has changed its folder");
+        };
+        starts_again(&format!("{command} --set load=0.9"));
+        fs::remove_file(folder.join("answers.json")).unwrap();
+        starts_again(&command);
+    }
+    assert!(files.faxsim("merge failover", 1).contains("starts again"));
+}
+
+#[test]
+fn study_of_478abab4_opens_with_the_default_metrics_of_its_time() {
+    let files = ReleaseFiles::new("478abab4");
+    let command = "compare site.toml --rules conventional,hardened --replications 2 --out study";
+    let printed = files.faxsim(&format!("{command} --format csv"), 0);
+    let last_row = printed.lines().rfind(|line| line.starts_with("as it is,")).unwrap();
+    assert!(last_row.contains(",undelivered,"), "{printed}");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use serde::Deserialize;
 use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
 use crate::analysis::failover::CaseOptions;
+use crate::analysis::store::study::restart_note;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::help_footer;
@@ -25,7 +26,7 @@ use crate::experiment::design::path_of;
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
-use crate::released::SavedProposal;
+use crate::released::{self, SavedProposal};
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
@@ -193,6 +194,13 @@ impl Failover {
         {
             return answers::print(answer, self.json);
         }
+        if let (Some(folder), Some(study)) = (folder, analysis.storage.outdated_study())
+            && let Some(revision) = study.revision
+            && !released::reads(study.revision)
+            && study.failover.is_some()
+        {
+            return self.start_again(revision, folder, format);
+        }
         let mut studies = analysis.failure_studies(&request)?;
         if let (Some(shard), Some(folder)) = (self.shard, folder) {
             let count = studies.iter_mut().map(|study| study.run_shard(&request)).sum::<Result<
@@ -220,6 +228,32 @@ impl Failover {
             }
         }
         self.present(&analysis, &command, (result, saved.as_ref()), format)
+    }
+
+    /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
+    fn start_again(
+        &self,
+        revision: u32,
+        folder: &Path,
+        format: OutputFormat,
+    ) -> Result<(), Failure> {
+        if self.shard.is_some() {
+            return Err(usage(
+                "the folder has runs of another model revision; choose another folder, or start over with --force",
+            ));
+        }
+        scenario_notes::print_new(&[restart_note(revision, folder)]);
+        let without_folder = Self {
+            files: self.files.clone(),
+            options: self.options.clone(),
+            study: StudyArguments { jobs: self.study.jobs, out: None, force: false },
+            report: None,
+            propose: self.propose.clone(),
+            figures: self.figures.clone(),
+            open: false,
+            ..*self
+        };
+        without_folder.execute(format, false)
     }
 
     fn request(&self, is_merge: bool) -> FailoverRequest {

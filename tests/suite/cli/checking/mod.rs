@@ -13,4 +13,5 @@ mod nodes;
 mod protocol_gate;
 mod replay;
 mod test;
+mod unfinished_faxes;
 mod verification_reports;

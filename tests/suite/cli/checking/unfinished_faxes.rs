@@ -1,0 +1,177 @@
+//! Tests that `test` and `plan` count the faxes that are unfinished at the end of a run, and agree.
+
+use std::fs;
+
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+use serde::Deserialize;
+
+use crate::cli::{CommandOutput, TestDir};
+use crate::support::size::quick_or_full;
+
+const DEAD_MODEM: &str = "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 4\n\
+    traffic = [{ rate = '60 /h' }]\nfaults = [{ part = 'fax.modem', at = '10 min' }]\n";
+
+/// Returns the result of `faxsim test` for `site` with one `claim`.
+fn check(site: &str, claim: &str) -> CommandOutput {
+    TestDir::new(&format!("{site}[[expect]]\nthat = '{claim}'\n")).faxsim("test office.toml")
+}
+
+/// Returns the number with which the result of the first check starts.
+fn seen_value(output: &CommandOutput) -> f64 {
+    let line = output.stdout.lines().next().unwrap();
+    let value = line.splitn(3, ": ").nth(2).expect(line);
+    value.split([' ', ';']).next().unwrap().parse().expect(line)
+}
+
+#[test]
+fn stuck_faxes_fail_the_limits_on_service_and_leave_other_counts_alone() {
+    for claim in [
+        "undelivered == 0",
+        "outgoing.undelivered <= 5",
+        "delivery_time.p95 < 5 min",
+        "delivery_time.max < 150 min",
+        "traffic1.delivery_time.mean <= 10 min",
+        "within(24 h) >= 50 %",
+    ] {
+        let output = check(DEAD_MODEM, claim);
+        assert_eq!(output.code, 1, "{output:?}");
+        assert!(output.stdout.contains("unfinished faxes were followed"), "{output:?}");
+    }
+    for claim in
+        ["failed == 0", "lost <= 0", "in_flight > 100", "undelivered != 1", "delivered < 20"]
+    {
+        check(DEAD_MODEM, claim).expect_success();
+    }
+}
+
+#[test]
+fn calls_in_progress_and_faxes_that_are_not_due_fail_nothing() {
+    let site = "length = '61 min'\nservers.fax.lines = 9\n\
+        documents.letter = { pages = ['itu1'], holding-time = '3 min' }\n\
+        traffic = [{ at = ['1 min', '60 min'] }, { from = 'remote', at = '60 min' }, { at = '0 s', send-at = '62 min' }]\n";
+    for claim in [
+        "in_flight == 3",
+        "undelivered == 0",
+        "outgoing.delivery_time.max < 4 min",
+        "incoming.stored_time.max < 4 min",
+        "within(24 h) == 100 %",
+    ] {
+        check(site, claim).expect_success();
+    }
+}
+
+#[test]
+fn passing_time_says_if_it_leaves_out_many_failed_faxes() {
+    for (busy, is_noted) in [(0.01, false), (0.25, true)] {
+        let site = format!(
+            "length = '8 h'\nservers.fax = {{ lines = 9, dials = 1 }}\n\
+             facsimiles.remote = {{ lines = 99, busy = {busy} }}\ntraffic = [{{ rate = '60 /h' }}]\n"
+        );
+        let text = check(&site, "delivery_time.p95 < 10 min").expect_success();
+        assert_eq!(text.contains("this leaves out"), is_noted, "{text}");
+    }
+}
+
+/// Returns a site that may be overloaded or out of order when its run ends. Its traffic stops then.
+fn troubled_site(random: &mut ChaCha8Rng) -> String {
+    let part = ["fax", "fax.modem", "sip"].choose(random).unwrap();
+    let faults = match random.random_range(0..3) {
+        0 => String::new(),
+        1 => format!("{{ part = 'fax.modem', at = '{} min' }}", random.random_range(70..115)),
+        _ => format!(
+            "{{ part = '{part}', at = '{} min', repair-after = '{} min' }}",
+            random.random_range(80..115),
+            random.random_range(10..300)
+        ),
+    };
+    format!(
+        "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = {}\ntrunks.sip.channels = 9\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '2 min' }} }}\n\
+         traffic = [{{ stages = [{{ at = '0 h', rate = '{} /h' }}, {{ at = '2 h', rate = '0 /h' }}] }}]\n\
+         faults = [{faults}]\n",
+        random.random_range(1..=3),
+        random.random_range(30..=90)
+    )
+}
+
+/// A row of `jobs.csv`.
+#[derive(Deserialize)]
+struct Job {
+    arrived_s: f64,
+    ended_s: f64,
+    outcome: String,
+}
+
+#[test]
+fn followed_faxes_end_as_they_do_in_a_longer_run() {
+    let mut followed_failures = 0;
+    for seed in 0..quick_or_full(8, 60) {
+        let site = troubled_site(&mut ChaCha8Rng::seed_from_u64(seed));
+        let dir = TestDir::new(&site);
+        dir.faxsim("run office.toml --set length=24h --causes none --out long").expect_success();
+        let mut log = csv::Reader::from_path(dir.path("long/jobs.csv")).unwrap();
+        let mut undelivered = 0.0;
+        let mut times = Vec::new();
+        for job in log.deserialize::<Job>().map(Result::unwrap) {
+            let is_delivered = job.outcome == "delivered";
+            let is_followed = job.ended_s > 7_200.0;
+            undelivered += f64::from(!is_delivered);
+            followed_failures += u32::from(is_followed && !is_delivered);
+            if is_delivered || is_followed {
+                times.push(job.ended_s - job.arrived_s);
+            }
+        }
+        let mean = times.iter().sum::<f64>() / times.len() as f64;
+        let max = times.iter().copied().fold(0.0, f64::max);
+        for (claim, expected) in [
+            ("undelivered < 1000", undelivered),
+            ("delivery_time.mean < 100 h", mean),
+            ("delivery_time.max < 100 h", max),
+        ] {
+            let seen = seen_value(&check(&site, claim));
+            // A client reports an expired fax a moment after its server would have.
+            assert!(
+                (seen - expected).abs() <= 0.001 * expected,
+                "{claim}: {seen}, not {expected}\n{site}"
+            );
+        }
+    }
+    assert!(followed_failures > 0);
+}
+
+#[test]
+fn test_and_plan_measure_a_limit_alike() {
+    let claims = [
+        "delivery_time.p95 < 20 min",
+        "outgoing.within(10 min) >= 70 %",
+        "undelivered <= 2",
+        "wait.mean < 10 min",
+        "delivered >= 90",
+        "late <= 10",
+        "failed <= 2",
+    ];
+    for seed in 0..quick_or_full(3, 20) {
+        let site = troubled_site(&mut ChaCha8Rng::seed_from_u64(seed));
+        let dir = TestDir::new(&site);
+        for claim in claims {
+            let expectation = format!("[[expect]]\nthat = '{claim}'\nreplications = 10\n");
+            fs::write(dir.path("tested.toml"), format!("{site}{expectation}")).unwrap();
+            let tested = dir.faxsim("test tested.toml");
+            let arguments =
+                ["plan", "office.toml", "--replications", "10", "--json", "--target", claim];
+            let plan: serde_json::Value = serde_json::from_str(&dir.run(arguments).stdout).unwrap();
+            let planned = &plan["situations"][0]["targets"][0];
+            let Some(value) = planned["mean"].as_f64() else {
+                assert!(tested.stdout.contains("most faxes never arrive"), "{planned}\n{tested:?}");
+                continue;
+            };
+            let line = tested.stdout.lines().next().unwrap();
+            let seen = line.split("runs: ").nth(1).unwrap().split([' ', ',']).next().unwrap();
+            let scale = if claim.ends_with('%') { 100.0 } else { 1.0 };
+            let seen = seen.parse::<f64>().unwrap() / scale;
+            assert!((seen - value).abs() < 0.001, "{claim}: {seen}, not {value}\n{site}");
+        }
+    }
+}
