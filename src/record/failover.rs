@@ -290,7 +290,8 @@ pub(crate) struct Impact {
     pub(crate) targets: Vec<TargetResult>,
     /// The start of an outage at which a target is missed, if none is missed in `outage`.
     pub(crate) missed_only_at: Option<Time>,
-    /// Whether a fraction of a fax that chance explains only breaks ties. Earlier releases ranked by it.
+    /// Whether missed targets rank, and a fraction of a fax that chance explains only breaks ties. The
+    /// folders of earlier releases keep their order.
     pub(crate) ranks_by_clear_counts: bool,
     /// If this is the worst of several outage times, the impact at each that was judged.
     pub(crate) by_time: Vec<Self>,
@@ -364,7 +365,16 @@ impl Impact {
         keep_worse_results(&mut self.targets, other.targets);
     }
 
-    /// Orders impacts from the mildest to the worst.
+    /// Orders failures from the mildest to the worst. One that misses a target is worse than one that does
+    /// not.
+    pub(crate) fn compare_failures(&self, other: &Self) -> std::cmp::Ordering {
+        let is_missed = |impact: &Self| {
+            impact.ranks_by_clear_counts && impact.verdict() == Some(TargetVerdict::No)
+        };
+        is_missed(self).cmp(&is_missed(other)).then_with(|| self.compare(other))
+    }
+
+    /// Orders impacts by their harm, from the mildest to the worst.
     pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
         let key = |impact: &Self| {
             let Self { faxes, service_stop, peak_backlog, ranks_by_clear_counts, .. } = impact;

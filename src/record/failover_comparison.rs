@@ -3,9 +3,11 @@
 
 use super::failover::{FailoverFindings, Impact};
 use super::failure_changes::{
-    FailoverAlternative, FailureChange, PairComparison, Trend, match_failures, tried_failure,
+    FailoverAlternative, FailureChange, PairComparison, Respect, Trend, match_failures,
+    tried_failure,
 };
 use super::file_changes::FileChanges;
+use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::ordering::StableSort as _;
 
@@ -26,6 +28,15 @@ impl ComparedFailure<'_> {
     fn has_worsened(&self) -> bool {
         !self.names.is_empty()
             && self.changes.iter().flatten().any(|change| change.balance() == Trend::Worse)
+    }
+
+    fn misses_target(&self) -> bool {
+        !self.names.is_empty()
+            && self
+                .impacts
+                .iter()
+                .flatten()
+                .any(|impact| impact.verdict() == Some(TargetVerdict::No))
     }
 
     /// Returns a key that is highest for the failure that the reader should see first.
@@ -51,7 +62,8 @@ pub(crate) struct FailoverComparison<'a> {
     /// One for each alternative but the first. A later file is compared with the first under the same
     /// policy, and a later policy of the first file with its first policy.
     pub(crate) pairs: Vec<PairComparison<'a>>,
-    /// Those that a file makes worse, then the largest differences, and last the runs without a failure.
+    /// Those that miss a target come first. Among equals, those that a file makes worse come first, and
+    /// then the largest differences. The runs without a failure are last.
     pub(crate) failures: Vec<ComparedFailure<'a>>,
 }
 
@@ -93,6 +105,7 @@ impl<'a> FailoverComparison<'a> {
         if !file_changes.is_empty() {
             comparison.failures.stable_sort_by_key(|failure| !failure.has_worsened());
         }
+        comparison.failures.stable_sort_by_key(|failure| !failure.misses_target());
         comparison
     }
 
@@ -113,28 +126,66 @@ impl<'a> FailoverComparison<'a> {
     }
 
     /// Returns the pair to lead with. Pairs that differ come first, and among them pairs of files. Then
-    /// the fewest undelivered and late faxes decide, in the failures that all alternatives have.
+    /// the fewest failures that miss a target decide, and then the fewest undelivered and late faxes in the
+    /// failures that all alternatives have.
     pub(crate) fn leading_pair(&self) -> usize {
         let order = |&index: &usize| {
             let pair = &self.pairs[index];
-            (pair.balances().is_empty(), pair.files.is_none(), self.common_harm(index + 1))
+            (
+                pair.balances().is_empty(),
+                pair.files.is_none(),
+                self.missed_failures(index + 1),
+                self.common_harm(index + 1),
+            )
         };
         (0..self.pairs.len()).min_by_key(order).expect("there are two alternatives")
     }
 
-    /// Returns the alternative that beats every other in some failure, and is worse in none. There must
-    /// be at least three, with the same parts and conditions.
-    pub(crate) fn best(&self) -> Option<&FailoverAlternative<'a>> {
+    /// Returns the alternatives that miss a target in the fewest failures.
+    pub(crate) fn contenders(&self) -> Vec<usize> {
+        let all = 0..self.alternatives.len();
+        let fewest = all.clone().map(|index| self.missed_failures(index)).min();
+        all.filter(|&index| Some(self.missed_failures(index)) == fewest).collect()
+    }
+
+    /// Returns the only [contender](Self::contenders), or else the one that beats each of the others in
+    /// some failure and is worse in none. That needs at least three alternatives, with the same parts
+    /// and conditions.
+    pub(crate) fn best(&self) -> Option<usize> {
+        let contenders = self.contenders();
+        if let [only] = contenders[..] {
+            return Some(only);
+        }
         let has_same_parts = self.failures.iter().all(|failure| !failure.impacts.contains(&None));
         if self.pairs.len() < 2 || !has_same_parts || !self.has_same_conditions() {
             return None;
         }
-        let best = &self.alternatives
-            [(0..self.alternatives.len()).min_by_key(|&index| self.common_harm(index))?];
-        let mut others = self.alternatives.iter().filter(|other| other.name != best.name);
-        others
-            .all(|other| PairComparison::new([other, best], None).balances() == [Trend::Better])
-            .then_some(best)
+        let best = contenders.iter().copied().min_by_key(|&index| self.common_harm(index))?;
+        let is_beaten = |&other: &usize| {
+            let pair = [&self.alternatives[other], &self.alternatives[best]];
+            other == best || PairComparison::new(pair, None).balances() == [Trend::Better]
+        };
+        contenders.iter().all(is_beaten).then_some(best)
+    }
+
+    /// Returns whether the inconclusive failures of the `best` alternative could cost it its lead.
+    pub(crate) fn could_change_with_more_runs(&self, best: usize) -> bool {
+        let inconclusive = self.alternatives[best].design.count(TargetVerdict::Undecided);
+        let most_missed = self.missed_failures(best) + inconclusive;
+        (0..self.alternatives.len())
+            .any(|other| other != best && self.missed_failures(other) <= most_missed)
+    }
+
+    /// Returns the number of failures in which an alternative misses a target. It is 0 for all if they
+    /// have different targets or conditions.
+    fn missed_failures(&self, alternative: usize) -> usize {
+        let has_same_targets =
+            self.pairs.iter().all(|pair| !pair.redefined_respects().contains(&Respect::Targets));
+        if has_same_targets && self.has_same_conditions() {
+            self.alternatives[alternative].design.count(TargetVerdict::No)
+        } else {
+            0
+        }
     }
 
     fn has_same_conditions(&self) -> bool {

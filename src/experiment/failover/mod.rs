@@ -149,7 +149,7 @@ pub(crate) fn analyse<E>(
     let lacks_remedies = analysis.add_remedies(&mut findings.policies[0].failures)?;
     findings.caveats.extend(lacks_remedies.then(|| UNSAVED_REMEDIES.to_owned()));
     for policy in &mut findings.policies {
-        policy.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
+        policy.failures.stable_sort_by(|a, b| b.impact.compare_failures(&a.impact));
     }
     findings.is_exact = analysis.exact_cases.len() == analysis.run_counts.len();
     for (case, &count) in &analysis.run_counts {
@@ -438,7 +438,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         };
         let mut worst: Vec<_> = (0..failures.len()).filter(needs_remedy).collect();
         worst.retain(|&index| failures[index].copied_from.is_none());
-        worst.stable_sort_by(|&a, &b| failures[b].impact.compare(&failures[a].impact));
+        worst.stable_sort_by(|&a, &b| failures[b].impact.compare_failures(&failures[a].impact));
         if design.has_chosen_parts {
             return worst;
         }

@@ -47,8 +47,20 @@ impl<'a> FailoverComparison<'a> {
     }
 
     pub(in crate::report) fn headline(&self) -> String {
-        let best = self.best().map(|best| format!("{} is best. ", best.name));
-        best.unwrap_or_default() + &self.pairs[self.leading_pair()].headline()
+        let pair = &self.pairs[self.leading_pair()];
+        let Some(best) = self.best() else { return pair.headline() };
+        let plain_trend = if best == 0 { Trend::Worse } else { Trend::Better };
+        if self.pairs.len() == 1 && pair.balances() == [plain_trend] {
+            return pair.headline();
+        }
+        let reason = match self.contenders().len() {
+            1 if self.could_change_with_more_runs(best) => {
+                " It misses a target in the fewest failures, but more runs could change that."
+            }
+            1 => " It misses a target in the fewest failures.",
+            _ => "",
+        };
+        format!("{} is best.{reason} {}", self.alternatives[best].name, pair.headline())
     }
 
     /// Returns the verdicts on the pairs that the headline leaves out, and on the targets.

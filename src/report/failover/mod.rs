@@ -97,13 +97,18 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
         sentences.rotate_right(1);
     }
-    sentences.push(match main.failures.iter().find(|it| it.impact.is_harmful()) {
+    let is_notable = |failure: &&FailureFinding| {
+        failure.impact.is_harmful() || missed_target(&failure.impact, &main.baseline).is_some()
+    };
+    sentences.push(match main.failures.iter().find(is_notable) {
         Some(worst) => {
-            format!(
-                "The worst failure{under} is {}: {}.",
-                worst.title(),
-                describe_harm(&worst.impact)
-            )
+            let harm = match missed_target(&worst.impact, &main.baseline) {
+                Some(value) if !worst.impact.is_harmful() => {
+                    format!("it misses a target, with {value}")
+                }
+                _ => describe_harm(&worst.impact),
+            };
+            format!("The worst failure{under} is {}: {harm}.", worst.title())
         }
         None => format!(
             "No failure adds significantly to the undelivered or late faxes{under}{}.",
@@ -284,6 +289,15 @@ fn backlog_clause(policy: &PolicyFindings) -> String {
         let faxes = tables::number(peak(failure));
         format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.title())
     })
+}
+
+/// Returns the value and the limit of the worst target, if a failure misses it and the `baseline` misses
+/// none.
+fn missed_target(impact: &Impact, baseline: &Impact) -> Option<String> {
+    if baseline.verdict() == Some(TargetVerdict::No) {
+        return None;
+    }
+    impact.worst_target().filter(|result| result.verdict == TargetVerdict::No)?.value_and_limit()
 }
 
 /// Describes what a failure adds, such as "498 more faxes undelivered and 120 more late".

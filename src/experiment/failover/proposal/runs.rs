@@ -391,7 +391,7 @@ impl<'a, 's> Runs<'a, 's> {
         let mut findings = Analysis::new(&design, replications, &mut source)
             .policy_findings(&design.policies[0])?;
         findings.failures.retain(|failure| candidate.structure.failure(&failure.name()).is_some());
-        findings.failures.stable_sort_by(|a, b| b.impact.compare(&a.impact));
+        findings.failures.stable_sort_by(|a, b| b.impact.compare_failures(&a.impact));
         Ok(findings)
     }
 

@@ -126,7 +126,8 @@ fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Markup) -> Marku
 
 fn ranking(findings: &FailoverFindings) -> Markup {
     let failures = &findings.main().failures;
-    let most_missed = failures.first().map_or(0.0, |worst| worst.impact.faxes.missed.value);
+    let most_missed =
+        failures.iter().map(|failure| failure.impact.faxes.missed.value).fold(0.0, f64::max);
     table(&tables::ranking(findings), &|rank, name| {
         let Some(FailureFinding { impact, .. }) = failures.get(rank) else {
             return html! { (name) };

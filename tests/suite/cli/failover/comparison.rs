@@ -260,3 +260,44 @@ fn best_of_three_policies_is_named_in_any_order() {
         assert_eq!(text.starts_with("hardened is best. "), has_best, "{text}");
     }
 }
+
+#[test]
+fn policy_that_misses_targets_in_the_fewest_failures_is_best() {
+    let dir = TestDir::new("");
+    dir.faxsim("new site.toml --example three-departments");
+    let text = dir
+        .faxsim(&format!(
+            "failover site.toml --policy conventional,shared-queue,hardened {OPTIONS}"
+        ))
+        .stdout;
+    let mut misses = Vec::new();
+    for (policy, rest) in text.lines().filter_map(|line| line.split_once(" misses a target ")) {
+        if !policy.contains(' ') {
+            misses
+                .push((rest.split(' ').find_map(|word| word.parse::<u32>().ok()).unwrap(), policy));
+        }
+    }
+    misses.sort_unstable();
+    assert!(misses.len() == 3 && misses[0].0 < misses[1].0, "{text}");
+    assert!(text.starts_with(&format!("{} is best.", misses[0].1)), "{text}");
+}
+
+/// Callers who get a busy signal redial, so the loss of a trunk harms no fax but misses the target.
+#[test]
+fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '4 h'\nservers.fax = { count = 2, lines = 9 }\n\
+         targets = ['calls.incoming.answered >= 99 %']\ntrunks = { sip.channels = 9, spare.channels = 4 }\n\
+         clients = { readers.server = 'fax1', senders.server = 'fax2' }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '75 s' }\n\
+         traffic = [{ from = 'senders', rate = '20 /h' }, { from = 'remote', to = 'readers', rate = '50 /h' }]\n",
+    );
+    let command = "failover office.toml --part fax2,sip --replications 20";
+    let text = dir.faxsim(command).stdout;
+    assert!(text.contains("The worst failure is sip"), "{text}");
+    let findings: Json =
+        serde_json::from_str(&dir.faxsim(&format!("{command} --json")).stdout).unwrap();
+    let failures = findings["failures"].as_array().unwrap();
+    assert_eq!([&failures[0]["verdict"], &failures[1]["verdict"]], ["missed", "met"]);
+    assert!(failures[1]["late"].as_f64() > failures[0]["late"].as_f64(), "{failures:?}");
+}
