@@ -34,53 +34,6 @@ struct Cell {
     autocorrelation: SuccessiveDifferences,
 }
 
-/// The paired differences between any two alternatives, in each metric and in the fraction of faxes
-/// delivered.
-pub(crate) struct PairedRuns {
-    metrics: Vec<PairedSample>,
-    delivered: PairedSample,
-    undelivered: PairedSample,
-}
-
-impl PairedRuns {
-    pub(crate) fn new(metric_count: usize) -> Self {
-        Self {
-            metrics: vec![PairedSample::default(); metric_count],
-            delivered: PairedSample::default(),
-            undelivered: PairedSample::default(),
-        }
-    }
-
-    /// Adds one run of each alternative. A row has the values of all metrics, their weights, and the
-    /// numbers of delivered, offered and undelivered faxes.
-    pub(crate) fn add(&mut self, own: &[Option<f64>], other: &[Option<f64>]) {
-        let metric_count = self.metrics.len();
-        let [own_share, other_share] = [own, other].map(|row| {
-            let offered = row[2 * metric_count + 1].filter(|offered| *offered > 0.0)?;
-            Some(Observation { value: row[2 * metric_count]? / offered, weight: Some(offered) })
-        });
-        self.delivered.add(own_share, other_share);
-        let [own_count, other_count] = [own, other].map(|row| {
-            Some(Observation { value: row[2 * metric_count + 2].unwrap_or(0.0), weight: None })
-        });
-        self.undelivered.add(own_count, other_count);
-        for (metric, sample) in self.metrics.iter_mut().enumerate() {
-            let [own, other] = [own, other].map(|row| {
-                Some(Observation { value: row[metric]?, weight: row[metric_count + metric] })
-            });
-            sample.add(own, other);
-        }
-    }
-
-    pub(crate) fn differences(&self) -> Vec<Moments> {
-        self.metrics
-            .iter()
-            .chain([&self.delivered, &self.undelivered])
-            .map(PairedSample::difference)
-            .collect()
-    }
-}
-
 impl Findings {
     /// Creates empty statistics for `plan`.
     pub fn new(plan: StudyPlan) -> Self {

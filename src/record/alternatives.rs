@@ -20,6 +20,9 @@ pub(crate) struct Focus {
     pub(crate) policy: Option<String>,
     /// The varied keys besides `load` that nobody chooses, such as the rate of a traffic source.
     pub(crate) conditions: Vec<String>,
+    /// In a study of the default metrics, those of the first file's targets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) targets: Vec<String>,
 }
 
 impl Focus {

@@ -6,9 +6,9 @@
 //! field `at` holds the indices `[variation, policy, metric]`. A harm is a bad outcome for a fax,
 //! such as being lost or late. The plan's field `rules` lists the policies.
 
-use super::metrics::Better;
+use super::metrics::{self, Better, DELIVERED_SHARE, MAX_LEFT_OUT};
 use super::study::{Finding, StudyPlan};
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactSet, StableSort as _};
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
@@ -16,7 +16,8 @@ use crate::statistics::significance::PairedVerdict;
 /// recommended only if it is the sole alternative to the baseline.
 pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
-/// The metrics of a study that names none. Their positions are part of the charts' file names.
+/// The first metrics of a study that names none, and the only ones up to model revision 7. Their
+/// positions are part of the charts' file names.
 pub(crate) const DEFAULT_METRICS: [&str; 10] = [
     "refused",
     "abandoned",
@@ -32,6 +33,9 @@ pub(crate) const DEFAULT_METRICS: [&str; 10] = [
 
 /// The harms that rank a study of the [`DEFAULT_METRICS`], from most to least severe.
 const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "doubled", "late"];
+
+/// The measure of load balance that ranks such a study.
+pub(crate) const DEFAULT_BALANCE: &str = "jain.line_utilisation";
 
 /// The harms among named metrics, from most to least severe. Each is matched against the part of a
 /// metric's name after the last dot. `doubled` counts duplicates, and `given_up` counts faxes whose
@@ -92,9 +96,28 @@ pub(crate) enum Comparison {
 pub(crate) struct FindingsTable<'a> {
     pub(crate) plan: &'a StudyPlan,
     pub(crate) findings: &'a [Finding],
+    /// In a study of the default metrics, those of the targets.
+    pub(crate) targets: &'a [String],
+    /// The findings that leave out over [`MAX_LEFT_OUT`] of their faxes, in order, each with that
+    /// fraction.
+    pub(crate) partial: &'a [(FindingIndex, f64)],
 }
 
 impl<'a> FindingsTable<'a> {
+    pub(crate) const fn new(plan: &'a StudyPlan, findings: &'a [Finding]) -> Self {
+        Self { plan, findings, targets: &[], partial: &[] }
+    }
+
+    /// Returns the fraction of its faxes that a finding leaves out, if that needs a mark.
+    pub(crate) fn left_out(&self, index: FindingIndex) -> Option<f64> {
+        let position = self.partial.binary_search_by_key(&index, |(at, _)| *at).ok()?;
+        Some(self.partial[position].1)
+    }
+
+    fn position(&self, name: &str) -> Option<usize> {
+        self.plan.metrics.iter().position(|metric| metric.name == name)
+    }
+
     /// Returns whether any mean could be different with other seeds.
     pub(crate) fn has_sampling_error(self) -> bool {
         let mut means = self.findings.iter().filter_map(|finding| finding.mean);
@@ -138,7 +161,9 @@ impl<'a> FindingsTable<'a> {
     }
 
     pub(crate) fn has_default_metrics(&self) -> bool {
-        self.plan.metrics.iter().map(|metric| &metric.name).eq(DEFAULT_METRICS)
+        let mut names = self.plan.metrics.iter().map(|metric| &metric.name);
+        names.by_ref().take(DEFAULT_METRICS.len()).eq(DEFAULT_METRICS)
+            && names.next().is_none_or(|name| name == DELIVERED_SHARE)
     }
 
     /// Returns the severity rank of the harm that `metric` counts, where 0 is the most severe.
@@ -156,24 +181,55 @@ impl<'a> FindingsTable<'a> {
         self.has_default_metrics() && self.harm_rank(metric) >= Some(DEFAULT_HARMS.len())
     }
 
+    /// Returns whether `metric` is in a study of the default metrics only because earlier releases had it.
+    pub(crate) fn is_superseded(&self, metric: usize) -> bool {
+        self.has_default_metrics()
+            && self.plan.metrics[metric].better.is_some()
+            && !self.is_breakdown(metric)
+            && !self.default_order().contains(&metric)
+    }
+
+    /// Returns the metrics that rank a study of the default metrics, most severe first.
+    fn default_order(&self) -> Vec<usize> {
+        let mut names = vec![DELIVERED_SHARE];
+        names.extend(DEFAULT_HARMS);
+        names.extend(self.targets.iter().map(String::as_str));
+        names.extend(self.plan.metrics[DEFAULT_METRICS.len()..].iter().map(|metric| &*metric.name));
+        names.push(DEFAULT_BALANCE);
+        let mut order = Vec::new();
+        for metric in names.into_iter().filter_map(|name| self.position(name)) {
+            if self.plan.metrics[metric].better.is_some() && !order.contains(&metric) {
+                order.push(metric);
+            }
+        }
+        order
+    }
+
     /// Returns a sort key for `metric` that puts harms first, by severity, then other metrics with
     /// a preferred direction, then the rest. The key's first element is the rank of the harm.
     fn severity_key(&self, metric: usize) -> (usize, bool, usize) {
         let study_metric = &self.plan.metrics[metric];
-        (
-            self.harm_rank(metric).unwrap_or(usize::MAX),
+        let harm_rank = self.harm_rank(metric).unwrap_or(usize::MAX);
+        if !self.has_default_metrics() {
             // Servers of different sizes are not meant to carry equal traffic.
-            study_metric.better.is_none() || study_metric.name == "jain.carried",
-            metric,
-        )
+            let is_minor = study_metric.better.is_none() || study_metric.name == "jain.carried";
+            return (harm_rank, is_minor, metric);
+        }
+        match self.default_order().iter().position(|&ranked| ranked == metric) {
+            Some(position) if study_metric.name == DELIVERED_SHARE => (0, false, position),
+            Some(position) => (harm_rank, false, position),
+            None => (harm_rank, true, metric),
+        }
     }
 
     /// Returns the metrics that can make an alternative better, most severe first.
     pub(crate) fn directed_metrics(&self) -> Vec<usize> {
+        if self.has_default_metrics() {
+            return self.default_order();
+        }
         let metrics = &self.plan.metrics;
         let mut indices: Vec<_> =
             (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect();
-        indices.retain(|&index| !self.is_breakdown(index));
         indices.stable_sort_by_key(|&index| {
             let (rank, is_minor, _) = self.severity_key(index);
             let as_rejected =
@@ -244,14 +300,32 @@ impl<'a> FindingsTable<'a> {
         let mut worst_by_harm: Vec<_> = worst_by_harm.collect();
         worst_by_harm.dedup_by_key(|(kind, _)| *kind);
         if worst_by_harm.is_empty() {
-            return worst_by_metric()
-                .find(|it| self.varies(it.at[2]))
+            return self
+                .worst_without_harm()
+                .or_else(|| worst_by_metric().find(|it| self.varies(it.at[2])))
                 .or_else(|| worst_by_metric().next())
                 .map(|it| it.at)
                 .into_iter()
                 .collect();
         }
         worst_by_harm.into_iter().map(|(_, index)| index).collect()
+    }
+
+    /// Returns the finding that says most about a study of the default metrics in which no fax is harmed:
+    /// the share of faxes delivered if many are unfinished, or else the delivery time.
+    fn worst_without_harm(&self) -> Option<&'a Finding> {
+        if !self.has_default_metrics() {
+            return None;
+        }
+        let share = self.position(DELIVERED_SHARE);
+        if let Some(worst) = share.and_then(|share| self.worst_finding(share, &|_| true))
+            && worst.mean.is_some_and(|mean| mean.value < 1.0 - MAX_LEFT_OUT)
+        {
+            return Some(worst);
+        }
+        let time =
+            self.plan.metrics.iter().rposition(|metric| metrics::is_delivery_time(&metric.name))?;
+        self.worst_finding(time, &|_| true).filter(|finding| self.varies(finding.at[2]))
     }
 
     /// Returns the findings of the policies that could be chosen instead of the baseline. The ideal
@@ -264,9 +338,19 @@ impl<'a> FindingsTable<'a> {
         self.findings.iter().filter(move |it| is_alternative(it.at[1]))
     }
 
-    fn compare_policies(&self, worst_variation: usize) -> Comparison {
-        let worse = || self.alternatives().filter(|it| self.is_better(it) == Some(false));
-        let better = self.alternatives().filter(|finding| {
+    /// The differences of the findings in `indecisive` make no policy better or worse.
+    fn compare_policies(
+        &self,
+        worst_variation: usize,
+        indecisive: &CompactSet<FindingIndex>,
+    ) -> Comparison {
+        let decisive = self.alternatives().filter(|finding| {
+            !indecisive.contains(&finding.at) && !self.is_superseded(finding.at[2])
+        });
+        let worse: Vec<_> =
+            decisive.clone().filter(|finding| self.is_better(finding) == Some(false)).collect();
+        let worse = || worse.iter();
+        let better = decisive.filter(|finding| {
             self.is_better(finding) == Some(true) && !self.is_breakdown(finding.at[2])
         });
         let sort_key = |&Finding { at: [variation, policy, metric], .. }: &Finding| {
@@ -318,10 +402,12 @@ impl Conclusion {
         (variation == self.worst_variation).then_some(metric)
     }
 
-    pub(crate) fn new(table: FindingsTable<'_>) -> Self {
+    /// The differences of the findings in `indecisive` make no policy better or worse.
+    pub(crate) fn new(table: FindingsTable<'_>, indecisive: &CompactSet<FindingIndex>) -> Self {
         let worst = table.worst_findings();
         let (variation, near_worst) = table.worst_variation(&mut worst.iter().map(|at| at[2]));
-        let comparison = (table.plan.rules.len() > 1).then(|| table.compare_policies(variation));
+        let comparison =
+            (table.plan.rules.len() > 1).then(|| table.compare_policies(variation, indecisive));
         Self { worst_findings: worst, worst_variation: variation, near_worst, comparison }
     }
 }

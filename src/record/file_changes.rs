@@ -29,6 +29,8 @@ impl Condition {
         match path.split('.').next()? {
             _ if path.ends_with(".other-traffic") => Some(Self::Traffic),
             _ if path.ends_with(".deadline") => Some(Self::TimeLimits),
+            // The site chooses which of the same faxes go first.
+            "traffic" if path.ends_with(".priority") => None,
             "traffic" | "documents" | "pages" | "load" | "start" | "length" | "warm-up" => {
                 Some(Self::Traffic)
             }

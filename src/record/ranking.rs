@@ -2,14 +2,17 @@
 //!
 //! Metrics are taken from the most severe down. Each drops the alternatives that are *clearly* behind
 //! the best remaining one: significantly, and by more than a negligible amount. Those that are left
-//! cannot be distinguished.
+//! cannot be distinguished. A difference that is not significant may still be real, so the best
+//! alternative does not drop one that it trails by a whole fax per run in a more severe count.
 
 use std::cmp::Reverse;
+use std::mem;
 
 use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Sweep};
-use super::conclusion::{Conclusion, FindingsTable};
-use super::metrics::{Better, MetricSpec, ValueKind};
-use crate::ordering::{CompactMap, StableSort as _};
+use super::conclusion::{Conclusion, DEFAULT_BALANCE, FindingIndex, FindingsTable};
+use super::metrics::{self, Better, DELIVERED_SHARE, MetricSpec, ValueKind};
+use super::study::StudyMetric;
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
@@ -19,9 +22,26 @@ const NEGLIGIBLE_FRACTION: f64 = 0.01;
 /// Nobody notices this difference in the time of a fax.
 const NEGLIGIBLE_SECONDS: f64 = 0.1;
 
-/// Returns the moments of the first alternative's runs minus the second's: for each metric, then for
-/// the fraction of faxes delivered, and for the number undelivered. Returns `None` if the runs are not at hand.
-pub(crate) type PairRuns<'r> = &'r mut dyn FnMut([Alternative; 2]) -> Option<Vec<Moments>>;
+/// A quantity whose paired difference the ranking may need.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Quantity {
+    /// The metric with this index.
+    Metric(usize),
+    /// The fraction of its faxes that the value of this metric covers.
+    Coverage(usize),
+    DeliveredShare,
+    Delivered,
+    Undelivered,
+    /// How evenly the servers share the pages.
+    PageBalance,
+}
+
+/// The moments of one alternative's runs minus another's.
+pub(crate) type PairedMoments = CompactMap<Quantity, Moments>;
+
+/// Subtracts the runs of the second alternative from those of the first. Returns `None` if the runs are
+/// not at hand.
+pub(crate) type PairRuns<'r> = &'r mut dyn FnMut([Alternative; 2]) -> Option<PairedMoments>;
 
 /// Returns whether `difference` between these two `values` is too small to matter.
 pub(crate) fn is_negligible(kind: ValueKind, difference: f64, values: [f64; 2]) -> bool {
@@ -46,6 +66,8 @@ pub(crate) struct Gap {
     pub(crate) metric: usize,
     pub(crate) difference: Difference,
     pub(crate) is_negligible: bool,
+    /// The preferred direction. A time has none if the faster alternative leaves out more faxes.
+    pub(crate) better: Option<Better>,
 }
 
 impl Gap {
@@ -56,6 +78,24 @@ impl Gap {
     pub(crate) const fn is_clear(&self) -> bool {
         self.is_significant() && !self.is_negligible
     }
+
+    /// Returns whether the mean of `own` is the worse one, however slightly.
+    fn is_adverse(&self) -> bool {
+        match self.better {
+            Some(Better::Less) => self.difference.value > 0.0,
+            Some(Better::More) => self.difference.value < 0.0,
+            None => false,
+        }
+    }
+}
+
+/// Two alternatives whose order only further runs can decide.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OpenContest {
+    /// The clear difference of the contender from the leader.
+    pub(crate) lead: Gap,
+    /// The difference of the leader from the contender in a more severe count.
+    pub(crate) deficit: Gap,
 }
 
 /// A leader that delivers clearly fewer faxes than `other`.
@@ -72,8 +112,10 @@ pub(crate) struct Shortfall {
 #[derive(Clone, Debug)]
 pub(crate) struct Ranking {
     pub(crate) group: Group,
-    /// The best alternative, and then those that cannot be distinguished from it.
+    /// The best alternative, those that cannot be distinguished from it, and its other contenders.
     pub(crate) leaders: Vec<Alternative>,
+    /// One for each of those contenders. If there is any, the result is undecided.
+    pub(crate) open_contests: Vec<OpenContest>,
     /// The others in order, each with the gap that put it behind.
     pub(crate) behind: Vec<Gap>,
     /// The metrics in which the best alternative is clearly behind another.
@@ -126,9 +168,16 @@ impl<'a> RankedStudy<'a> {
         let own_policy = plan.rules.iter().position(|policy| Some(policy) == focus.policy.as_ref());
         let is_about_variations = plan.variations.len() > 1
             && (plan.rules.len() == 1 || own_policy.is_some() || plan.compares_files());
+        let mut indecisive = CompactSet::new();
+        for gap in of_policies.iter().flat_map(|ranking| ranking.from_baseline.values()) {
+            let is_share = plan.metrics[gap.metric].name == DELIVERED_SHARE;
+            if gap.better.is_none() || is_share && gap.is_negligible {
+                indecisive.insert(gap.own.at(gap.metric));
+            }
+        }
         Self {
             table,
-            conclusion: Conclusion::new(table),
+            conclusion: Conclusion::new(table, &indecisive),
             grouping,
             x_axis: Sweep::new(plan, focus),
             subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
@@ -148,6 +197,13 @@ impl<'a> RankedStudy<'a> {
             Dimension::Policy => &self.of_policies,
             Dimension::Variation => &self.of_variations,
         }
+    }
+
+    /// Returns the [preferred direction](Gap::better) of a finding's difference from the baseline policy.
+    pub(crate) fn better(&self, [variation, policy, metric]: FindingIndex) -> Option<Better> {
+        let member = Alternative { variation, policy };
+        let gap = self.of_policies[variation].from_baseline.get(&(member, metric));
+        gap.map_or(self.table.plan.metrics[metric].better, |gap| gap.better)
     }
 
     /// Returns the metrics that can make one alternative of the subject better than another.
@@ -243,7 +299,7 @@ struct Ranker<'a> {
     baseline_pairs: usize,
     all_pairs: usize,
     pair_runs: PairRuns<'a>,
-    moments: CompactMap<[Alternative; 2], Option<Vec<Moments>>>,
+    moments: CompactMap<[Alternative; 2], Option<PairedMoments>>,
 }
 
 impl Ranker<'_> {
@@ -266,12 +322,22 @@ impl Ranker<'_> {
             }
         }
         let best = leaders[0];
-        for gap in &mut behind {
-            *gap = self.deficit(gap.own, best, gap.metric).unwrap_or(*gap);
+        let mut open_contests = Vec::new();
+        for gap in mem::take(&mut behind) {
+            let lead = self.deficit(gap.own, best, gap.metric).unwrap_or(gap);
+            let mut more_severe = metrics.iter().take_while(|&&metric| metric != gap.metric);
+            match more_severe.find_map(|&metric| self.deficit_of_a_fax(best, gap.own, metric)) {
+                Some(deficit) => {
+                    leaders.push(gap.own);
+                    open_contests.push(OpenContest { lead, deficit });
+                }
+                None => behind.push(lead),
+            }
         }
         let mut trade_offs = Vec::new();
         for &metric in metrics {
-            trade_offs.extend(self.deficit(best, self.sorted(&ranked, metric)[0], metric));
+            let strongest = self.sorted(&ranked, metric)[0];
+            trade_offs.extend(self.deficit(best, strongest, metric));
         }
         let mut from_baseline = CompactMap::new();
         for member in self.group.members.clone() {
@@ -287,7 +353,15 @@ impl Ranker<'_> {
             .map(|gap| gap.metric)
             .or(metrics.first().copied())
             .and_then(|metric| self.shortfall(&leaders, &ranked, metric));
-        Ranking { group: self.group, leaders, behind, trade_offs, shortfall, from_baseline }
+        Ranking {
+            group: self.group,
+            leaders,
+            open_contests,
+            behind,
+            trade_offs,
+            shortfall,
+            from_baseline,
+        }
     }
 
     /// Finds the first of `leaders` that delivers clearly fewer faxes than the member that delivers most.
@@ -299,41 +373,67 @@ impl Ranker<'_> {
     ) -> Option<Shortfall> {
         let (mut other, mut most) = (leaders[0], 0.0);
         for &member in members {
-            let gain = self
-                .delivered_difference(member, leaders[0])
-                .map_or(0.0, |[delivered, _]| delivered.value);
-            if gain > most {
-                (other, most) = (member, gain);
+            let gain = self.paired(member, leaders[0], Quantity::DeliveredShare);
+            if let Some(gain) = gain.filter(|gain| gain.value > most) {
+                (other, most) = (member, gain.value);
             }
         }
         leaders.iter().find_map(|&leader| {
-            let [delivered, undelivered] = self.delivered_difference(other, leader)?;
-            // A few faxes more or less are always under way when a run ends.
-            let matters = delivered.value >= NEGLIGIBLE_FRACTION || undelivered.value <= -1.0;
-            (delivered.verdict == PairedVerdict::More && matters).then_some(Shortfall {
-                leader,
-                other,
-                amount: delivered.value,
-                metric,
-            })
+            let amount = self.missing_share(leader, other)?;
+            Some(Shortfall { leader, other, amount, metric })
         })
     }
 
-    /// Returns the differences in the fraction of faxes delivered, and in the number undelivered.
-    fn delivered_difference(
+    /// Returns by how much the share of faxes that `own` delivers is smaller, if it clearly is.
+    fn missing_share(&mut self, own: Alternative, other: Alternative) -> Option<f64> {
+        let share = self.paired(own, other, Quantity::DeliveredShare)?;
+        let is_clear =
+            share.verdict == PairedVerdict::Less && self.share_matters(own, other, share.value);
+        is_clear.then_some(-share.value)
+    }
+
+    /// Returns whether this `difference` in the share of faxes delivered is more than negligible. A few
+    /// faxes more or less are always under way when a run ends.
+    fn share_matters(&mut self, own: Alternative, other: Alternative, difference: f64) -> bool {
+        difference.abs() >= NEGLIGIBLE_FRACTION
+            || self
+                .paired(own, other, Quantity::Undelivered)
+                .is_some_and(|count| count.value.abs() >= 1.0 && count.value * difference < 0.0)
+    }
+
+    /// Returns whether the time `metric` leaves out clearly more faxes for `own` than for `other`.
+    fn leaves_out_more(&mut self, own: Alternative, other: Alternative, metric: usize) -> bool {
+        self.missing_share(own, other).is_some()
+            || self.paired(own, other, Quantity::Coverage(metric)).is_some_and(|coverage| {
+                coverage.verdict == PairedVerdict::Less && coverage.value <= -NEGLIGIBLE_FRACTION
+            })
+    }
+
+    /// Returns the difference of `own` from `other`, if their runs are at hand.
+    fn paired(
         &mut self,
         own: Alternative,
         other: Alternative,
-    ) -> Option<[Difference; 2]> {
+        quantity: Quantity,
+    ) -> Option<Difference> {
+        if own == other {
+            return None;
+        }
+        if self.is_reversed(own, other) {
+            return self.paired(other, own, quantity).map(reversed);
+        }
         let family_size = self.family_size([own, other]);
-        let moments =
-            self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other]));
-        let [delivered, undelivered] = moments
-            .as_ref()?
-            .last_chunk()?
-            .each_ref()
-            .map(|moments| significance::difference(moments, DEFAULT_CONFIDENCE, family_size));
-        Some([delivered?, undelivered?])
+        let moments = self.moments_of([own, other])?.get(&quantity)?;
+        significance::difference(moments, DEFAULT_CONFIDENCE, family_size)
+    }
+
+    fn moments_of(&mut self, pair: [Alternative; 2]) -> Option<&PairedMoments> {
+        self.moments.entry(pair).or_insert_with(|| (self.pair_runs)(pair)).as_ref()
+    }
+
+    /// Returns whether the runs of this pair are subtracted in the other order, so that they are read once.
+    fn is_reversed(&self, own: Alternative, other: Alternative) -> bool {
+        own == self.group.baseline || other != self.group.baseline && own < other
     }
 
     /// Returns the number of tests that share their error probability with one of `pair`.
@@ -343,21 +443,48 @@ impl Ranker<'_> {
         pairs * self.table.plan.metrics.len()
     }
 
-    /// Orders `members` by their means, best first.
-    fn sorted(&self, members: &[Alternative], metric: usize) -> Vec<Alternative> {
+    /// Orders `members` by their means, best first. A time puts none first that owes it to the faxes
+    /// that it leaves out.
+    fn sorted(&mut self, members: &[Alternative], metric: usize) -> Vec<Alternative> {
         let badness = |member: &Alternative| {
             self.table.badness(self.table.get(member.at(metric))).unwrap_or(f64::INFINITY)
         };
         let mut sorted = members.to_vec();
         sorted.stable_sort_by(|first, second| badness(first).total_cmp(&badness(second)));
+        if metrics::is_time_of_faxes(&self.table.plan.metrics[metric].name) {
+            for (index, &member) in sorted.iter().enumerate() {
+                if !members.iter().any(|&other| self.leaves_out_more(member, other, metric)) {
+                    sorted[..=index].rotate_right(1);
+                    break;
+                }
+            }
+        }
         sorted
     }
 
     /// Returns the gap if `own` is clearly worse than `other`.
     fn deficit(&mut self, own: Alternative, other: Alternative, metric: usize) -> Option<Gap> {
-        let is_more_worse = self.table.plan.metrics[metric].better? == Better::Less;
-        self.gap(own, other, metric)
-            .filter(|gap| gap.is_clear() && (gap.difference.value > 0.0) == is_more_worse)
+        self.gap(own, other, metric).filter(|gap| gap.is_clear() && gap.is_adverse())
+    }
+
+    /// Returns the gap if `own` trails `other` by a whole fax per run, whether or not that is significant.
+    fn deficit_of_a_fax(
+        &mut self,
+        own: Alternative,
+        other: Alternative,
+        metric: usize,
+    ) -> Option<Gap> {
+        let name = &self.table.plan.metrics[metric].name;
+        let gap = self.gap(own, other, metric).filter(Gap::is_adverse)?;
+        let amount = gap.difference.value.abs();
+        let faxes = if metrics::is_count(name) {
+            amount
+        } else if name == DELIVERED_SHARE && amount >= NEGLIGIBLE_FRACTION {
+            -self.paired(own, other, Quantity::Delivered)?.value
+        } else {
+            return None;
+        };
+        (faxes >= 1.0).then_some(gap)
     }
 
     fn gap(&mut self, own: Alternative, other: Alternative, metric: usize) -> Option<Gap> {
@@ -369,15 +496,31 @@ impl Ranker<'_> {
             self.table.get(other.at(metric)).mean?.value,
         ];
         let difference = self.difference(own, other, metric)?;
-        let kind = MetricSpec::find(&self.table.plan.metrics[metric].name)
-            .map_or(ValueKind::Index, |spec| spec.kind);
-        Some(Gap {
-            own,
-            other,
-            metric,
-            difference,
-            is_negligible: is_negligible(kind, difference.value, values),
-        })
+        let StudyMetric { name, better, .. } = &self.table.plan.metrics[metric];
+        let kind = MetricSpec::find(name).map_or(ValueKind::Index, |spec| spec.kind);
+        let is_negligible = is_negligible(kind, difference.value, values);
+        let mut gap = Gap { own, other, metric, difference, is_negligible, better: *better };
+        if name == DELIVERED_SHARE {
+            gap.is_negligible = !self.share_matters(own, other, difference.value);
+        } else if gap.is_significant() && metrics::is_time_of_faxes(name) {
+            let [faster, slower] = if gap.is_adverse() { [other, own] } else { [own, other] };
+            if self.leaves_out_more(faster, slower, metric) {
+                gap.better = None;
+            }
+        } else if gap.is_clear() && name == DEFAULT_BALANCE && self.has_same_pages(own, other) {
+            // Only calls that carry no fax, such as probes, have evened out the lines.
+            gap.is_negligible = true;
+        }
+        Some(gap)
+    }
+
+    /// Returns whether two policies of a default study spread the pages alike in every run.
+    fn has_same_pages(&mut self, own: Alternative, other: Alternative) -> bool {
+        self.group.dimension == Dimension::Policy
+            && self.table.has_default_metrics()
+            && self
+                .paired(own, other, Quantity::PageBalance)
+                .is_some_and(|balance| balance.verdict == PairedVerdict::Same)
     }
 
     fn difference(
@@ -386,20 +529,16 @@ impl Ranker<'_> {
         other: Alternative,
         metric: usize,
     ) -> Option<Difference> {
-        let baseline = self.group.baseline;
-        if own == baseline || other != baseline && own < other {
+        if self.is_reversed(own, other) {
             return self.difference(other, own, metric).map(reversed);
         }
-        if other == baseline && self.group.dimension == Dimension::Policy {
+        if other == self.group.baseline && self.group.dimension == Dimension::Policy {
             return self.table.get(own.at(metric)).difference;
         }
-        let family_size = self.family_size([own, other]);
-        match self.moments.entry([own, other]).or_insert_with(|| (self.pair_runs)([own, other])) {
-            Some(moments) => {
-                significance::difference(&moments[metric], DEFAULT_CONFIDENCE, family_size)
-            }
-            None => self.unpaired_difference(own, other, metric),
+        if self.moments_of([own, other]).is_none() {
+            return self.unpaired_difference(own, other, metric);
         }
+        self.paired(own, other, Quantity::Metric(metric))
     }
 
     /// Bounds a difference by the intervals of the two means.

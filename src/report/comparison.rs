@@ -19,11 +19,11 @@ use super::metric_labels::direction_hint;
 use super::tables::render_table;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
-use crate::record::conclusion::FindingsTable;
 pub use crate::record::conclusion::constant_value;
+use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::with_preferred_names;
-use crate::record::metrics::{Better, population_suffix};
+use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix};
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
@@ -71,12 +71,12 @@ pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> Stri
 
 /// Renders one table per metric. Ends with a warning if consecutive batch means are correlated.
 pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
-    render_tables(&RankedStudy::without_runs(FindingsTable { plan, findings }), false)
+    render_tables(&RankedStudy::without_runs(FindingsTable::new(plan, findings)), false)
 }
 
 /// Like [`tables`], with the paired differences between variations if `pairs_variations` is set.
 pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> String {
-    let FindingsTable { plan, findings } = study.table;
+    let FindingsTable { plan, findings, .. } = study.table;
     let pairs_variations = pairs_variations && study.subject == Dimension::Variation;
     let mut text = String::new();
     for metric in 0..plan.metrics.len() {
@@ -90,7 +90,28 @@ pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> 
             "The values are the same in every run.\n".to_owned()
         };
     }
+    text.extend(partial_values_warning(study.table).map(|warning| warning + "\n"));
     text + &correlated_batches_warning(plan, findings)
+}
+
+/// Explains the marks on the values that leave out faxes, if there are any.
+pub(super) fn partial_values_warning(table: FindingsTable<'_>) -> Option<String> {
+    let most = table.partial.iter().map(|(_, left_out)| *left_out).reduce(f64::max)?;
+    let mut warning = format!(
+        "The values marked * leave out over {} of their faxes, and up to {}.",
+        format::short_percentage(MAX_LEFT_OUT),
+        format::short_percentage(most)
+    );
+    let mut names = table.partial.iter().map(|([.., metric], _)| &table.plan.metrics[*metric].name);
+    if names.clone().any(|name| is_time_of_faxes(name)) {
+        warning += " A time covers no fax that failed or was unfinished at the end of a run; a metric \
+                    such as `within(10 min)` counts every fax.";
+    }
+    if names.any(|name| !is_time_of_faxes(name)) {
+        warning += " `within` has no value if a run ends before its limit with faxes unfinished; raise \
+                    `length`.";
+    }
+    Some(warning)
 }
 
 /// Returns a warning if consecutive batch means are significantly correlated, which makes the
@@ -134,7 +155,9 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
     let findings: Vec<_> = study.table.for_metric(metric).collect();
     if let Some(value) = constant_value(&findings) {
         let [value, _] = format_estimate(value, None, "");
-        return format!("{bold}{name}{bold:#}{unit}: {value} in every run\n");
+        let is_partial = findings.iter().any(|finding| study.table.left_out(finding.at).is_some());
+        let mark = if is_partial { " *" } else { "" };
+        return format!("{bold}{name}{bold:#}{unit}: {value} in every run{mark}\n");
     }
     let term = if name == "given_up" { " (outcome unknown)" } else { "" };
     let per_run = format::per_run_note(&study_metric.name);
@@ -149,6 +172,9 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
             || ["-".to_owned(), String::new()],
             |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
         ));
+        if study.table.left_out(member.at(metric)).is_some() {
+            row[3] += " *";
+        }
         rows.insert(member, row);
     }
     let dimensions = [
@@ -173,7 +199,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
                     gap.difference.interval.as_ref(),
                     "+",
                 ));
-                let verdict = table_verdict_label(gap.difference.verdict, study_metric.better);
+                let verdict = table_verdict_label(gap.difference.verdict, gap.better);
                 let size =
                     if gap.is_significant() && gap.is_negligible { ", but negligible" } else { "" };
                 row.push(format!("{verdict}{size}{note}"));
@@ -233,6 +259,21 @@ fn varied_values(plan: &StudyPlan, variation: usize, columns: usize) -> impl Ite
 
 /// Writes the findings as CSV, one row per variation, policy and metric.
 pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::Result<()> {
+    write_findings(plan, findings, &|[.., metric]| plan.metrics[metric].better, out)
+}
+
+/// Like [`csv()`], but a time is not better for an alternative that leaves out more faxes.
+pub(crate) fn summary_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
+    write_findings(study.table.plan, study.table.findings, &|at| study.better(at), out)
+}
+
+/// `better` returns the preferred direction of a finding's difference.
+fn write_findings(
+    plan: &StudyPlan,
+    findings: &[Finding],
+    better: &dyn Fn(FindingIndex) -> Option<Better>,
+    out: impl io::Write,
+) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     let paths = plan.varied();
     let columns = [
@@ -254,7 +295,8 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
     ];
     out.write_record(columns.iter().chain(&paths))?;
     for &Finding { at: [variation, policy, metric], mean, difference, correlation } in findings {
-        let StudyMetric { name, unit, better, exact } = &plan.metrics[metric];
+        let StudyMetric { name, unit, exact, .. } = &plan.metrics[metric];
+        let better = better([variation, policy, metric]);
         let bounds = |interval: Option<Interval>| {
             [interval.map(|it| it.low), interval.map(|it| it.high)].map(cell)
         };
@@ -273,7 +315,7 @@ pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::
             &cell(difference.map(|it| it.value)),
             &difference_low,
             &difference_high,
-            difference.map_or("", |it| verdict_name(it.verdict, *better)),
+            difference.map_or("", |it| verdict_name(it.verdict, better)),
             &cell(correlation.map(|it| it.value)),
             &cell(exact.as_ref().and_then(|exact| exact.values[variation])),
         ];
@@ -307,7 +349,7 @@ pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> c
             &cell(Some(gap.difference.value)),
             &cell(low),
             &cell(high),
-            verdict_name(gap.difference.verdict, metric.better),
+            verdict_name(gap.difference.verdict, gap.better),
         ];
         out.write_record(
             cells.into_iter().chain(varied_values(plan, variation, paths.len())).map(text_cell),

@@ -10,7 +10,7 @@ use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::FindingIndex;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
-use crate::record::ranking::{Gap, RankedStudy, Ranking, Shortfall};
+use crate::record::ranking::{Gap, OpenContest, RankedStudy, Ranking, Shortfall};
 use crate::record::study::FILE_PREFIX;
 use crate::statistics::significance::PairedVerdict;
 
@@ -63,7 +63,8 @@ impl RankedStudy<'_> {
     /// Formats a mean with its unit, to the precision that its confidence interval supports.
     pub(super) fn format_mean(&self, at: FindingIndex) -> String {
         let Some(mean) = self.table.get(at).mean else { return "no value".to_owned() };
-        self.display_unit(at[2]).format_with_suffix(mean.value, mean.interval)
+        let mark = if self.table.left_out(at).is_some() { "*" } else { "" };
+        self.display_unit(at[2]).format_with_suffix(mean.value, mean.interval) + mark
     }
 
     /// Chooses a unit that suits the magnitude of the metric's means.
@@ -78,7 +79,7 @@ impl RankedStudy<'_> {
         match gap.difference.verdict {
             PairedVerdict::Same => "identical",
             _ if gap.is_significant() && gap.is_negligible => "negligible",
-            verdict => verdict_label(verdict, self.table.plan.metrics[gap.metric].better),
+            verdict => verdict_label(verdict, gap.better),
         }
     }
 
@@ -103,6 +104,9 @@ impl RankedStudy<'_> {
             {
                 None if ranking.shortfall.is_some_and(|shortfall| shortfall.leader == member) => {
                     ("1".to_owned(), "leads, but delivers fewer faxes".to_owned())
+                }
+                None if !ranking.open_contests.is_empty() => {
+                    ("1".to_owned(), "undecided".to_owned())
                 }
                 None if index == 0 => ("1".to_owned(), "best".to_owned()),
                 None => {
@@ -139,6 +143,9 @@ impl RankedStudy<'_> {
         let mut sentences = match decisive_gap(ranking) {
             _ if worst.is_empty() => vec!["No run produced a value for these metrics.".to_owned()],
             _ if ranking.group.members.len() == 1 => Vec::new(),
+            _ if let Some(contest) = ranking.open_contests.first() => {
+                self.describe_open_contest(ranking, contest)
+            }
             Some(gap) => {
                 worst.retain(|at| *at != gap.own.at(gap.metric));
                 self.describe_winner(ranking, gap)
@@ -186,6 +193,9 @@ impl RankedStudy<'_> {
         }
         let (best, condition) = (self.name(group, leaders[0]), self.condition(group));
         match &leaders[1..] {
+            _ if !ranking.open_contests.is_empty() => {
+                format!("the result is undecided between {}{condition}", self.names(group, leaders))
+            }
             [] => format!("{best} is best{condition}"),
             others => format!(
                 "{best} leads{condition}, but cannot be distinguished from {}",
@@ -259,6 +269,31 @@ impl RankedStudy<'_> {
             ));
         }
         sentences
+    }
+
+    /// Says why the leader of `ranking` has not won the `contest`, and how many runs may decide it.
+    fn describe_open_contest(&self, ranking: &Ranking, contest: &OpenContest) -> Vec<String> {
+        let OpenContest { lead, deficit } = contest;
+        let group = &ranking.group;
+        let runs = match self.replications_needed(deficit) {
+            Some(runs @ ..MAX_ADVISED_REPLICATIONS) => runs,
+            _ => 4.0 * self.run_counts(deficit)[0] as f64,
+        };
+        vec![
+            format::capitalise(&self.describe_leaders(ranking)) + ".",
+            format!(
+                "{} is ahead in {}.",
+                self.name(group, lead.other),
+                self.describe_means(group, lead.metric, [lead.other, lead.own])
+            ),
+            format!(
+                "But {} may be behind in {}.",
+                self.name(group, deficit.own),
+                self.describe_means(group, deficit.metric, [deficit.own, deficit.other])
+            ),
+            self.describe_difference(deficit),
+            format!("More runs may decide it; try --replications {runs}."),
+        ]
     }
 
     /// Names the winners wherever that of the `main` ranking is behind.
@@ -367,7 +402,10 @@ impl RankedStudy<'_> {
             let severity = metrics.iter().position(|&metric| metric == gap.metric);
             (group.baseline != main.baseline, severity.unwrap_or(metrics.len()), gap.metric)
         };
-        let clear = gaps.iter().copied().filter(|(_, gap)| gap.is_clear());
+        let clear = gaps
+            .iter()
+            .copied()
+            .filter(|(_, gap)| gap.is_clear() && !self.table.is_superseded(gap.metric));
         clear.min_by(|&(first_group, first), &(second_group, second)| {
             let by_size = second.difference.value.abs().total_cmp(&first.difference.value.abs());
             order(first_group, first).cmp(&order(second_group, second)).then(by_size)

@@ -24,6 +24,7 @@ pub(crate) mod result_files;
 pub(crate) mod results;
 pub(crate) mod revisions;
 pub(crate) mod run_log;
+mod run_values;
 pub(crate) mod shard;
 
 pub(crate) use error::StoreError;

@@ -1,64 +1,82 @@
 //! Estimates the metrics of a study from its journal.
 
 use super::StoreError;
-use super::journal::{EXACT_COLUMN, Journal};
+use super::journal::Journal;
+use super::run_values::RunColumns;
 use crate::experiment::design::WorkUnit;
-use crate::experiment::findings::{Findings, PairedRuns};
+use crate::experiment::findings::Findings;
+use crate::ordering::CompactMap;
 use crate::record::alternatives::{Alternative, Focus};
-use crate::record::conclusion::FindingsTable;
-use crate::record::metrics::{self, UNTRIGGERED_FAULTS};
-use crate::record::ranking::RankedStudy;
+use crate::record::conclusion::{FindingIndex, FindingsTable};
+use crate::record::metrics::{self, MAX_LEFT_OUT};
+use crate::record::ranking::{PairedMoments, Quantity, RankedStudy};
 use crate::record::study::StudyPlan;
 use crate::scenario::quoted_list;
-use crate::statistics::moments::Moments;
-
-/// The values that every study reads, whatever its metrics.
-const STANDARD_COLUMNS: [&str; 5] =
-    ["delivered", "offered", "undelivered", EXACT_COLUMN, UNTRIGGERED_FAULTS];
+use crate::statistics::estimate::{PairedSample, PooledSample};
 
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {
     pub(crate) findings: Findings,
-    /// The journal's names for the values, for their weights, and for the [`STANDARD_COLUMNS`].
-    columns: Vec<Option<String>>,
+    columns: RunColumns,
+    /// The fraction of its faxes that a finding covers, if it can leave out any.
+    coverage: CompactMap<FindingIndex, PooledSample>,
     runs: usize,
     runs_without_fault: usize,
 }
 
 impl StoredFindings {
     pub(crate) fn new(plan: &StudyPlan, journal: &Journal) -> Self {
-        let files = journal.files();
-        let is_stored =
-            |name: &String| files.iter().all(|(.., header)| header.metrics.contains(name));
-        let mut columns: Vec<_> =
-            plan.metrics.iter().map(|metric| Some(metric.name.clone())).collect();
-        for metric in &plan.metrics {
-            let weights = [metrics::weight_of(&metric.name), earlier_weight(&metric.name)];
-            columns.push(weights.into_iter().flatten().find(is_stored));
+        Self {
+            findings: Findings::new(plan.clone()),
+            columns: RunColumns::new(plan, journal),
+            coverage: CompactMap::new(),
+            runs: 0,
+            runs_without_fault: 0,
         }
-        columns.extend(STANDARD_COLUMNS.map(|name| Some(name.to_owned())));
-        Self { findings: Findings::new(plan.clone()), columns, runs: 0, runs_without_fault: 0 }
     }
 
     /// Returns the values that a journal needs besides the metrics of `plan`.
     pub(crate) fn further_metrics(plan: &StudyPlan) -> Vec<String> {
-        let weights = plan.metrics.iter().filter_map(|metric| metrics::weight_of(&metric.name));
-        weights.chain(STANDARD_COLUMNS.map(str::to_owned)).collect()
+        RunColumns::further_metrics(plan)
     }
 
     pub(crate) fn add(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {
         let plan = self.findings.plan();
-        let mut values = journal.named_values(unit, &self.columns)?;
+        let variation = unit.variation as usize;
+        let runs = self.columns.read(journal, unit)?;
         // Only the last batch of each policy has seen the whole run.
-        for row in values.iter().rev().take(plan.rules.len()) {
+        for run in runs.iter().rev().take(plan.rules.len()) {
             self.runs += 1;
-            self.runs_without_fault += usize::from(row[row.len() - 1] > Some(0.0));
+            self.runs_without_fault += usize::from(run.lacks_fault);
         }
-        let is_exact = plan.batches == 1 && values[0][self.columns.len() - 2] == Some(1.0);
-        let weights = values.iter_mut().map(|row| row.split_off(plan.metrics.len())).collect();
-        self.findings.exact_variations[unit.variation as usize] = is_exact;
-        self.findings.add_weighted(unit.variation as usize, &values, &weights);
+        let mut values = Vec::new();
+        let mut weights = Vec::new();
+        for (policy, run) in (0..plan.rules.len()).cycle().zip(&runs) {
+            values.push(run.metrics.iter().map(|metric| metric.value).collect());
+            weights.push(run.metrics.iter().map(|metric| metric.weight).collect());
+            for (metric, own) in run.metrics.iter().enumerate() {
+                if let Some(coverage) = own.coverage {
+                    self.coverage.entry([variation, policy, metric]).or_default().add(coverage);
+                }
+            }
+        }
+        self.findings.exact_variations[variation] = plan.batches == 1 && runs[0].is_exact;
+        self.findings.add_weighted(variation, &values, &weights);
         Ok(())
+    }
+
+    /// Returns the findings for [`FindingsTable::partial`].
+    pub(crate) fn partial_findings(&self) -> Vec<(FindingIndex, f64)> {
+        let mut partial = Vec::new();
+        for (&at, sample) in self.coverage.iter() {
+            let covered = sample.estimate(true).value().unwrap_or(1.0);
+            // A time without any fax needs no explanation, but a missing on-time fraction does.
+            let is_fraction = metrics::span(&self.findings.plan().metrics[at[2]].name).is_some();
+            if (covered > f64::EPSILON || is_fraction) && covered < 1.0 - MAX_LEFT_OUT {
+                partial.push((at, 1.0 - covered));
+            }
+        }
+        partial
     }
 
     /// Ranks the alternatives in `table`, whose variations have these numbers of `replications`.
@@ -72,15 +90,7 @@ impl StoredFindings {
         let mut failure = None;
         let study = RankedStudy::new(table, focus, &mut |pair| {
             let shared = replications[pair[0].variation].min(replications[pair[1].variation]);
-            let runs = self.pair_runs(journal, pair, shared);
-            let differences = runs.map_err(|error| failure = Some(error)).ok()?.differences();
-            let is_exact =
-                pair.iter().all(|member| self.findings.exact_variations[member.variation]);
-            Some(if is_exact {
-                differences.into_iter().map(Moments::without_error).collect()
-            } else {
-                differences
-            })
+            self.pair_runs(journal, pair, shared).map_err(|error| failure = Some(error)).ok()
         });
         failure.map_or(Ok(study), Err)
     }
@@ -90,21 +100,38 @@ impl StoredFindings {
         journal: &mut Journal,
         pair: [Alternative; 2],
         replications: u32,
-    ) -> Result<PairedRuns, StoreError> {
+    ) -> Result<PairedMoments, StoreError> {
         let StudyPlan { rules, metrics, .. } = self.findings.plan();
-        let mut runs = PairedRuns::new(metrics.len());
+        let mut quantities = vec![
+            Quantity::DeliveredShare,
+            Quantity::Delivered,
+            Quantity::Undelivered,
+            Quantity::PageBalance,
+        ];
+        quantities.extend((0..metrics.len()).map(Quantity::Metric));
+        quantities.extend((0..metrics.len()).map(Quantity::Coverage));
+        let mut samples = vec![PairedSample::default(); quantities.len()];
         for replication in 1..=replications {
             let [own, other] = pair.map(|member| {
-                journal.named_values(
-                    WorkUnit { variation: member.variation as u32, replication },
-                    &self.columns,
-                )
+                let unit = WorkUnit { variation: member.variation as u32, replication };
+                self.columns.read(journal, unit)
             });
             for (own, other) in own?.chunks(rules.len()).zip(other?.chunks(rules.len())) {
-                runs.add(&own[pair[0].policy], &other[pair[1].policy]);
+                let own = &own[pair[0].policy];
+                let other = &other[pair[1].policy];
+                for (sample, &quantity) in samples.iter_mut().zip(&quantities) {
+                    sample.add(own.observe(quantity), other.observe(quantity));
+                }
             }
         }
-        Ok(runs)
+        let is_exact = pair.iter().all(|member| self.findings.exact_variations[member.variation]);
+        let mut moments = PairedMoments::new();
+        for (quantity, sample) in quantities.into_iter().zip(samples) {
+            let difference = sample.difference();
+            moments
+                .insert(quantity, if is_exact { difference.without_error() } else { difference });
+        }
+        Ok(moments)
     }
 
     /// Returns the warnings that follow from the runs, rather than from the scenario.
@@ -112,8 +139,8 @@ impl StoredFindings {
         let Self { runs, runs_without_fault, .. } = self;
         let (mut warnings, mut unpooled) = (Vec::new(), Vec::new());
         let metrics = &self.findings.plan().metrics;
-        for (metric, weight) in metrics.iter().zip(&self.columns[metrics.len()..]) {
-            if weight.is_none() && metrics::weight_of(&metric.name).is_some() {
+        for (index, metric) in metrics.iter().enumerate() {
+            if !self.columns.has_weight(index) && metrics::weight_of(&metric.name).is_some() {
                 unpooled.push(metric.name.as_str());
             }
         }
@@ -132,10 +159,4 @@ impl StoredFindings {
         }
         warnings
     }
-}
-
-/// Returns the count that is closest to the weight of `metric`, for a journal without weights.
-fn earlier_weight(metric: &str) -> Option<String> {
-    let is_hourly = |name: &str| metrics::without_busy_hour(name) != name;
-    metrics::denominator(metric).filter(|count| is_hourly(count) == is_hourly(metric))
 }

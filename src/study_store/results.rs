@@ -11,7 +11,6 @@ use super::ownership::remove_further_parts;
 use super::result_files::ResultFiles;
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
-use crate::record::conclusion::FindingsTable;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::report::diagram::{self, Diagram};
@@ -44,7 +43,7 @@ pub(crate) fn write_tables(
     replications: &[u32],
     warnings: &[String],
 ) -> Result<WriteStatus, StoreError> {
-    let FindingsTable { plan, findings } = study.table;
+    let plan = study.table.plan;
     if folder.join(RUNS_FILE).exists() && is_read_only(folder) {
         return Ok(WriteStatus::ReadOnly);
     }
@@ -67,7 +66,7 @@ pub(crate) fn write_tables(
         rows.finish()
     });
     journal_error.map_or(write_result, Err)?;
-    files.stage(SUMMARY_FILE, &mut |out| comparison::csv(plan, findings, out))?;
+    files.stage(SUMMARY_FILE, &mut |out| comparison::summary_csv(study, out))?;
     let json = json::study::render(journal.revision(), study, warnings);
     files.stage_bytes(SUMMARY_JSON_FILE, json.as_bytes())?;
     let mut status = WriteStatus::Written;

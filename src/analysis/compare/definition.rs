@@ -1,11 +1,13 @@
 //! Turns a request into the alternatives, metrics and stopping rule of a study.
 
+use super::default_metrics::{site_metrics, target_metrics};
 use super::{CompareRequest, MSER_5};
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::monitor::Monitor;
 use crate::analysis::policies::resolve;
+use crate::experiment::StudyError;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::ordering::CompactSet;
@@ -129,10 +131,35 @@ impl CompareRequest {
             files.iter().map(|file| (file.name.as_str(), file.loaded.file())).collect();
         let to_load =
             if self.is_listing { validation_sample(&variations) } else { variations.clone() };
-        let mut design = Design::of_files(&sources, to_load, &policies, baseline_index, &metrics)?;
+        // Runs record the metrics of the site even if others are named, for a later command on their
+        // folder. The runs of another model revision lack them.
+        let mut added = site_metrics(loaded);
+        added.retain(|name| !metrics.iter().any(|named| canonical_name(named) == *name));
+        if analysis.storage.outdated_study().is_some() {
+            added.clear();
+        }
+        let mut design = loop {
+            let all: Vec<_> =
+                metrics.iter().copied().chain(added.iter().map(String::as_str)).collect();
+            match Design::of_files(&sources, to_load.clone(), &policies, baseline_index, &all) {
+                // A variation can remove the part that a target names.
+                Err(StudyError::NoMetric(name, _)) if added.contains(&name) => {
+                    added.retain(|other| *other != name);
+                }
+                design => break design?,
+            }
+        };
+        if self.names_metrics(&study) {
+            design.plan.metrics.truncate(metrics.len());
+            design.requested_count = metrics.len();
+        }
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
         Ok(design)
+    }
+
+    const fn names_metrics(&self, study: &Study) -> bool {
+        !self.metrics.is_empty() || study.metrics.is_some()
     }
 
     /// Returns the overrides for all runs: `--set`, plus `--warm-up` if it is a duration.
@@ -264,7 +291,10 @@ impl CompareRequest {
         let (conditions, choices): (Vec<_>, Vec<_>) =
             varied.into_iter().partition(|key| loaded.is_condition(key));
         let varies_site = choices.iter().any(|key| !key.starts_with("settings."));
+        let has_site_metrics = !self.names_metrics(&loaded.scenario.study)
+            && plan.metrics.len() > DEFAULT_METRICS.len();
         Ok(Focus {
+            targets: if has_site_metrics { target_metrics(loaded) } else { Vec::new() },
             x: x.map(str::to_owned),
             policy: (varies_site && !names_policies).then(|| loaded.scenario.rules.to_owned()),
             conditions: conditions

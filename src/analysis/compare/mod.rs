@@ -1,6 +1,7 @@
 //! Runs alternatives many times, and ranks them. An alternative is a policy, a value of a varied key,
 //! or a file.
 
+mod default_metrics;
 mod definition;
 pub(crate) mod results;
 

@@ -1,6 +1,6 @@
 //! The results of a comparison, whether one process made its runs or several.
 
-use crate::record::conclusion::FindingsTable;
+use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::{comparison, format, json};
@@ -16,6 +16,7 @@ pub(crate) struct StudyResults<'m> {
     pub(crate) manifest: &'m StudyManifest,
     pub(crate) stored: StoredFindings,
     pub(super) findings: Vec<Finding>,
+    partial: Vec<(FindingIndex, f64)>,
     /// The number of runs of each variation.
     pub(crate) replications: Vec<u32>,
     pub(crate) warnings: Vec<String>,
@@ -32,11 +33,17 @@ impl<'m> StudyResults<'m> {
     ) -> Self {
         let findings = stored.findings.all(DEFAULT_CONFIDENCE).collect();
         let warnings = [manifest.warnings.clone(), stored.warnings()].concat();
-        Self { manifest, stored, findings, replications, warnings, revision }
+        let partial = stored.partial_findings();
+        Self { manifest, stored, findings, partial, replications, warnings, revision }
     }
 
     pub(crate) fn rank(&self, journal: &mut Journal) -> Result<RankedStudy<'_>, StoreError> {
-        let table = FindingsTable { plan: self.stored.findings.plan(), findings: &self.findings };
+        let table = FindingsTable {
+            plan: self.stored.findings.plan(),
+            findings: &self.findings,
+            targets: &self.manifest.focus.targets,
+            partial: &self.partial,
+        };
         self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
     }
 

@@ -29,7 +29,7 @@ const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
   faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
       --only \"server1.lines <= server2.lines\" --list
-  faxsim compare office.toml --metric lost,delivery_time.p95 --precision delivery_time.p95=5%
+  faxsim compare office.toml --precision outgoing.delivery_time.p95=5%
   faxsim compare office.toml --set length=\"1000 h\" --warm-up \"10 h\" --batches 30
   faxsim compare office.toml --replications 1000 --out study    # can be interrupted and resumed
   faxsim compare office.toml --vary load=0.5..2:0.5 --report study --open
@@ -82,7 +82,7 @@ pub(in crate::cli) struct Compare {
     /// Use batch means: split one long run into N batches, each of which counts as a replication
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(2..=10_000))]
     batches: Option<u32>,
-    /// Add replications until this metric's confidence interval is this narrow, such as `delivery_time.p95=5%`
+    /// Add replications until this metric's confidence interval is this narrow, such as `outgoing.delivery_time.p95=5%`
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
     #[command(flatten)]
@@ -138,7 +138,7 @@ impl OutputFormat {
             Self::Json => json::study::render(revision, study, warnings),
             Self::Csv => {
                 let mut out = Vec::new();
-                comparison::csv(study.table.plan, study.table.findings, &mut out)
+                comparison::summary_csv(study, &mut out)
                     .map_err(|error| Failure::new(Exit::Unwritable, error))?;
                 String::from_utf8_lossy(&out).into_owned()
             }

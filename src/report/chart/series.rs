@@ -3,9 +3,11 @@
 
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
+use plotters::style::text_anchor::{HPos, VPos};
 
 use super::plotting::{
-    Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, line_style, scaled,
+    Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, draw_text_lines, line_style,
+    scaled, text_style,
 };
 
 /// The last style, which is reserved for the idealised reference policy.
@@ -52,6 +54,12 @@ pub(in crate::report) fn draw_marker(area: &Canvas<'_>, style: usize, (x, y): (i
         .map(|&(right, down)| (x + scaled(right), y + scaled(down)))
         .collect();
     draw_line(area, &outline, colour, 1.4);
+}
+
+/// Draws an asterisk above and to the right of the marker at this position.
+pub(in crate::report) fn draw_asterisk(area: &Canvas<'_>, (x, y): (i32, i32)) {
+    let style = text_style(14, INK, HPos::Left, VPos::Center);
+    draw_text_lines(area, &["*".to_owned()], (x + scaled(5), y - scaled(3)), &style);
 }
 
 /// Draws the marker of an exact value.

@@ -11,7 +11,9 @@ use crate::report::chart::plotting::{
     draw_text_lines, draw_x_axis, fill_style, render_svg, scaled, text_style, text_width,
     wrap_to_width,
 };
-use crate::report::chart::series::{REFERENCE_STYLE, draw_cross, draw_curve, draw_marker};
+use crate::report::chart::series::{
+    REFERENCE_STYLE, draw_asterisk, draw_cross, draw_curve, draw_marker,
+};
 
 #[doc(hidden)]
 #[deprecated]
@@ -138,6 +140,7 @@ pub fn draw_sized(
             exact: exact
                 .filter(|_| index == 0)
                 .map_or_else(Vec::new, |exact| with_x_values(axes.values, exact.points)),
+            partial: Vec::new(),
         });
     }
     let formula = exact.map_or("", |exact| exact.name);
@@ -163,6 +166,8 @@ pub(super) struct Series {
     pub(super) style: usize,
     pub(super) points: Vec<(f64, [f64; 3])>,
     pub(super) exact: Vec<(f64, f64)>,
+    /// The x values of the points that leave out many faxes.
+    pub(super) partial: Vec<f64>,
 }
 
 /// The properties that all parts of a chart share.
@@ -319,7 +324,7 @@ impl CurvePlot<'_> {
             ))
             .expect(DRAWING_CANNOT_FAIL);
         }
-        for Series { style, points, exact, .. } in series {
+        for Series { style, points, exact, partial, .. } in series {
             let means: Vec<_> =
                 points.iter().map(|&(x, [mean, ..])| self.to_canvas(frame, x, mean)).collect();
             draw_curve(area, *style, means.clone());
@@ -329,6 +334,9 @@ impl CurvePlot<'_> {
                 means.into_iter().skip(style * spacing / series.len() % spacing).step_by(spacing)
             {
                 draw_marker(area, *style, mean);
+            }
+            for &(x, [mean, ..]) in points.iter().filter(|(x, _)| partial.contains(x)) {
+                draw_asterisk(area, self.to_canvas(frame, x, mean));
             }
             for &(x, value) in exact {
                 draw_cross(area, self.to_canvas(frame, x, value));

@@ -10,7 +10,7 @@ use crate::report::chart::plotting::{
     draw_text_lines, draw_x_axis, line_style, render_svg, scaled, text_style, text_width,
     wrap_to_width,
 };
-use crate::report::chart::series::draw_cross;
+use crate::report::chart::series::{draw_asterisk, draw_cross};
 
 #[doc(hidden)]
 #[deprecated]
@@ -93,6 +93,8 @@ pub(super) struct Row {
     pub(super) value: Option<[f64; 3]>,
     pub(super) annotation: String,
     pub(super) is_hollow: bool,
+    /// Whether the value leaves out many faxes.
+    pub(super) is_partial: bool,
     pub(super) exact: Option<f64>,
     /// The values of single runs.
     pub(super) runs: Vec<f64>,
@@ -231,6 +233,9 @@ impl RowPlot<'_> {
                 let style = if row.is_hollow { line_style(colour, 1.4) } else { colour.filled() };
                 area.draw(&Circle::new((x(value), middle), radius, style))
                     .expect(DRAWING_CANNOT_FAIL);
+                if row.is_partial {
+                    draw_asterisk(area, (x(value), middle));
+                }
             }
             if let Some(exact) = row.exact {
                 draw_cross(area, (x(exact), middle));

@@ -8,7 +8,7 @@ use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension, Group, LOAD_KEY, Sweep};
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
 use crate::record::load_balance::AlternativeLoad;
-use crate::record::metrics::{MetricSpec, population_suffix};
+use crate::record::metrics::{MAX_LEFT_OUT, MetricSpec, population_suffix};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::service::is_unrecovered;
 use crate::report::chart::axis::ValueAxis;
@@ -18,7 +18,7 @@ use crate::report::failover::tables::number;
 use crate::report::file_names::{
     DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
 };
-use crate::report::format::{capitalise, per_run_note};
+use crate::report::format::{capitalise, per_run_note, short_percentage};
 use crate::report::metric_labels::{DisplayUnit, direction_hint, metric_heading};
 use crate::report::page::load_balance;
 use crate::statistics::interval::Interval;
@@ -89,12 +89,16 @@ impl StudyCharts<'_> {
         (0..table.plan.metrics.len()).filter(|&metric| table.varies(metric)).collect()
     }
 
-    /// Returns whether a later metric of load balance has the same means, as with servers of one size.
+    /// Returns whether a later metric of the same kind has the same means, as the measures of load balance
+    /// have with servers of one size, and the delivery times at a site that only sends.
     pub(in crate::report) fn is_repeated(&self, metric: usize) -> bool {
         let table = self.study.table;
-        let mut later =
-            (metric + 1..table.plan.metrics.len()).filter(|&other| table.is_load_balance(other));
-        table.is_load_balance(metric) && later.any(|other| self.have_same_means(metric, other))
+        let is_replaceable = table.is_load_balance(metric) || table.is_superseded(metric);
+        let mut later = (metric + 1..table.plan.metrics.len()).filter(|&other| {
+            table.is_load_balance(other) == table.is_load_balance(metric)
+                && table.plan.metrics[other].unit == table.plan.metrics[metric].unit
+        });
+        is_replaceable && later.any(|other| self.have_same_means(metric, other))
     }
 
     fn have_same_means(&self, metric: usize, other: usize) -> bool {
@@ -184,7 +188,12 @@ impl StudyCharts<'_> {
             &format!("{}: means of each alternative.", metric_heading(name)),
             self.value_axis(metric, unit),
         );
-        let (title, spec) = (self.axis_title(metric, unit), &self.study.table.plan.metrics[metric]);
+        let spec = &self.study.table.plan.metrics[metric];
+        let mut title = self.axis_title(metric, unit);
+        if self.study.table.partial.iter().any(|([.., partial], _)| *partial == metric) {
+            title =
+                format!("{title}; * leaves out over {} of faxes", short_percentage(MAX_LEFT_OUT));
+        }
         let mut parts = Vec::new();
         if let Some(sweep) = &self.study.x_axis {
             let mut values = sweep.axis.values.clone();
@@ -214,6 +223,7 @@ impl StudyCharts<'_> {
                     rows.push(Row {
                         value: self.point(at, unit),
                         exact: self.exact(at, unit),
+                        is_partial: self.study.table.left_out(at).is_some(),
                         ..self.row(&ranking.group, member)
                     });
                 }
@@ -277,6 +287,7 @@ impl StudyCharts<'_> {
                     let (x, at) =
                         (sweep.axis.values[variation], [variation, member.policy, metric]);
                     curve.points.extend(self.point(at, unit).map(|point| (x, point)));
+                    curve.partial.extend(self.study.table.left_out(at).and(Some(x)));
                     curve.exact.extend(self.exact(at, unit).map(|value| (x, value)));
                 }
                 curves.push(curve);

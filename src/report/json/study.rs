@@ -15,13 +15,15 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics::Better;
 use crate::record::ranking::{Gap, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
+use crate::report::comparison::partial_values_warning;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::significance::Difference;
 
 /// Renders every mean and every difference from the baseline policy. `revision` is the model
 /// revision that produced the runs.
 pub(crate) fn render_findings(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> String {
-    pretty_print(&build_document(revision, plan, findings, &[]))
+    let table = FindingsTable::new(plan, findings);
+    pretty_print(&build_document(revision, table, &|[.., metric]| plan.metrics[metric].better, &[]))
 }
 
 /// Like [`render_findings`], with the differences between variations.
@@ -30,8 +32,8 @@ pub(crate) fn render(revision: u32, study: &RankedStudy<'_>, warnings: &[String]
 }
 
 fn with_variation_differences(revision: u32, study: &RankedStudy<'_>, warnings: &[String]) -> Json {
-    let FindingsTable { plan, findings } = study.table;
-    let mut document = build_document(revision, plan, findings, warnings);
+    let plan = study.table.plan;
+    let mut document = build_document(revision, study.table, &|at| study.better(at), warnings);
     if plan.variations.len() > 1 {
         let gaps = study
             .rankings(Dimension::Variation)
@@ -50,7 +52,7 @@ fn gap_json(plan: &StudyPlan, gap: &Gap) -> Json {
     let (mut object, metric) = (alternative_json(plan, gap.own), &plan.metrics[gap.metric]);
     object["metric"] = json!(metric.name);
     object["against"] = alternative_json(plan, gap.other);
-    object["difference"] = difference_json(gap.difference, metric.better);
+    object["difference"] = difference_json(gap.difference, gap.better);
     object["negligible"] = json!(gap.is_negligible);
     object
 }
@@ -73,6 +75,7 @@ fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
             "fraction": round_portably(shortfall.amount),
         })),
         "trade_offs": ranking.trade_offs.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
+        "undecided": ranking.open_contests.iter().map(|contest| gap_json(plan, &contest.deficit)).collect::<Json>(),
     })
 }
 
@@ -123,19 +126,22 @@ pub(crate) fn render_with_conclusion(
     pretty_print(&object)
 }
 
-/// Builds the JSON object without the conclusion. The key `found` holds one row per finding.
+/// Builds the JSON object without the conclusion. The key `found` holds one row per finding. `better`
+/// returns the preferred direction of a finding's difference.
 fn build_document(
     revision: u32,
-    plan: &StudyPlan,
-    findings: &[Finding],
+    table: FindingsTable<'_>,
+    better: &dyn Fn(FindingIndex) -> Option<Better>,
     warnings: &[String],
 ) -> Json {
+    let FindingsTable { plan, findings, .. } = table;
     let rows: Vec<_> = findings
         .iter()
-        .map(|&Finding { at: [variation, policy, metric], mean, difference, correlation }| {
-            let StudyMetric { name, unit, better, .. } = &plan.metrics[metric];
-            let difference = difference.map(|difference| difference_json(difference, *better));
-            json!({
+        .map(|&Finding { at, mean, difference, correlation }| {
+            let [variation, policy, metric] = at;
+            let StudyMetric { name, unit, .. } = &plan.metrics[metric];
+            let difference = difference.map(|difference| difference_json(difference, better(at)));
+            let mut row = json!({
                 "variation": plan.variations[variation].name,
                 "rules": plan.policy(variation, policy),
                 "metric": name,
@@ -146,7 +152,11 @@ fn build_document(
                 "interval": mean.map_or(Json::Null, |mean| interval_json(mean.interval)),
                 "difference": difference,
                 "correlation": correlation.map(|it| round_portably(it.value)),
-            })
+            });
+            if let Some(fraction) = table.left_out(at) {
+                row["left_out"] = json!(round_portably(fraction));
+            }
+            row
         })
         .collect();
     let document = json!({
@@ -156,5 +166,7 @@ fn build_document(
         "comparisons": plan.comparisons(),
         "found": rows,
     });
-    with_warnings(document, warnings)
+    let mut warnings = warnings.to_vec();
+    warnings.extend(partial_values_warning(table));
+    with_warnings(document, &warnings)
 }

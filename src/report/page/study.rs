@@ -8,6 +8,7 @@ use crate::record::conclusion::{FindingsTable, IDEAL_POLICY, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
+use crate::report::comparison::partial_values_warning;
 use crate::report::conclusion::RANKING_HEADINGS;
 use crate::report::diagram::Diagram;
 use crate::report::figure::study::{Chart, MAX_SHOWN, RunDetails, StudyCharts, shown_members};
@@ -45,7 +46,7 @@ pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
 
 /// Like [`figures`], with the given `size`. A figure that does not fit is split into parts.
 pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
-    let study = &RankedStudy::without_runs(FindingsTable { plan, findings });
+    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
     StudyCharts { study, details: &RunDetails::default(), size }.figures()
 }
 
@@ -56,7 +57,7 @@ pub fn html(
     figures: &[Figure],
     provenance: &StudyProvenance,
 ) -> String {
-    let study = &RankedStudy::without_runs(FindingsTable { plan, findings });
+    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
     StudyPage {
         study,
         details: &RunDetails::default(),
@@ -106,6 +107,7 @@ impl StudyPage<'_> {
             @for changes in self.changes { (changes.to_html()) }
             (self.means_table(study.main(study.subject), &metrics))
             @if study.series() != study.subject { (self.means_table(study.main(Dimension::Policy), &metrics)) }
+            @if let Some(warning) = partial_values_warning(study.table) { (render_warning(&warning)) }
             (self.notes())
             section { (self.chart_grid(&means)) }
             section { div.grid.charts { @for chart in charts.of_runs() { (self.chart(&chart, chart.caption)) } } }
@@ -138,7 +140,7 @@ impl StudyPage<'_> {
                 tbody { @for row in rows { tr { td { (row[0]) } th scope="row" { (row[1]) } td { (row[2]) } } } }
             } }
             p.pale style="margin-top:.6rem" { @for ranking in others.take(MAX_SHOWN) {
-                @if ranking.behind.is_empty() { "None is clearly best" (study.condition(&ranking.group)) }
+                @if ranking.behind.is_empty() && ranking.open_contests.is_empty() { "None is clearly best" (study.condition(&ranking.group)) }
                 @else { (study.describe_leaders(ranking)) }
                 ". "
             } }

@@ -6,3 +6,4 @@ mod compare;
 mod figures;
 mod ranking;
 mod study_records;
+mod worse_sites;

@@ -6,7 +6,7 @@ use std::fs;
 use rand::seq::SliceRandom as _;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use super::alternatives::{site, two_files};
 use crate::cli::TestDir;
@@ -55,6 +55,143 @@ fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
             dir.faxsim(&format!("compare old.toml new.toml --metric {metrics} --out runs")).stdout;
         assert!(text.starts_with(headline), "{text}");
     }
+}
+
+/// One of two modems dies, and the run ends before any fax is late or has failed.
+const DEAD_MODEM: &str = "length = '30 min'\nservers.s = { count = 2, lines = 6 }\n\
+    traffic = [{ rate = '120 /h' }]\nfaults = [{ part = 's1.modem', at = '5 min' }]\n";
+
+/// Returns the field `name` of each of `rows`.
+fn texts<'j>(rows: &'j Json, name: &str) -> Vec<&'j str> {
+    rows.as_array().unwrap().iter().map(|row| row[name].as_str().unwrap()).collect()
+}
+
+#[test]
+fn stuck_faxes_put_a_policy_last_and_its_times_are_marked() {
+    let dir = TestDir::new(DEAD_MODEM);
+    let study = dir.faxsim("compare office.toml --policy conventional,hardened --json").json();
+    let ranking = &study["rankings"][0];
+    assert_eq!(texts(&ranking["best"], "rules"), ["hardened"]);
+    assert_eq!(texts(&ranking["behind"], "metric"), ["delivered.share"]);
+    for superseded in ["delivery_time.p95", "jain.carried"] {
+        assert!(!texts(&ranking["trade_offs"], "metric").contains(&superseded));
+        assert!(!texts(&study["findings"]["comparison"]["worse"], "metric").contains(&superseded));
+    }
+    let mean = |metric: &str, field: &str| {
+        let mut rows = study["found"].as_array().unwrap().iter();
+        rows.find(|row| row["metric"] == metric).unwrap()[field].as_f64().unwrap()
+    };
+    let left_out = mean("outgoing.delivery_time.p95", "left_out");
+    assert!((left_out + mean("delivered.share", "mean") - 1.0).abs() < 1e-6);
+    assert_eq!(study["warnings"].to_string().matches("within(").count(), 1);
+}
+
+#[test]
+fn batch_within_its_deadline_does_not_outrank_the_callers() {
+    let office = |reserved: u32| {
+        format!(
+            "policy = 'conventional'\nlength = '3 h'\nservers.fax = {{ lines = 4, incoming-only = {reserved} }}\n\
+             traffic = [{{ from = 'remote', rate = '20 /h' }}, {{ at = '2 h', batch = 400, deadline = '8 h' }}]\n"
+        )
+    };
+    let dir = two_files(&office(0), &office(2));
+    let study = dir.faxsim("compare old.toml new.toml --json").json();
+    assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["new.toml"]);
+}
+
+#[test]
+fn default_metrics_follow_the_traffic_and_the_targets() {
+    let sends = "traffic = [{ rate = '9 /h' }]";
+    for (keys, expected) in [
+        (sends.to_owned(), "outgoing.within(10 min), outgoing.delivery_time.p95"),
+        (
+            "traffic = [{ from = 'remote', rate = '9 /h' }]".to_owned(),
+            "calls.incoming.answered, incoming.within(1 h), incoming.stored_time.p95",
+        ),
+        (
+            format!("{sends}\ntargets = ['late <= 1', 'wait.mean < 1 min']"),
+            "wait.mean, outgoing.delivery_time.p95",
+        ),
+    ] {
+        let dir = TestDir::new(&format!("length = '2 h'\nservers.fax.lines = 2\n{keys}\n"));
+        let list = dir.faxsim("compare office.toml --list").expect_success();
+        assert!(list.contains(&format!("undelivered, delivered.share, {expected}\n")), "{list}");
+        // The runs of a named metric also answer for the default ones.
+        let command = "compare office.toml --replications 2 --out runs";
+        dir.faxsim(&format!("{command} --metric lost")).expect_success();
+        assert_eq!(dir.faxsim(command).code, 0);
+    }
+}
+
+#[test]
+fn lines_for_callers_or_a_priority_beat_a_faster_batch() {
+    let site = |server: &str, batch: &str| {
+        format!(
+            "policy = 'conventional'\nlength = '6 h'\nservers.fax = {{ lines = 6, disk = '9 GiB'{server} }}\n\
+             documents.letter = {{ pages = ['itu1'], holding-time = '60 s' }}\n\
+             traffic = [{{ from = 'remote', rate = '20 /h' }}, {{ rate = '20 /h' }},\
+             {{ at = '2 h', batch = 150, deadline = '3 h'{batch} }}]\n"
+        )
+    };
+    for fixed in [site(", incoming-only = 3", ", priority = 200"), site("", ", priority = 200")] {
+        let study =
+            two_files(&site("", ""), &fixed).faxsim("compare old.toml new.toml --json").json();
+        assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"], "{fixed}");
+        assert_eq!(study["file_changes"][0]["same_traffic"], true);
+    }
+}
+
+#[test]
+fn time_is_not_better_for_an_outage_that_outlasts_the_run() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '4 h'\nservers.s = { count = 2, lines = 4 }\n\
+         traffic = [{ rate = '120 /h' }]\nfaults = [{ part = 's1', at = '1 h', repair-after = '1 h' }]\n",
+    );
+    for (repairs, verdict) in
+        [("40min,3h", "less"), ("3h,40min", "more"), ("40min,10min", "better")]
+    {
+        let command = format!(
+            "compare office.toml --policy conventional --vary fault1.repair-after={repairs} \
+             --metric delivery_time.p95 --report study --force --json"
+        );
+        let study = dir.faxsim(&command).json();
+        assert_eq!(study["variation_differences"][0]["difference"]["verdict"], verdict);
+        let differences = fs::read_to_string(dir.path("study/differences.csv")).unwrap();
+        assert!(differences.contains(&format!(",{verdict},")), "{differences}");
+        let chart = fs::read_to_string(dir.path("study/01-delivery_time.p95-means.svg")).unwrap();
+        assert_eq!(chart.contains("* leaves out"), verdict != "better");
+    }
+}
+
+/// Under `patent`, two servers keep one number busy for each other, and in a few runs many faxes fail.
+#[test]
+fn leader_that_may_fail_more_faxes_is_no_sole_winner() {
+    let dir = TestDir::new(
+        "length = '6 h'\nservers.s = { count = 2, lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
+         clients.desks.server = 's1'\nfacsimiles = { pharmacy.lines = 1, others.lines = 1000 }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ name = 'orders', to = 'pharmacy', at = '1 min', batch = 100 },\
+         { name = 'daily', to = 'others', rate = '100 /h' }]\n",
+    );
+    let command = "compare office.toml --policy conventional,patent";
+    let text = dir.faxsim(command).expect_success();
+    assert!(
+        text.starts_with("The result is undecided") && text.contains("--replications"),
+        "{text}"
+    );
+    let study = dir.faxsim(&format!("{command} --json")).json();
+    assert_eq!(study["rankings"][0]["best"].as_array().unwrap().len(), 2);
+    assert_eq!(texts(&study["rankings"][0]["undecided"], "metric"), ["undelivered"]);
+    let text = dir.faxsim(&format!("{command} --replications 200")).expect_success();
+    assert!(text.starts_with("conventional is best"), "{text}");
+}
+
+#[test]
+fn probe_calls_do_not_win_by_load_balance() {
+    let dir = TestDir::new("");
+    dir.faxsim("new deferred.toml --example services/deferred");
+    let text = dir.faxsim("compare deferred.toml").stdout;
+    assert!(text.starts_with("No policy is clearly better"), "{text}");
 }
 
 /// Returns a site with four clients, which have these `names` and are written in this `order`.
