@@ -1,9 +1,9 @@
 //! Models the TCP sessions between servers, and between terminals (client PCs) and servers.
 //! Sessions are connected in advance, with one port per peer (paragraph \[0022\] of the patent).
 //!
-//! A session sends its messages in order, one at a time, so a short message waits behind a long
-//! document. Each message is represented by an opaque number, its *token*. Sessions do not depend
-//! on the underlying network.
+//! A session sends and delivers its messages in order, so a short message waits behind a long
+//! document. Several messages can be in flight. Each is represented by an opaque number, its *token*.
+//! Sessions do not depend on the underlying network.
 
 use std::collections::hash_map::Entry;
 
@@ -27,12 +27,22 @@ struct SendQueue {
     /// The tokens in order. Those before index `head` have already left the queue.
     tokens: SmallVec<[u32; 4]>,
     head: usize,
-    /// Whether the token at `head` is in flight.
-    is_sending: bool,
+    /// The number of tokens in flight, which are the first from `head` on.
+    sent: usize,
+}
+
+/// What [`Transport::send_if_alone`] found in a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SessionLoad {
+    Empty,
+    /// The session's only token, which is now in flight.
+    Alone(u32),
+    /// Several tokens, or one that was already in flight.
+    Busy,
 }
 
 impl SendQueue {
-    /// Returns the tokens that are still queued, including one in flight.
+    /// Returns the tokens that are still queued, including those in flight.
     fn pending(&self) -> &[u32] {
         &self.tokens[self.head..]
     }
@@ -55,7 +65,7 @@ impl Transport {
     }
 
     /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
-    /// which `can_overtake` is false. It never overtakes the first token, which may be in flight.
+    /// which `can_overtake` is false. It overtakes neither the first token nor one in flight.
     /// Returns whether the queue held other tokens.
     #[inline]
     pub(crate) fn put_ahead_of(
@@ -68,12 +78,12 @@ impl Transport {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => {
                 let tokens = SmallVec::from_buf_and_len([token; 4], 1);
-                entry.insert(SendQueue { tokens, head: 0, is_sending: false });
+                entry.insert(SendQueue { tokens, head: 0, sent: 0 });
                 return false;
             }
         };
-        let overtaken_count =
-            queue.pending().iter().skip(1).rev().take_while(|&&other| can_overtake(other)).count();
+        let waiting = queue.pending()[queue.sent.max(1)..].iter();
+        let overtaken_count = waiting.rev().take_while(|&&other| can_overtake(other)).count();
         queue.tokens.insert(queue.tokens.len() - overtaken_count, token);
         true
     }
@@ -86,25 +96,32 @@ impl Transport {
     /// Returns the token that can be sent next: the first one, unless it is already in flight.
     pub fn ready(&self, direction: Direction) -> Option<u32> {
         let queue = self.queues.get(&direction)?;
-        if queue.is_sending { None } else { queue.pending().first().copied() }
+        if queue.sent > 0 { None } else { queue.pending().first().copied() }
     }
 
-    /// Marks the token that can be sent next, if any, as in flight and returns it.
+    /// Returns the tokens in flight, and those that wait behind them.
+    pub(crate) fn sent_and_waiting(&self, direction: Direction) -> (&[u32], &[u32]) {
+        self.queues.get(&direction).map_or((&[], &[]), |queue| queue.pending().split_at(queue.sent))
+    }
+
+    /// Marks the session's token as in flight if it has no other, which is the usual case.
     #[inline]
-    pub(crate) fn send_next(&mut self, direction: Direction) -> Option<u32> {
-        let queue = self.queues.get_mut(&direction)?;
-        let was_sending = std::mem::replace(&mut queue.is_sending, true);
-        (!was_sending).then(|| queue.tokens[queue.head])
+    pub(crate) fn send_if_alone(&mut self, direction: Direction) -> SessionLoad {
+        let Some(queue) = self.queues.get_mut(&direction) else { return SessionLoad::Empty };
+        match *queue.pending() {
+            [token] if queue.sent == 0 => {
+                queue.sent = 1;
+                SessionLoad::Alone(token)
+            }
+            _ => SessionLoad::Busy,
+        }
     }
 
-    /// Marks the first token as in flight.
+    /// Marks the first waiting token as in flight.
     pub fn mark_sent(&mut self, direction: Direction) {
         let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
-        assert!(
-            !queue.is_sending && !queue.pending().is_empty(),
-            "a token must be queued and none in flight"
-        );
-        queue.is_sending = true;
+        assert!(queue.sent < queue.pending().len(), "a token must be waiting");
+        queue.sent += 1;
     }
 
     /// Removes the first token, which has arrived.
@@ -114,11 +131,11 @@ impl Transport {
             panic!("the session has a queued token");
         };
         let queue = entry.get_mut();
-        assert!(queue.is_sending, "a token must be in flight");
+        assert!(queue.sent > 0, "a token must be in flight");
         if queue.head + 1 == queue.tokens.len() {
             entry.remove();
         } else {
-            queue.is_sending = false;
+            queue.sent -= 1;
             queue.pop();
         }
     }
@@ -129,7 +146,8 @@ impl Transport {
         let Some(index) = queue.pending().iter().position(|&other| other == token) else {
             return false;
         };
-        let was_in_flight = index == 0 && std::mem::take(&mut queue.is_sending);
+        let was_in_flight = index < queue.sent;
+        queue.sent -= usize::from(was_in_flight);
         if index == 0 {
             queue.pop();
         } else {
@@ -158,6 +176,21 @@ mod tests {
         transport.mark_arrived(direction);
         assert_eq!(transport.ready(direction), Some(11));
         assert_eq!(transport.ready((2, 1)), None, "each direction has its own queue");
+    }
+
+    #[test]
+    fn urgent_token_overtakes_none_that_is_in_flight() {
+        let mut transport = Transport::default();
+        let direction = (1, 2);
+        for token in [10, 11, 12] {
+            transport.put(direction, token);
+        }
+        transport.mark_sent(direction);
+        transport.mark_sent(direction);
+        transport.put_ahead_of(direction, 13, |_| true);
+        assert_eq!(transport.sent_and_waiting(direction), (&[10, 11][..], &[13, 12][..]));
+        assert!(transport.remove(direction, 11), "token 11 was in flight");
+        assert_eq!(transport.sent_and_waiting(direction), (&[10][..], &[13, 12][..]));
     }
 
     #[test]

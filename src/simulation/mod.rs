@@ -153,6 +153,8 @@ enum SimEvent {
     HeartbeatMissed,
     /// A server's state announcement reaches some of its peers.
     AnnouncementReceived { announcement: u32 },
+    /// A short message, for which another transfer waits, has been transmitted.
+    Transmitted { transfer: u32 },
     /// The receiver of a transfer finishes writing the document to disk, or resumes after a pause
     /// that held up the delivery.
     TransferWritten { transfer: u32 },
@@ -184,6 +186,8 @@ enum FollowUp {
     /// The transfer or heartbeat that the LAN model identifies by this token has reached its
     /// receiver.
     Arrived(u32),
+    /// The LAN model has transmitted this transfer, for which another one waits.
+    Transmitted(u32),
     /// A LAN has become congested (`true`) or clear (`false`).
     Congestion(LanId, bool),
     /// Disk space has become free on a server.
@@ -531,6 +535,7 @@ impl Core<'_, '_> {
             SimEvent::AnnouncementReceived { announcement } => {
                 self.deliver_announcement(announcement);
             }
+            SimEvent::Transmitted { transfer } => self.on_transmitted(transfer),
             SimEvent::TransferWritten { transfer } => self.complete_transfer(transfer),
             SimEvent::DelayedMessage { message } => self.deliver_delayed_message(message),
             SimEvent::Fault { fault } => self.on_fault(fault),
@@ -574,6 +579,7 @@ impl Core<'_, '_> {
                 Some(group) => self.on_group_heartbeat(group),
                 None => self.on_transfer_arrived(token),
             },
+            FollowUp::Transmitted(token) => self.on_transmitted(token),
             FollowUp::Congestion(lan, congested) => {
                 self.lans.on_congestion_changed(&mut self.context, lan, congested);
             }

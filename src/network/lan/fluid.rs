@@ -27,6 +27,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
 use slab::Slab;
 
 use super::congestion::CongestionMonitor;
@@ -80,6 +82,8 @@ pub struct FluidNetwork<K> {
     ended: Vec<(u64, u32, u32)>,
     /// Short messages whose path is down, in the order in which they were started.
     waiting: Vec<ShortMessage>,
+    /// The running, stalled or waiting transfers whose end of transmission is to be reported.
+    watched: BTreeSet<u32>,
     /// Transfers and messages with only their propagation delay left.
     in_flight: Slab<InFlight<K>>,
     /// The time and handle of the scheduled [`LanEvent::Completion`].
@@ -164,6 +168,7 @@ impl<K: Copy> FluidNetwork<K> {
             paths,
             lan_rates,
             waiting: Vec::new(),
+            watched: BTreeSet::new(),
             in_flight: Slab::new(),
             completion: None,
         }
@@ -270,6 +275,33 @@ impl<K: Copy> FluidNetwork<K> {
         )
     }
 
+    /// Returns whether data that is sent from `lan` arrives at once.
+    pub(crate) fn is_ideal(&self, lan: LanId) -> bool {
+        self.lan_rates[lan.index()].ideal
+    }
+
+    /// Returns how long a single-segment message occupies the slowest hop of its path. The next
+    /// message can follow after that time. It is zero if the path is down.
+    pub(crate) fn short_message_spacing(&self, [from, to]: [LanId; 2], octets: Octets) -> Span {
+        let path = self.paths.get(self.paths.index_of(from, to));
+        let rates = path.hops.iter().map(|&hop| self.resources[hop as usize].new_transfer_rate());
+        match rates.min() {
+            Some(rate) if is_up(path, &self.resources) => BitRate::new(rate).time_for(octets),
+            _ => Span::ZERO,
+        }
+    }
+
+    /// Returns whether `token` is still running, stalled or waiting for its path. If so,
+    /// [`LanEventSink::transmitted`] will report the end of that.
+    pub(crate) fn watch(&mut self, token: u32) -> bool {
+        let is_pending = self.group_by_token.contains_key(&token)
+            || self.waiting.iter().any(|message| message.token == token);
+        if is_pending {
+            self.watched.insert(token);
+        }
+        is_pending
+    }
+
     /// Adds to the traffic counters what `repeats` calls of [`Self::transmit_batch`] would have
     /// added, without sending anything.
     pub(crate) fn count_repeated_batch(
@@ -299,6 +331,7 @@ impl<K: Copy> FluidNetwork<K> {
     /// or already propagating. Returns whether it existed.
     pub fn cancel(&mut self, now: Time, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
         self.complete_due_transfers(now, sink);
+        self.watched.remove(&token);
         let dropped = self.drop_transfer(now, token)
             || self.drop_waiting(token)
             || self.drop_in_flight(token, sink);
@@ -469,12 +502,13 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     fn send_waiting_messages(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
-        let Self { waiting, paths, resources, in_flight, .. } = self;
+        let Self { waiting, watched, paths, resources, in_flight, .. } = self;
         waiting.retain(|&ShortMessage { token, path, octets, count, ideal }| {
             let arrival =
                 transmit_short_messages(octets, count, ideal, now, paths.get(path), resources);
             if let Some(at) = arrival {
                 schedule_arrival(in_flight, at, token, sink);
+                report_if_watched(watched, token, sink);
             }
             arrival.is_none()
         });
@@ -564,6 +598,7 @@ impl<K: Copy> FluidNetwork<K> {
             let (_, token, group) = self.ended[index];
             self.on_transfer_removed(token, group);
             schedule_arrival(&mut self.in_flight, now + self.paths.get(group).delay(), token, sink);
+            report_if_watched(&mut self.watched, token, sink);
         }
         self.ended.clear();
     }
@@ -705,6 +740,13 @@ fn transmit_short_messages(
         resources[hop as usize].add_carried(octets_to_work(octets) * u128::from(count));
     }
     Some(arrival)
+}
+
+#[inline(always)]
+fn report_if_watched(watched: &mut BTreeSet<u32>, token: u32, sink: &mut impl LanEventSink) {
+    if !watched.is_empty() && watched.remove(&token) {
+        sink.transmitted(token);
+    }
 }
 
 fn schedule_arrival<K: Copy>(

@@ -86,6 +86,10 @@ pub trait LanEventSink {
     /// Reports that the transfer `token` has completely reached its receiver.
     fn arrived(&mut self, token: u32);
 
+    /// Reports that the transfer `token`, for which another one waits, has left its sender. Only the
+    /// simulator asks for such reports.
+    fn transmitted(&mut self, _token: u32) {}
+
     /// Reports that the LAN interfaces on `lan` have detected the start or end of congestion.
     fn congestion(&mut self, lan: LanId, congested: bool);
 }

@@ -18,7 +18,7 @@ use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::faxes::referrals::schedule_referrals;
 use crate::simulation::observer::{Departure, TraceEvent};
 use crate::simulation::server_choice::{ServerChoice, move_uploads};
-use crate::simulation::{Context, Core, DigestLevel, FollowUp, SimEvent};
+use crate::simulation::{Context, Core, DigestLevel, FollowUp};
 use crate::station;
 use crate::units::Octets;
 
@@ -111,7 +111,7 @@ impl Core<'_, '_> {
         if payload.is_document() {
             self.set_transfer_cause(payload.job(), payload.as_message(), Cause::Transfer);
         }
-        self.send_next_transfer(session_id);
+        self.advance_session(session_id);
         match (from, to, payload) {
             // Later pages of a fax that is being relayed to a peer while it is still being
             // received.
@@ -220,42 +220,6 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Starts the next transfer in a session, unless one is already in transit.
-    #[inline(always)]
-    fn send_next_transfer(&mut self, session_id: Direction) {
-        if let Some(token) = self.lans.sessions.send_next(session_id) {
-            self.transmit(token);
-        }
-    }
-
-    /// Hands a transfer, whose turn in its session has come, to the LAN model.
-    #[inline(never)]
-    fn transmit(&mut self, token: u32) {
-        let &Transfer { from, to, octets, ref payload, header_only, .. } =
-            self.lans.sessions.get(token);
-        let is_custom = payload.as_message().is_custom();
-        if !matches!(payload, Payload::Pages { first: false, .. }) {
-            self.record_departure(Departure {
-                from,
-                to,
-                way: Medium::Lan,
-                message: payload.message(),
-                header_only,
-            });
-        }
-        let (from_lan, to_lan) = (
-            self.servers.lan_of(self.context.scenario, from),
-            self.servers.lan_of(self.context.scenario, to),
-        );
-        self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
-            if is_custom {
-                lans.start_shared(now, token, [from_lan, to_lan], octets, sink);
-            } else {
-                lans.start(now, token, from_lan, to_lan, octets, sink);
-            }
-        });
-    }
-
     /// Allocates space for a document at `server`, and returns whether the transfer may start.
     ///
     /// If the server is down, a peer does not know it, so the peer's document is admitted and then
@@ -322,7 +286,7 @@ impl Core<'_, '_> {
     }
 
     #[inline(always)]
-    fn record_departure(&mut self, departure: Departure) {
+    pub(super) fn record_departure(&mut self, departure: Departure) {
         let Departure { from, to, way: medium, ref message, .. } = departure;
         if matches!(message, Message::Heartbeat { .. }) {
             return self.emit_heartbeat_sent(from, to, medium);
@@ -342,39 +306,17 @@ impl Core<'_, '_> {
         self.emit(&TraceEvent::Departure(departure));
     }
 
-    /// Handles a transfer that has crossed the LANs. A document may still have to be written to the
-    /// receiver's disk.
-    pub(crate) fn on_transfer_arrived(&mut self, token: u32) {
-        let transfer = self.lans.sessions.get(token);
-        let Node::Server(server) = transfer.to else { return self.complete_transfer(token) };
-        match self.servers[server].storage_rate {
-            Some(rate) if transfer.is_document() => {
-                let at = self.context.now + rate.time_for(transfer.octets);
-                let key = self
-                    .context
-                    .queue
-                    .push_cancellable(at, SimEvent::TransferWritten { transfer: token });
-                self.lans.sessions.set_write_event(token, key);
-            }
-            _ => self.complete_transfer(token),
-        }
-    }
-
-    /// Delivers a transfer that has arrived and been written, and starts the next one in its
+    /// Delivers a transfer that has arrived and been written, and goes on with its
     /// session. Delivery is postponed while the receiver is paused.
     pub(crate) fn complete_transfer(&mut self, token: u32) {
         let receiver = server_id(self.lans.sessions.get(token).to);
         if let Some(until) = receiver.and_then(|server| self.servers[server].paused_until()) {
-            let key = self
-                .context
-                .queue
-                .push_cancellable(until, SimEvent::TransferWritten { transfer: token });
-            return self.lans.sessions.set_write_event(token, key);
+            return self.schedule_delivery(token, until);
         }
         let transfer = self.lans.sessions.complete(token);
         let Transfer { from, to, ref payload, header_only, session_id, .. } = transfer;
         if !self.context.scenario.disturbances.is_empty() && !self.apply_disturbance(&transfer) {
-            return self.send_next_transfer(session_id);
+            return self.advance_session(session_id);
         }
         if let (Node::Server(server), true) = (to, header_only)
             && !self.has_usable_image(server, payload.job(), payload.is_encoded())
@@ -386,7 +328,7 @@ impl Core<'_, '_> {
             {
                 self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
-            return self.send_next_transfer(session_id);
+            return self.advance_session(session_id);
         }
         if let (Node::Server(from), Payload::Pages { first: false, .. }) = (from, payload) {
             self.dispatch_event(from, station::Event::RelayComplete(payload.job()));
@@ -397,7 +339,7 @@ impl Core<'_, '_> {
             }
             Payload::Pages { last: false, .. } => {}
         }
-        self.send_next_transfer(session_id);
+        self.advance_session(session_id);
     }
 
     /// Delivers a fully received message, from either the LANs or the PSTN.
@@ -481,7 +423,7 @@ impl Core<'_, '_> {
         // Resume the sessions only after all cancellations, since the next transfer in a session
         // may be among them.
         for session_id in session_ids {
-            self.send_next_transfer(session_id);
+            self.advance_session(session_id);
         }
     }
 
@@ -533,7 +475,7 @@ impl Core<'_, '_> {
             self.queue_for_admission(token, server);
         }
         for session_id in session_ids {
-            self.send_next_transfer(session_id);
+            self.advance_session(session_id);
         }
     }
 

@@ -2,7 +2,8 @@
 //!
 //! Start with `messages`. A message travels in the session between two nodes (see `sessions`). Here
 //! a node is a server or a terminal (a client PC). A document first waits until its receiver has
-//! space for it (`admission`). Heartbeats and state announcements go to all peers of a server, so
+//! space for it (`admission`), and `pipelining` decides when it leaves and is delivered.
+//! Heartbeats and state announcements go to all peers of a server, so
 //! they have batched fast paths (`failure_detector`, `announcements`). `heartbeats` sends unbatched
 //! heartbeats, and `disturbances` injects message faults.
 
@@ -12,6 +13,7 @@ pub(crate) mod disturbances;
 pub(crate) mod failure_detector;
 pub(crate) mod heartbeats;
 pub(crate) mod messages;
+mod pipelining;
 pub(crate) mod sessions;
 mod sink;
 

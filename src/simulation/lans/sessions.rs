@@ -1,6 +1,6 @@
 //! Tracks the transfers in each LAN session, whether in transit, queued or waiting for admission.
 //!
-//! A session carries transfers from one node (a server or terminal) to another, one at a time. A
+//! A session carries transfers from one node (a server or terminal) to another, in order. A
 //! transfer is identified by a number, its token. A document is admitted to its session once the
 //! receiver has space for it. A submission is a document from a terminal.
 //!
@@ -14,12 +14,12 @@ use smallvec::SmallVec;
 
 use crate::engine::{EventKey, FastMap};
 use crate::ids::{JobId, ServerId};
-use crate::network::transport::{Direction, Transport};
+use crate::network::transport::{Direction, SessionLoad, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
 use crate::simulation::connections::{Connection, ConnectionTable};
 use crate::simulation::faxes::references::JobRef;
-use crate::units::Octets;
+use crate::units::{Octets, Time};
 
 /// A message or document sent from one node to another.
 #[derive(Debug)]
@@ -44,7 +44,13 @@ pub(crate) struct Transfer {
     was_queued: bool,
     /// The event at which the receiver finishes writing the transfer to disk, or at which a paused
     /// receiver resumes and takes delivery.
-    write_event: Option<EventKey>,
+    pub(super) write_event: Option<EventKey>,
+    /// When the transfer left the queue of its session, if it has.
+    pub(super) sent_at: Time,
+    /// Whether the next transfer waits for a report that this one has been transmitted.
+    pub(super) is_awaited: bool,
+    /// Whether the transfer has reached its receiver, which has not yet taken delivery.
+    pub(super) has_arrived: bool,
 }
 
 impl Transfer {
@@ -216,11 +222,22 @@ impl Sessions {
             is_admitted,
             was_queued,
             write_event,
+            sent_at: Time::ZERO,
+            is_awaited: false,
+            has_arrived: false,
         })
     }
 
     pub(crate) fn get(&self, token: u32) -> &Transfer {
         &self.transfers[token]
+    }
+
+    pub(super) fn get_mut(&mut self, token: u32) -> &mut Transfer {
+        &mut self.transfers[token]
+    }
+
+    pub(super) fn contains(&self, token: u32) -> bool {
+        self.transfers.get(token).is_some()
     }
 
     /// Returns a new sequence number.
@@ -263,14 +280,28 @@ impl Sessions {
         }
     }
 
-    /// Marks the session's next transfer as in transit and returns its token, if one can start now.
+    /// Marks the session's transfer as in transit if it has no other.
     #[inline(always)]
-    pub(crate) fn send_next(&mut self, session_id: Direction) -> Option<u32> {
-        self.transport.send_next(session_id)
+    pub(super) fn send_if_alone(&mut self, session_id: Direction) -> SessionLoad {
+        self.transport.send_if_alone(session_id)
     }
 
-    pub(crate) fn set_write_event(&mut self, token: u32, event: EventKey) {
-        self.transfers[token].write_event = Some(event);
+    /// Marks the session's first waiting transfer as in transit.
+    pub(super) fn mark_sent(&mut self, session_id: Direction) {
+        self.transport.mark_sent(session_id);
+    }
+
+    /// Returns the tokens of the transfers that are in transit or await delivery, and of those that
+    /// wait behind them.
+    pub(super) fn sent_and_waiting(&self, session_id: Direction) -> (&[u32], &[u32]) {
+        self.transport.sent_and_waiting(session_id)
+    }
+
+    /// Returns whether an admitted transfer is the next that its session delivers.
+    #[inline(always)]
+    pub(super) fn is_first(&self, token: u32) -> bool {
+        let transfer = &self.transfers[token];
+        !transfer.was_queued || self.transport.tokens(transfer.session_id).first() == Some(&token)
     }
 
     /// Removes and returns a transfer that has been delivered.
@@ -292,6 +323,8 @@ impl Sessions {
         self.decrement_queued(token);
         let transfer = &mut self.transfers[token];
         transfer.is_admitted = false;
+        transfer.is_awaited = false;
+        transfer.has_arrived = false;
         (was_in_transit, transfer.write_event.take())
     }
 
@@ -462,7 +495,7 @@ mod tests {
         // After each delivery, the messages of these jobs must still be in the session. `[3, 3]`
         // stands for job 3 alone.
         for (&token, expected_jobs) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
-            assert_eq!(sessions.send_next(session_id), Some(token));
+            sessions.mark_sent(session_id);
             sessions.complete(token);
             let found_jobs: Vec<u32> = (1..=3).filter(|&job| contains(&sessions, job)).collect();
             assert!(

@@ -32,6 +32,10 @@ impl LanEventSink for LanSink<'_> {
         self.follow_ups.push_back(FollowUp::Arrived(token));
     }
 
+    fn transmitted(&mut self, token: u32) {
+        self.follow_ups.push_back(FollowUp::Transmitted(token));
+    }
+
     fn congestion(&mut self, lan: LanId, congested: bool) {
         self.follow_ups.push_back(FollowUp::Congestion(lan, congested));
     }

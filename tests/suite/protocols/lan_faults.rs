@@ -32,7 +32,7 @@ fn generate_site(random: &mut ChaCha8Rng, copies: u32, losses: &[(&str, &str)]) 
     )
 }
 
-fn measure<const COUNT: usize>(
+pub(super) fn measure<const COUNT: usize>(
     text: &str,
     observer: &mut impl Observer,
     names: [&str; COUNT],

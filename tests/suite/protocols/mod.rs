@@ -3,6 +3,7 @@
 mod failure_cases;
 mod hardened_invariants;
 mod lan_faults;
+mod lan_sessions;
 mod no_harm;
 pub(super) mod patent_sequences;
 mod selection_strategies;

@@ -1,0 +1,150 @@
+//! Decides when a session sends its next transfer, and when the receiver takes delivery.
+//!
+//! As with TCP (RFC 9293 §3.8.6), a sender does not wait for a transfer to arrive. The next one starts
+//! once the previous one has been transmitted, so a link's delay does not limit its throughput. The
+//! receiver takes them in order. If it is slow or paused, its buffer fills and the sender stops: here,
+//! once a complete transfer waits behind the one that the receiver is working on.
+//!
+//! Most transfers are alone in their session. The end of a transmission becomes an event only if
+//! another transfer waits for it.
+
+use super::sessions::{Payload, Transfer, server_id};
+use crate::ids::LanId;
+use crate::network::lan::fluid::MAX_SEGMENT_SIZE;
+use crate::network::transport::{Direction, SessionLoad};
+use crate::protocol::Medium;
+use crate::simulation::observer::Departure;
+use crate::simulation::{Core, SimEvent};
+use crate::units::{Span, Time};
+
+impl Core<'_, '_> {
+    /// Starts whatever a session can send or deliver now. It is harmless to call this too often.
+    #[inline(always)]
+    pub(super) fn advance_session(&mut self, session_id: Direction) {
+        match self.lans.sessions.send_if_alone(session_id) {
+            SessionLoad::Empty => {}
+            SessionLoad::Alone(token) => self.transmit(token),
+            SessionLoad::Busy => self.advance_busy_session(session_id),
+        }
+    }
+
+    #[inline(never)]
+    fn advance_busy_session(&mut self, session_id: Direction) {
+        if let (&[first, ..], _) = self.lans.sessions.sent_and_waiting(session_id) {
+            let transfer = self.lans.sessions.get(first);
+            if transfer.has_arrived && transfer.write_event.is_none() {
+                let write_time = self.write_time(transfer).unwrap_or(Span::ZERO);
+                self.schedule_delivery(first, self.context.now + write_time);
+            }
+        }
+        while let (sent, &[next, ..]) = self.lans.sessions.sent_and_waiting(session_id) {
+            let is_buffer_full =
+                sent.get(1).is_some_and(|&second| self.lans.sessions.get(second).has_arrived);
+            let previous = sent.last().copied();
+            if is_buffer_full || previous.is_some_and(|token| self.await_transmission(token)) {
+                return;
+            }
+            self.lans.sessions.mark_sent(session_id);
+            self.transmit(next);
+        }
+    }
+
+    /// Returns whether `token` is still being transmitted. If so, its session advances afterwards.
+    fn await_transmission(&mut self, token: u32) -> bool {
+        let transfer = self.lans.sessions.get(token);
+        if transfer.has_arrived || transfer.is_awaited {
+            return !transfer.has_arrived;
+        }
+        let &Transfer { octets, sent_at, .. } = transfer;
+        let shares_bandwidth = octets > MAX_SEGMENT_SIZE || transfer.message().is_custom();
+        let lans = self.lans_of(transfer);
+        // From an ideal LAN, the arrival is the end of the transmission.
+        if !self.lans.model.is_ideal(lans[0]) && !self.lans.model.watch(token) {
+            let end = sent_at + self.lans.model.short_message_spacing(lans, octets);
+            if shares_bandwidth || end <= self.context.now {
+                return false;
+            }
+            self.context.queue.push(end, SimEvent::Transmitted { transfer: token });
+        }
+        self.lans.sessions.get_mut(token).is_awaited = true;
+        true
+    }
+
+    /// Handles the end of a transmission for which another transfer has waited. The transfer may have
+    /// been dropped since, and `token` reused.
+    pub(crate) fn on_transmitted(&mut self, token: u32) {
+        if self.lans.sessions.contains(token) {
+            let transfer = self.lans.sessions.get_mut(token);
+            transfer.is_awaited = false;
+            let session_id = transfer.session_id;
+            self.advance_session(session_id);
+        }
+    }
+
+    /// Hands a transfer, whose turn in its session has come, to the LAN model.
+    #[inline(never)]
+    fn transmit(&mut self, token: u32) {
+        self.lans.sessions.get_mut(token).sent_at = self.context.now;
+        let transfer = self.lans.sessions.get(token);
+        let &Transfer { from, to, octets, ref payload, header_only, .. } = transfer;
+        let is_custom = payload.as_message().is_custom();
+        let [from_lan, to_lan] = self.lans_of(transfer);
+        if !matches!(payload, Payload::Pages { first: false, .. }) {
+            self.record_departure(Departure {
+                from,
+                to,
+                way: Medium::Lan,
+                message: payload.message(),
+                header_only,
+            });
+        }
+        self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
+            if is_custom {
+                lans.start_shared(now, token, [from_lan, to_lan], octets, sink);
+            } else {
+                lans.start(now, token, from_lan, to_lan, octets, sink);
+            }
+        });
+    }
+
+    #[inline(always)]
+    fn lans_of(&self, transfer: &Transfer) -> [LanId; 2] {
+        let scenario = self.context.scenario;
+        [self.servers.lan_of(scenario, transfer.from), self.servers.lan_of(scenario, transfer.to)]
+    }
+
+    /// Handles a transfer that has crossed the LANs. It may still have to wait for earlier ones, and a
+    /// document to be written to the receiver's disk.
+    pub(crate) fn on_transfer_arrived(&mut self, token: u32) {
+        if !self.lans.sessions.is_first(token) {
+            return self.hold_at_receiver(token);
+        }
+        match self.write_time(self.lans.sessions.get(token)) {
+            Some(write_time) => self.schedule_delivery(token, self.context.now + write_time),
+            None => self.complete_transfer(token),
+        }
+    }
+
+    /// Returns how long the receiver takes to write a transfer, if its disk limits that.
+    #[inline(always)]
+    fn write_time(&self, transfer: &Transfer) -> Option<Span> {
+        let rate = self.servers[server_id(transfer.to)?].storage_rate?;
+        transfer.is_document().then(|| rate.time_for(transfer.octets))
+    }
+
+    /// Lets the receiver take delivery of the first transfer of a session `at` a later time.
+    pub(super) fn schedule_delivery(&mut self, token: u32, at: Time) {
+        let event = SimEvent::TransferWritten { transfer: token };
+        let key = self.context.queue.push_cancellable(at, event);
+        self.lans.sessions.get_mut(token).write_event = Some(key);
+        self.hold_at_receiver(token);
+    }
+
+    fn hold_at_receiver(&mut self, token: u32) {
+        let transfer = self.lans.sessions.get_mut(token);
+        transfer.has_arrived = true;
+        if transfer.is_awaited {
+            self.on_transmitted(token);
+        }
+    }
+}
