@@ -178,6 +178,17 @@ impl HelperSelector {
         }
     }
 
+    /// Counts one more fax in the state report of `peer`: on an idle line, or else in the queue.
+    pub(super) fn add_fax_to_state(&mut self, peer: ServerId) {
+        let Ok(index) = self.position(peer) else { return };
+        let state = &mut self.states[index].1;
+        if state.free.lines > 0 {
+            state.free.lines -= 1;
+        } else {
+            state.waiting += 1;
+        }
+    }
+
     /// Discards the state report of `peer`.
     pub(super) fn clear_state(&mut self, peer: ServerId) {
         self.states.retain(|(other, _)| *other != peer);
@@ -330,12 +341,20 @@ pub(super) fn broadcast_state(
     diagnosis: &DiagnosisResult,
     out: &mut impl Outbox,
 ) {
-    let &DiagnosisResult { unusable, free, .. } = diagnosis;
-    let state = StateReport { unusable, free, waiting: waiting as u32, call_cost: setup.call_cost };
-    let message = Message::State(state);
+    let message = Message::State(state_report(setup, waiting, diagnosis));
     for &peer in &setup.peers {
         out.put(Output::Send { to: Node::Server(peer), message, way: Medium::Lan });
     }
+}
+
+/// Returns the state of a server at which so many faxes are `waiting` for a line.
+pub(super) const fn state_report(
+    setup: &ServerSetup,
+    waiting: usize,
+    diagnosis: &DiagnosisResult,
+) -> StateReport {
+    let &DiagnosisResult { unusable, free, .. } = diagnosis;
+    StateReport { unusable, free, waiting: waiting as u32, call_cost: setup.call_cost }
 }
 
 #[cfg(test)]

@@ -57,10 +57,9 @@ impl<O: Outbox> PatentStep<'_, O> {
         if needs_size {
             fax.sharing.size = diagnosis.size;
         }
-        let can_send =
-            fax.phase == FaxPhase::Diagnosing && diagnosis.unusable.primary_shortage().is_none();
+        let is_awaited = fax.phase == FaxPhase::Diagnosing;
         self.has_no_working_line = diagnosis.free.lines_in_all == 0;
-        if !(can_send && self.try_forward_to_cheaper_peer(id)) {
+        if !(is_awaited && self.try_forward_by_rank(id, &diagnosis)) {
             self.run_spooler(Input::Diagnosed {
                 subject: DiagnosisReason::Job(id),
                 findings: diagnosis,

@@ -5,8 +5,8 @@
 //! - `ordered-list` (like Zetafax with a server list) forwards to the first listed peer that
 //!   accepts the fax.
 //! - `ranked` (like `MESSAGEmanager`) forwards to the server with the lowest cost in time and
-//!   money, based on the peers' state reports. The server itself is a candidate as long as it can
-//!   send.
+//!   money. One estimate applies to the server itself and to each peer. That of a peer rests on its
+//!   last state report, and on the faxes forwarded to it since.
 //!
 //! Forwarding fails if the peer is down, or if it has no idle line and a full queue. The sender
 //! learns of such a failure. If the peer crashes while holding the fax, the sender waits for the
@@ -15,8 +15,8 @@
 use super::PatentStep;
 use super::sharing::Fax;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Medium, Node, Outbox, Output};
-use crate::protocol::message::CallResult;
+use crate::protocol::interface::{DiagnosisResult, Medium, Node, Outbox, Output};
+use crate::protocol::message::{CallResult, StateReport};
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::rules::{RankedSettings, Rules};
 use crate::protocol::selection;
@@ -34,50 +34,57 @@ impl<O: Outbox> PatentStep<'_, O> {
         let helper = match self.rules {
             Rules::StaticProxy => self.server.setup.proxy,
             Rules::OrderedList => self.server.setup.peers.first().copied(),
-            Rules::Ranked(settings) => self.cheapest_peer(settings, id).map(|(_, peer)| peer),
+            // A fax that lacks only a line has been ranked, and this server came first.
+            Rules::Ranked(settings) if shortage != Part::Line => {
+                self.cheapest_peer(settings, id).map(|(_, peer)| peer)
+            }
             _ => None,
         };
         let target = helper.filter(|_| shortage != Part::Storage);
         target.is_some_and(|helper| self.forward_to(id, helper, Some(shortage)))
     }
 
-    /// Under `ranked`, forwards a fax to a cheaper peer, if there is one, although this server
-    /// could send the fax itself. Returns whether the fax was forwarded.
-    pub(super) fn try_forward_to_cheaper_peer(&mut self, id: JobId) -> bool {
+    /// Under `ranked`, forwards a fax whose `diagnosis` has just ended, unless this server is the
+    /// cheapest to send it. Returns whether the fax was forwarded.
+    pub(super) fn try_forward_by_rank(&mut self, id: JobId, diagnosis: &DiagnosisResult) -> bool {
         let Rules::Ranked(settings) = self.rules else { return false };
-        let local_cost = self.server.setup.call_cost;
-        let cheapest = self.cheapest_peer(settings, id).filter(|&(cost, _)| cost < local_cost);
-        cheapest.is_some_and(|(_, peer)| self.forward_to(id, peer, None))
+        let Some(required_parts) = self.required_parts(id) else { return false };
+        let waiting = self.server.spooler.waiting_for_line.len();
+        let own_state = selection::state_report(&self.server.setup, waiting, diagnosis);
+        let own_cost = if diagnosis.free.lines == 0 && self.is_queue_full() {
+            None
+        } else {
+            estimate_cost(settings, &own_state, required_parts)
+        };
+        let shortage = diagnosis.unusable.primary_shortage();
+        if let Some((peer_cost, peer)) = self.cheapest_peer(settings, id)
+            && own_cost.is_none_or(|own_cost| peer_cost < own_cost)
+        {
+            return self.forward_to(id, peer, shortage);
+        }
+        let was_rejected = self.fax(id).and_then(|fax| fax.sharing.forwarded_for.take()).is_some();
+        if was_rejected && shortage.is_some() {
+            self.out.put(Output::Unhelped(id));
+        }
+        false
     }
 
-    /// Estimates the cost of sending from `peer`: the handover time, plus the wait for a line, plus
-    /// the call cost, which is expressed as a delay. Returns `None` if the peer has not reported
-    /// its state, has no working line or lacks one of `required_parts`.
-    fn estimate_cost(
-        &self,
-        settings: &RankedSettings,
-        peer: ServerId,
-        required_parts: Parts,
-    ) -> Option<Span> {
-        let state = self.server.selector.state(peer)?;
-        let can_send = state.unusable.and(required_parts).is_empty() && state.free.lines_in_all > 0;
-        let calls_ahead = if state.free.lines > 0 { 0 } else { u64::from(state.waiting) + 1 };
-        let lines = u64::from(state.free.lines_in_all.max(1));
-        let wait = Span::from_nanos((settings.call_time * calls_ahead).as_nanos() / lines);
-        can_send.then(|| settings.hand_over_time + wait + state.call_cost)
-    }
-
-    /// Returns the lowest cost among the peers, and the first peer with that cost. Returns `None`
-    /// if no peer can send the fax, or if the fax is not outgoing.
-    fn cheapest_peer(&mut self, settings: &RankedSettings, id: JobId) -> Option<(Span, ServerId)> {
+    /// Returns the parts that a server needs for a fax, or `None` if the fax is not outgoing. An idle
+    /// line is not required, because the fax can queue for one.
+    fn required_parts(&mut self, id: JobId) -> Option<Parts> {
         let is_encoded = self.fax(id).filter(|fax| fax.destination.is_some())?.encoded;
-        // An idle line is not required, because the fax can queue for one.
-        let required_parts = Parts::of(&[Part::Unit]);
-        let required_parts =
-            if is_encoded { required_parts } else { required_parts.with(Part::Imaging) };
-        let peers = self.server.setup.peers.iter();
-        let costs = peers
-            .filter_map(|&peer| Some((self.estimate_cost(settings, peer, required_parts)?, peer)));
+        let parts = Parts::of(&[Part::Unit]);
+        Some(if is_encoded { parts } else { parts.with(Part::Imaging) })
+    }
+
+    /// Returns the lowest cost among the peers, including the handover, and the first peer with that
+    /// cost. Returns `None` if no peer has reported that it can send the fax.
+    fn cheapest_peer(&mut self, settings: &RankedSettings, id: JobId) -> Option<(Span, ServerId)> {
+        let required_parts = self.required_parts(id)?;
+        let costs = self.server.setup.peers.iter().filter_map(|&peer| {
+            let cost = estimate_cost(settings, self.server.selector.state(peer)?, required_parts)?;
+            Some((settings.hand_over_time + cost, peer))
+        });
         costs.min_by_key(|&(cost, _)| cost)
     }
 
@@ -93,6 +100,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         (fax.phase, fax.location) = (FaxPhase::Delegated, FaxLocation::At(helper));
         (fax.sharing.round, fax.sharing.forwarded_for) = (self.server.last_round, shortage);
         let message = fax.to_message(fax.sharing.round);
+        self.server.selector.add_fax_to_state(helper);
         self.out.put(Output::Gives { job: id, trouble: shortage });
         self.out.put(Output::Send { to: Node::Server(helper), message, way: Medium::Lan });
         true
@@ -113,18 +121,17 @@ impl<O: Outbox> PatentStep<'_, O> {
             return self.spooler().finish(id, CallResult::TimedOut);
         }
         self.server.selector.clear_state(helper);
-        let is_forwarded = match (self.rules, shortage) {
-            (Rules::OrderedList, _) => {
+        let next_peer = match self.rules {
+            // A new diagnosis ranks the other servers.
+            Rules::Ranked(_) => return self.spooler().start_sending(id),
+            Rules::OrderedList => {
                 let peers = &self.server.setup.peers;
-                let next_peer = peers.iter().skip_while(|&&peer| peer != helper).nth(1).copied();
-                next_peer.is_some_and(|next| self.forward_to(id, next, shortage))
+                peers.iter().skip_while(|&&peer| peer != helper).nth(1).copied()
             }
-            (Rules::Ranked(_), Some(shortage)) => self.try_forward(id, shortage),
-            (Rules::Ranked(_), None) => self.try_forward_to_cheaper_peer(id),
-            _ => false,
+            _ => None,
         };
         match shortage {
-            _ if is_forwarded => {}
+            _ if next_peer.is_some_and(|next| self.forward_to(id, next, shortage)) => {}
             Some(shortage) => {
                 self.out.put(Output::Unhelped(id));
                 self.continue_locally(id, shortage);
@@ -139,4 +146,20 @@ impl<O: Outbox> PatentStep<'_, O> {
             selection::start_state_report(interval, &self.server.setup, self.out);
         }
     }
+}
+
+/// Estimates the cost of sending from a server in this `state`: the wait for a line, plus the call cost,
+/// which is expressed as a delay. Returns `None` if the server has no working line or lacks one of
+/// `required_parts`.
+fn estimate_cost(
+    settings: &RankedSettings,
+    state: &StateReport,
+    required_parts: Parts,
+) -> Option<Span> {
+    if state.free.lines_in_all == 0 || !state.unusable.and(required_parts).is_empty() {
+        return None;
+    }
+    let calls_ahead = if state.free.lines > 0 { 0 } else { u64::from(state.waiting) + 1 };
+    let wait = (settings.call_time * calls_ahead).as_nanos() / u64::from(state.free.lines_in_all);
+    Some(Span::from_nanos(wait) + state.call_cost)
 }

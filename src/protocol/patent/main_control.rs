@@ -39,10 +39,14 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
+    pub(super) fn is_queue_full(&self) -> bool {
+        let waiting = self.server.spooler.waiting_for_line.len();
+        self.server.setup.waiting_room.is_some_and(|capacity| waiting >= capacity as usize)
+    }
+
     /// Queues the fax for a local line, or fails it if the queue is full.
     pub(super) fn queue_for_line(&mut self, id: JobId) {
-        let waiting = self.server.spooler.waiting_for_line.len();
-        if self.server.setup.waiting_room.is_some_and(|capacity| waiting >= capacity as usize) {
+        if self.is_queue_full() {
             self.spooler().finish(id, CallResult::NoLine);
         } else {
             self.spooler().enter_phase(id, FaxPhase::WaitingForLine);
@@ -156,12 +160,15 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// without asking, the result "no line" counts as a failed forward instead.
     ///
     /// The result is forwarded even if this server forgot the handover in a crash and restarted the
-    /// job. Any call that this server has placed since then continues, so the fax machine receives
-    /// the document twice.
+    /// job. A call that this server has in progress for it is hung up. If that call has already ended,
+    /// the fax machine has received the document twice.
     pub(super) fn on_helper_result(&mut self, id: JobId, helper: ServerId, result: CallResult) {
         if self.forwards_without_asking() && result == CallResult::NoLine {
             self.on_forward_failed(id, helper);
-        } else if self.fax(id).is_some_and(|fax| fax.destination.is_some()) {
+        } else if let Some(fax) = self.fax(id).filter(|fax| fax.destination.is_some()) {
+            if fax.phase == FaxPhase::Calling {
+                self.out.put(Output::HangUp(id));
+            }
             self.spooler().finish(id, result);
         }
     }
