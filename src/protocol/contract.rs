@@ -287,13 +287,22 @@ pub struct ClusterLayout<'a> {
     pub waits_at: WaitsAt,
     /// The servers whose disks are in each failure domain, sorted.
     pub(crate) domains: &'a [Vec<ServerId>],
+    /// The number of lines of each remote fax machine. Empty if unknown.
+    pub(crate) destination_lines: &'a [u32],
 }
 
 impl<'a> ClusterLayout<'a> {
     /// Creates a layout from the server configurations and each terminal's home server.
     #[expect(deprecated, reason = "the fields are kept for downstream code")]
     pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
-        Self { servers, homes, ask_in_turn: false, waits_at: WaitsAt::Home, domains: &[] }
+        Self {
+            servers,
+            homes,
+            ask_in_turn: false,
+            waits_at: WaitsAt::Home,
+            domains: &[],
+            destination_lines: &[],
+        }
     }
 
     /// Returns the number of failure domains whose loss takes the disks of both servers with it.

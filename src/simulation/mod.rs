@@ -720,5 +720,11 @@ fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Ve
     let home_servers: Vec<_> =
         scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
     let domains = scenario.disks_by_domain();
-    rules.nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(setups, &home_servers) })
+    let destination_lines: Vec<_> =
+        scenario.facsimiles.iter().map(|facsimile| facsimile.lines).collect();
+    rules.nodes(&ClusterLayout {
+        domains: &domains,
+        destination_lines: &destination_lines,
+        ..ClusterLayout::new(setups, &home_servers)
+    })
 }

@@ -13,6 +13,7 @@
 //! with an ID one higher than the last fax server's.
 
 mod history;
+mod number_limits;
 mod queue;
 mod server;
 
@@ -77,7 +78,7 @@ impl Protocol for SharedQueueNode {
     fn nodes(_: &SharedQueueSettings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         let queue_id = ServerId::from(layout.servers.len());
         let servers = layout.servers.iter().map(|_| Self::Server(WorkerNode::new(queue_id)));
-        servers.chain([Self::Queue(QueueNode::new(layout.servers))]).collect()
+        servers.chain([Self::Queue(QueueNode::new(layout))]).collect()
     }
 
     fn step(&mut self, settings: &SharedQueueSettings, input: Input, out: &mut impl Outbox) {

@@ -16,10 +16,11 @@ use smallvec::SmallVec;
 
 use super::SharedQueueSettings;
 use super::history::JobHistory;
+use super::number_limits::NumberLimits;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
-    CallResult, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions, Medium,
-    Message, Node, NodeView, Outbox, Output, Request, RetryPolicy, ServerSetup, Timer,
+    CallResult, ClusterLayout, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions,
+    Medium, Message, Node, NodeView, Outbox, Output, Request, RetryPolicy, ServerSetup, Timer,
 };
 use crate::units::Span;
 
@@ -27,6 +28,9 @@ use crate::units::Span;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct QueueNode {
     servers: Vec<ServerRecord>,
+    /// The number of calls that each remote fax machine can take at once. Empty if unknown.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    destination_lines: Vec<u32>,
     /// The servers that have been given a fax, in the order in which they last got or ended one.
     #[serde(default)]
     recently_used: Vec<ServerId>,
@@ -145,7 +149,7 @@ struct QueueStep<'a, O> {
 }
 
 impl QueueNode {
-    pub(super) fn new(setups: &[ServerSetup]) -> Self {
+    pub(super) fn new(layout: &ClusterLayout<'_>) -> Self {
         let new_record = |setup: &ServerSetup| ServerRecord {
             retries: setup.retries,
             free_lines: 0,
@@ -153,7 +157,8 @@ impl QueueNode {
             liveness: Liveness::Unknown,
         };
         Self {
-            servers: setups.iter().map(new_record).collect(),
+            servers: layout.servers.iter().map(new_record).collect(),
+            destination_lines: layout.destination_lines.to_vec(),
             recently_used: Vec::new(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
@@ -238,7 +243,11 @@ impl<O: Outbox> QueueStep<'_, O> {
             Message::Image { job, request, header } => self.on_uploaded(from, job, request, header),
             Message::ForwardedRequest { job, .. } => self.on_image_request(from, job),
             Message::Search(terminal) => self.on_search(terminal),
-            Message::Result { job, round, result } => self.on_result(from, job, round, result),
+            Message::Result { job, round, result } => {
+                self.on_result(from, job, round, result);
+                // The number may now be free for another server.
+                self.assign_waiting_jobs();
+            }
             Message::Void { job, round, side: HandoverSide::Taker } => {
                 self.on_job_returned(from, job, round);
             }
@@ -354,6 +363,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 self.out.put(Output::Abort { job: id, to });
                 self.send(to, void);
                 self.finish(id, CallResult::TimedOut);
+                self.assign_waiting_jobs();
             }
             Some(QueuedJob::Receive(InboundJob { requested_via: None, .. })) => {
                 self.out.put(Output::Expired(id));
@@ -389,25 +399,45 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// free lines.
     fn assign_waiting_jobs(&mut self) {
         let mut lower_bound = Bound::Unbounded;
+        let mut limits = None;
         while let Some(&key) = self.queue.waiting.range((lower_bound, Bound::Unbounded)).next() {
             lower_bound = Bound::Excluded(key);
             let (_, id) = key;
             if self.queue.servers.iter().all(|server| server.free_lines == 0) {
                 return;
             }
-            if let Some(to) = self.select_server(id) {
-                self.assign(id, to);
+            let Some(QueuedJob::Send(outbound)) = self.queue.jobs.get(&id) else { continue };
+            let limits = limits.get_or_insert_with(|| self.number_limits());
+            if let Some(server) = self.select_server(outbound, limits) {
+                limits.add(outbound.to, server);
+                self.assign(id, server);
             }
         }
     }
 
-    /// Returns the server with the most free lines among those that have not failed to send the
-    /// job. A tie goes to the one that has been idle longest.
-    fn select_server(&mut self, id: JobId) -> Option<ServerId> {
-        let failed_servers = self.outbound_job_mut(id)?.failed_servers.clone();
+    /// Counts the faxes that the servers have for each number.
+    fn number_limits(&self) -> NumberLimits {
+        let mut limits = NumberLimits::default();
+        for job in self.queue.jobs.values() {
+            if let QueuedJob::Send(outbound) = job
+                && let SendPhase::Assigned { to: server, .. } = outbound.phase
+            {
+                limits.add(outbound.to, server);
+            }
+        }
+        limits
+    }
+
+    /// Returns the server with the most free lines among those that may call the job's number and have
+    /// not failed to send the job. A tie goes to the one that has been idle longest.
+    fn select_server(&self, job: &OutboundJob, limits: &NumberLimits) -> Option<ServerId> {
+        let lines = self.queue.destination_lines.get(job.to.index()).copied().unwrap_or(u32::MAX);
         let servers = self.queue.servers.iter().enumerate();
-        let candidates = servers.filter(|(index, server)| {
-            server.free_lines > 0 && !failed_servers.contains(&ServerId::from(*index))
+        let candidates = servers.filter(|&(index, server)| {
+            let id = ServerId::from(index);
+            server.free_lines > 0
+                && !job.failed_servers.contains(&id)
+                && limits.admits(job.to, lines, id)
         });
         let last_use =
             |index| self.queue.recently_used.iter().position(|used| used.index() == index);
