@@ -168,6 +168,13 @@ impl Scenario {
         self.call_paths().servers.get(self.server_name(server)).unwrap_or(&LineUse::PLAIN)
     }
 
+    /// Returns whether `server` keeps all its lines for callers, or all its trunks their channels.
+    pub(crate) fn only_receives(&self, server: ServerId) -> bool {
+        let mut trunks = self.trunks_of(server).map(|trunk| &self.trunks[trunk.index()]).peekable();
+        self.line_use(server).incoming_only >= self.servers[server.index()].lines
+            || trunks.peek().is_some() && trunks.all(|trunk| trunk.incoming_only >= trunk.channels)
+    }
+
     /// Returns the number of lines that all servers together keep for callers.
     pub(crate) fn incoming_only_lines(&self) -> u32 {
         self.call_paths().servers.values().map(|line_use| line_use.incoming_only).sum()

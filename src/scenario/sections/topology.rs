@@ -84,10 +84,11 @@ section! {
         count: Option<u32> = integer(1, 10_000), optional;
         /// Its LAN. Default: the only one.
         lan: Name<LanId> = name(), filled;
-        /// The peers that it shares load with, in this order. Default: all other servers.
+        /// The peers that it shares load with, in this order. Default: all other servers; with the
+        /// policy `ordered-list`, except those that only receive.
         peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
         /// With the policy `static-proxy`: the server that gets the faxes this one cannot send.
-        /// Default: the next peer.
+        /// Default: the next peer that does not only receive.
         proxy: Option<Name<ServerId>> = name(), optional;
         /// With the policy `ranked` and custom selection strategies: the cost of a call from here,
         /// as the waiting time worth spending to avoid it.

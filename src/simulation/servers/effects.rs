@@ -211,8 +211,9 @@ impl Core<'_, '_> {
         let site = &self.servers[server];
         // Ignore a diagnosis that was started before a crash.
         if site.incarnation == incarnation {
-            let has_no_trunk = !self.outages.down().is_empty()
-                && self.telephony.trunks().cut_off_by(server).is_some();
+            let has_no_trunk = site.only_receives
+                || !self.outages.down().is_empty()
+                    && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {
                 imaging_is_healthy: site.imaging.is_healthy(),
                 lines_in_service: if has_no_trunk || !site.lines.has_working_line() {

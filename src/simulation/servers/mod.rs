@@ -70,6 +70,7 @@ impl<'s> Servers<'s> {
         for (site, setup) in sites.iter_mut().zip(setups) {
             site.set_behaviour(scenario.behaviour_of(setup.id));
             site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
+            site.only_receives = scenario.only_receives(setup.id);
             if rules.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
                 let capacities = peers.map(|peer| specs[peer.index()].storage);

@@ -14,7 +14,7 @@ use crate::network::imaging::ImageProcessor;
 use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::pstn::TrunkGroup;
 use crate::network::storage::Occupancy;
-use crate::protocol::{Assumptions, Mutant, RetryPolicy, ServerSetup};
+use crate::protocol::{Assumptions, Mutant, PeersTried, RetryPolicy, ServerSetup};
 use crate::scenario::{
     BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerBehaviour, ServerSpec,
 };
@@ -66,6 +66,8 @@ pub(crate) struct Site {
     /// The number of idle lines that the server keeps for its own clients instead of offering them
     /// to peers.
     pub(crate) own_lines: u32,
+    /// Whether no line or no trunk ever carries an outgoing call.
+    pub(super) only_receives: bool,
     /// The number of drains in progress, plus one for an idle standby. A drain takes the server out
     /// of service gracefully.
     pub(crate) active_drains: u32,
@@ -139,6 +141,7 @@ impl Site {
             storage_rate: spec.storage_rate,
             clock_rate: spec.clock,
             own_lines: spec.own_lines,
+            only_receives: false,
             active_drains: 0,
             pending_stuck_lines: VecDeque::new(),
             slowed_by: Vec::new(),
@@ -237,7 +240,8 @@ pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario
         dials,
         tries,
     };
-    let next_peer = || peers.iter().copied().find(|&peer| peer > id).or(peers.first().copied());
+    let senders = || peers.iter().copied().filter(|&peer| !scenario.only_receives(peer));
+    let next_peer = || senders().find(|&peer| peer > id).or_else(|| senders().next());
     // Under the `static-proxy` policy, the proxy gets the faxes that this server cannot send.
     let proxy = spec.proxy.as_ref().map(Name::id).or_else(next_peer);
     ServerSetup { id, peers, near: same_lan_peers, proxy, call_cost, waiting_room, retries }
@@ -263,6 +267,12 @@ pub(crate) fn known_peers(
     let mut known = if assumptions.knows_peers { peers.peers_of(id) } else { Vec::new() };
     if !assumptions.standbys_have_peers() && scenario.has_standby() {
         known.retain(|&peer| scenario.standby(peer).or(scenario.standby(id)).is_none());
+    }
+    // A server that takes the first peer without asking would never learn that it cannot send.
+    if assumptions.load_sharing.is_some_and(|sharing| sharing.peers == PeersTried::FirstUp)
+        && scenario.servers[id.index()].peers.is_none()
+    {
+        known.retain(|&peer| !scenario.only_receives(peer));
     }
     known
 }
