@@ -28,7 +28,11 @@ impl<O: Outbox> StepContext<'_, O> {
         // If this server took the job over from `helper`, no takeover notice is needed any more. A
         // peer that has offered to help with the job already knows that it no longer owns the job.
         self.clear_takeover_notice(id, helper);
+        let uses_shortest_queue = self.is_shortest_queue_enabled();
         let Some(job) = self.job(id) else { return };
+        if let Some(outbound) = job.as_outbound() {
+            outbound.has_queued |= uses_shortest_queue;
+        }
         let Some(inquiry) = &mut job.inquiry else { return };
         inquiry.offers.retain(|offer| offer.helper != helper);
         inquiry.stage = super::job::InquiryStage::HandingOver;
