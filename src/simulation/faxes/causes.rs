@@ -82,22 +82,26 @@ impl Core<'_, '_> {
         match part {
             // `Unit` is the fax modem, without which no line can be used.
             Part::Line | Part::Unit => self.record_line_wait(server, id),
+            // A call goes on while its server asks for space. It waits only if a page is held.
+            Part::Storage if self.faxes.get(id).call.is_some() => {}
             Part::Storage => self.set_time_cause_at(server, id, Cause::Storage),
             Part::Imaging => self.set_time_cause_at(server, id, Cause::Coding),
         }
     }
 
     /// Records that a peer has offered to take over the fax. If the fax was waiting for a resource,
-    /// it is now waiting for the other peers' replies and for the handover.
+    /// it is now waiting for the other peers' replies and for the handover, unless its call goes on
+    /// meanwhile.
     pub(crate) fn record_help_offer(&mut self, id: JobId) {
-        let account = &self.faxes.get(id).time_account;
+        let job = self.faxes.get(id);
+        let account = &job.time_account;
         let lacks_resource = match account.cause() {
             Cause::Line | Cause::Channel | Cause::Storage => true,
             // Encoding is ordinary work, and counts as a lack only if a failed part blocks it.
             Cause::Coding => account.blocked_by().is_some(),
             _ => false,
         };
-        if lacks_resource {
+        if lacks_resource && job.call.is_none() {
             self.charge_time_to(id, Cause::Peers);
         }
     }
