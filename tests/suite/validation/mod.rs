@@ -1,6 +1,7 @@
 //! Compares faxsim with theory and with real systems.
 
 mod hylafax;
+mod independent_models;
 mod kamailio;
 mod reference;
 mod significance;
