@@ -9,7 +9,7 @@
 use super::PatentStep;
 use super::sharing::InquiryStage;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::interface::{Input, Node, Outbox, Output, Timer};
+use crate::protocol::interface::{CallEnd, Input, Node, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Message};
 use crate::protocol::parts::Part;
 use crate::protocol::selection::HelperSelector;
@@ -160,16 +160,25 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// without asking, the result "no line" counts as a failed forward instead.
     ///
     /// The result is forwarded even if this server forgot the handover in a crash and restarted the
-    /// job. A call that this server has in progress for it is hung up. If that call has already ended,
-    /// the fax machine has received the document twice.
+    /// job. The patent cannot stop a call that this server has placed since, so the fax machine
+    /// receives the document twice. The fax then stays open until that call ends.
     pub(super) fn on_helper_result(&mut self, id: JobId, helper: ServerId, result: CallResult) {
         if self.forwards_without_asking() && result == CallResult::NoLine {
             self.on_forward_failed(id, helper);
         } else if let Some(fax) = self.fax(id).filter(|fax| fax.destination.is_some()) {
             if fax.phase == FaxPhase::Calling {
-                self.out.put(Output::HangUp(id));
+                fax.sharing.helper_result = Some(result);
+            } else {
+                self.spooler().finish(id, result);
             }
-            self.spooler().finish(id, result);
+        }
+    }
+
+    /// Handles the end of a call. A fax whose helper has reported meanwhile is not dialled again.
+    pub(super) fn on_call_ended(&mut self, id: JobId, end: CallEnd) {
+        match self.fax(id).and_then(|fax| fax.sharing.helper_result.take()) {
+            Some(result) if end != CallEnd::Complete => self.spooler().finish(id, result),
+            _ => self.run_spooler(Input::CallEnded { job: id, end }),
         }
     }
 }

@@ -89,6 +89,10 @@ impl Protocol for PatentServer {
                 step.on_diagnosed(subject, diagnosis);
             }
             Input::Coded(job) => step.on_converted(job),
+            // Before its first round, a server has no helper.
+            Input::CallEnded { job, end } if step.server.last_round > 0 => {
+                step.on_call_ended(job, end);
+            }
             Input::Congestion(congested) => step.server.congested = congested,
             Input::Elapsed(Timer::Answers(job)) => step.on_answer_timeout(job),
             Input::Elapsed(Timer::LineUse(job)) => step.on_line_request_timeout(job),

@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::Timer;
 use crate::protocol::job_table::first_violation;
-use crate::protocol::message::{FreeCapacity, HandoverId};
+use crate::protocol::message::{CallResult, FreeCapacity, HandoverId};
 use crate::protocol::parts::Part;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{self, FaxLocation, FaxPhase};
@@ -29,6 +29,9 @@ pub(super) struct FaxSharing {
     /// forwarded.
     #[serde(rename = "given_for")]
     pub(super) forwarded_for: Option<Part>,
+    /// The result that a forgotten helper has reported during this server's own call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) helper_result: Option<CallResult>,
     /// The document's size when the server last checked its parts for this fax. Recorded only under
     /// a custom selection strategy, whose expression may use it.
     pub(super) size: Octets,
