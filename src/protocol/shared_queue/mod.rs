@@ -17,7 +17,7 @@ mod number_limits;
 mod queue;
 mod server;
 
-use crate::ids::ServerId;
+use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Protocol,
 };
@@ -102,6 +102,10 @@ impl Protocol for SharedQueueNode {
     /// Returns `None`, because the servers have no queues of their own.
     fn waiting_for_line(&self) -> Option<usize> {
         None
+    }
+
+    fn waits_for_line(&self, job: JobId) -> bool {
+        matches!(self, Self::Queue(queue) if queue.is_waiting(job))
     }
 
     /// Normalises the settings for the model checker, which has no clock.

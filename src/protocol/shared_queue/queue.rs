@@ -176,6 +176,14 @@ impl QueueNode {
         }
     }
 
+    /// Whether the job is waiting to be assigned to a server.
+    pub(super) fn is_waiting(&self, id: JobId) -> bool {
+        matches!(
+            self.jobs.get(&id),
+            Some(QueuedJob::Send(OutboundJob { phase: SendPhase::Waiting, .. }))
+        )
+    }
+
     /// Whether a heartbeat from `server` would do more than restart the timer that detects its
     /// silence.
     pub(super) fn needs_heartbeat(&self, server: ServerId) -> bool {

@@ -78,6 +78,24 @@ impl<'r, 's> WaitFacts<'r, 's> {
         self.0.servers.node(self.0.context.scenario.queue_id()).view().waiting_for_line
     }
 
+    /// Returns how many of the faxes in the shared queue may wait for their number, because it has at
+    /// least as many faxes under way as it has lines.
+    pub(crate) fn faxes_for_busy_numbers(&self) -> usize {
+        let scenario = self.0.context.scenario;
+        let queue = scenario.queue_id();
+        let mut waiting = Vec::new();
+        let mut under_way = vec![0; scenario.facsimiles.len()];
+        for job in self.0.faxes.iter().filter(|job| job.direction == Direction::Outgoing) {
+            if self.0.servers.node(queue).waits_for_line(job.id) {
+                waiting.push(job.facsimile.index());
+            } else if job.accepted || job.holders.contains(&queue) {
+                under_way[job.facsimile.index()] += 1;
+            }
+        }
+        waiting.retain(|&number| under_way[number] >= scenario.facsimiles[number].lines);
+        waiting.len()
+    }
+
     /// Returns the size, as bitmaps, of the largest outgoing fax that the shared queue holds.
     pub(crate) fn largest_fax_in_shared_queue(&self) -> Octets {
         let scenario = self.0.context.scenario;

@@ -209,13 +209,17 @@ fn reporting_time(run: &ObservedRun<'_>, server: ServerId) -> Span {
 }
 
 /// Returns whether the queue has a fax for any server, and can reach them all. A fax whose retry
-/// timer runs is kept from the server that has just returned it.
+/// timer runs is kept from the server that has just returned it, and one whose number is being called
+/// from all other servers.
 fn has_assignable_fax(run: &ObservedRun<'_>) -> bool {
     let queue = run.scenario().queue_id();
     let returned = run.timers(queue).filter(|(timer, _)| matches!(timer, Timer::Retry(_)));
+    let facts = WaitFacts::of(run);
+    let waiting = facts.faxes_in_shared_queue().saturating_sub(returned.count());
     run.is_responsive(queue)
-        && WaitFacts::of(run).faxes_in_shared_queue() > returned.count()
+        && waiting > 0
         && run.are_lans_healthy()
+        && waiting > facts.faxes_for_busy_numbers()
 }
 
 /// Returns whether `server` has everything that one more fax from the queue needs.
