@@ -10,6 +10,7 @@ use std::collections::hash_map::Entry;
 use smallvec::SmallVec;
 
 use crate::engine::FastMap;
+use crate::units::Time;
 
 /// One direction of a session, as (sender, receiver). The simulation assigns the endpoint numbers.
 pub type Direction = (u32, u32);
@@ -29,16 +30,8 @@ struct SendQueue {
     head: usize,
     /// The number of tokens in flight, which are the first from `head` on.
     sent: usize,
-}
-
-/// What [`Transport::send_if_alone`] found in a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SessionLoad {
-    Empty,
-    /// The session's only token, which is now in flight.
-    Alone(u32),
-    /// Several tokens, or one that was already in flight.
-    Busy,
+    /// When the latest token was sent. Only the simulator keeps this up to date.
+    last_sent_at: Time,
 }
 
 impl SendQueue {
@@ -66,19 +59,20 @@ impl Transport {
 
     /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
     /// which `can_overtake` is false. It overtakes neither the first token nor one in flight.
-    /// Returns whether the queue held other tokens.
+    /// Returns whether the queue held other tokens. If not, `token` is in flight from `now`.
     #[inline]
     pub(crate) fn put_ahead_of(
         &mut self,
         direction: Direction,
         token: u32,
+        now: Time,
         can_overtake: impl Fn(u32) -> bool,
     ) -> bool {
         let queue = match self.queues.entry(direction) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => {
                 let tokens = SmallVec::from_buf_and_len([token; 4], 1);
-                entry.insert(SendQueue { tokens, head: 0, sent: 0 });
+                entry.insert(SendQueue { tokens, head: 0, sent: 1, last_sent_at: now });
                 return false;
             }
         };
@@ -104,29 +98,33 @@ impl Transport {
         self.queues.get(&direction).map_or((&[], &[]), |queue| queue.pending().split_at(queue.sent))
     }
 
-    /// Marks the session's token as in flight if it has no other, which is the usual case.
-    #[inline]
-    pub(crate) fn send_if_alone(&mut self, direction: Direction) -> SessionLoad {
-        let Some(queue) = self.queues.get_mut(&direction) else { return SessionLoad::Empty };
-        match *queue.pending() {
-            [token] if queue.sent == 0 => {
-                queue.sent = 1;
-                SessionLoad::Alone(token)
-            }
-            _ => SessionLoad::Busy,
-        }
-    }
-
     /// Marks the first waiting token as in flight.
     pub fn mark_sent(&mut self, direction: Direction) {
+        self.mark_sent_at(direction, Time::ZERO);
+    }
+
+    /// Like [`Self::mark_sent`], and records the time.
+    pub(crate) fn mark_sent_at(&mut self, direction: Direction, now: Time) {
         let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
         assert!(queue.sent < queue.pending().len(), "a token must be waiting");
         queue.sent += 1;
+        queue.last_sent_at = now;
+    }
+
+    /// Returns when the latest token of a session that is in use was sent.
+    pub(crate) fn last_sent_at(&self, direction: Direction) -> Time {
+        self.queues[&direction].last_sent_at
     }
 
     /// Removes the first token, which has arrived.
     #[inline]
     pub fn mark_arrived(&mut self, direction: Direction) {
+        self.pop_arrived(direction);
+    }
+
+    /// Like [`Self::mark_arrived`], and returns whether the queue holds other tokens.
+    #[inline]
+    pub(crate) fn pop_arrived(&mut self, direction: Direction) -> bool {
         let Entry::Occupied(mut entry) = self.queues.entry(direction) else {
             panic!("the session has a queued token");
         };
@@ -134,10 +132,11 @@ impl Transport {
         assert!(queue.sent > 0, "a token must be in flight");
         if queue.head + 1 == queue.tokens.len() {
             entry.remove();
-        } else {
-            queue.sent -= 1;
-            queue.pop();
+            return false;
         }
+        queue.sent -= 1;
+        queue.pop();
+        true
     }
 
     /// Removes `token` from anywhere in the queue. Returns whether it was in flight.
@@ -187,7 +186,7 @@ mod tests {
         }
         transport.mark_sent(direction);
         transport.mark_sent(direction);
-        transport.put_ahead_of(direction, 13, |_| true);
+        transport.put_ahead_of(direction, 13, Time::ZERO, |_| true);
         assert_eq!(transport.sent_and_waiting(direction), (&[10, 11][..], &[13, 12][..]));
         assert!(transport.remove(direction, 11), "token 11 was in flight");
         assert_eq!(transport.sent_and_waiting(direction), (&[10][..], &[13, 12][..]));

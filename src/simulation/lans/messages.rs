@@ -106,12 +106,16 @@ impl Core<'_, '_> {
         // Urgent faxes that are refused again and again would otherwise hold back the request for
         // an image, which is what frees the space for them.
         let is_retry = self.context.assumptions.copies > 1 && self.is_resubmission(token);
-        self.lans.sessions.admit(token, !is_retry);
+        let is_alone = self.lans.sessions.admit(token, !is_retry, self.context.now);
         let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
         if payload.is_document() {
             self.set_transfer_cause(payload.job(), payload.as_message(), Cause::Transfer);
         }
-        self.advance_session(session_id);
+        if is_alone {
+            self.transmit(token);
+        } else {
+            self.advance_session(session_id);
+        }
         match (from, to, payload) {
             // Later pages of a fax that is being relayed to a peer while it is still being
             // received.
@@ -313,11 +317,18 @@ impl Core<'_, '_> {
         if let Some(until) = receiver.and_then(|server| self.servers[server].paused_until()) {
             return self.schedule_delivery(token, until);
         }
-        let transfer = self.lans.sessions.complete(token);
-        let Transfer { from, to, ref payload, header_only, session_id, .. } = transfer;
-        if !self.context.scenario.disturbances.is_empty() && !self.apply_disturbance(&transfer) {
-            return self.advance_session(session_id);
+        let (transfer, has_others) = self.lans.sessions.complete(token);
+        if self.context.scenario.disturbances.is_empty() || self.apply_disturbance(&transfer) {
+            self.deliver_transfer(&transfer);
         }
+        if has_others {
+            self.advance_session(transfer.session_id);
+        }
+    }
+
+    #[inline(always)]
+    fn deliver_transfer(&mut self, transfer: &Transfer) {
+        let &Transfer { from, to, ref payload, header_only, .. } = transfer;
         if let (Node::Server(server), true) = (to, header_only)
             && !self.has_usable_image(server, payload.job(), payload.is_encoded())
         {
@@ -328,7 +339,7 @@ impl Core<'_, '_> {
             {
                 self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
-            return self.advance_session(session_id);
+            return;
         }
         if let (Node::Server(from), Payload::Pages { first: false, .. }) = (from, payload) {
             self.dispatch_event(from, station::Event::RelayComplete(payload.job()));
@@ -339,7 +350,6 @@ impl Core<'_, '_> {
             }
             Payload::Pages { last: false, .. } => {}
         }
-        self.advance_session(session_id);
     }
 
     /// Delivers a fully received message, from either the LANs or the PSTN.

@@ -8,10 +8,10 @@
 //! Most transfers are alone in their session. The end of a transmission becomes an event only if
 //! another transfer waits for it.
 
-use super::sessions::{Payload, Transfer, server_id};
+use super::sessions::{Payload, Stage, Transfer, server_id};
 use crate::ids::LanId;
 use crate::network::lan::fluid::MAX_SEGMENT_SIZE;
-use crate::network::transport::{Direction, SessionLoad};
+use crate::network::transport::Direction;
 use crate::protocol::Medium;
 use crate::simulation::observer::Departure;
 use crate::simulation::{Core, SimEvent};
@@ -19,72 +19,73 @@ use crate::units::{Span, Time};
 
 impl Core<'_, '_> {
     /// Starts whatever a session can send or deliver now. It is harmless to call this too often.
-    #[inline(always)]
-    pub(super) fn advance_session(&mut self, session_id: Direction) {
-        match self.lans.sessions.send_if_alone(session_id) {
-            SessionLoad::Empty => {}
-            SessionLoad::Alone(token) => self.transmit(token),
-            SessionLoad::Busy => self.advance_busy_session(session_id),
-        }
-    }
-
     #[inline(never)]
-    fn advance_busy_session(&mut self, session_id: Direction) {
+    pub(super) fn advance_session(&mut self, session_id: Direction) {
         if let (&[first, ..], _) = self.lans.sessions.sent_and_waiting(session_id) {
             let transfer = self.lans.sessions.get(first);
-            if transfer.has_arrived && transfer.write_event.is_none() {
+            if transfer.stage == Stage::Arrived && transfer.write_event.is_none() {
                 let write_time = self.write_time(transfer).unwrap_or(Span::ZERO);
                 self.schedule_delivery(first, self.context.now + write_time);
             }
         }
         while let (sent, &[next, ..]) = self.lans.sessions.sent_and_waiting(session_id) {
-            let is_buffer_full =
-                sent.get(1).is_some_and(|&second| self.lans.sessions.get(second).has_arrived);
+            let is_buffer_full = sent
+                .get(1)
+                .is_some_and(|&second| self.lans.sessions.get(second).stage == Stage::Arrived);
             let previous = sent.last().copied();
             if is_buffer_full || previous.is_some_and(|token| self.await_transmission(token)) {
                 return;
             }
-            self.lans.sessions.mark_sent(session_id);
+            self.lans.sessions.mark_sent(session_id, self.context.now);
             self.transmit(next);
         }
     }
 
-    /// Returns whether `token` is still being transmitted. If so, its session advances afterwards.
+    /// Returns whether `token`, the last that its session has sent, is still being transmitted. If so,
+    /// the session advances afterwards.
     fn await_transmission(&mut self, token: u32) -> bool {
         let transfer = self.lans.sessions.get(token);
-        if transfer.has_arrived || transfer.is_awaited {
-            return !transfer.has_arrived;
+        if transfer.stage != Stage::UnderWay {
+            return transfer.stage == Stage::Awaited;
         }
-        let &Transfer { octets, sent_at, .. } = transfer;
+        let &Transfer { octets, session_id, .. } = transfer;
         let shares_bandwidth = octets > MAX_SEGMENT_SIZE || transfer.message().is_custom();
         let lans = self.lans_of(transfer);
         // From an ideal LAN, the arrival is the end of the transmission.
         if !self.lans.model.is_ideal(lans[0]) && !self.lans.model.watch(token) {
+            let sent_at = self.lans.sessions.last_sent_at(session_id);
             let end = sent_at + self.lans.model.short_message_spacing(lans, octets);
             if shares_bandwidth || end <= self.context.now {
                 return false;
             }
             self.context.queue.push(end, SimEvent::Transmitted { transfer: token });
         }
-        self.lans.sessions.get_mut(token).is_awaited = true;
+        self.lans.sessions.get_mut(token).stage = Stage::Awaited;
         true
     }
 
     /// Handles the end of a transmission for which another transfer has waited. The transfer may have
     /// been dropped since, and `token` reused.
     pub(crate) fn on_transmitted(&mut self, token: u32) {
-        if self.lans.sessions.contains(token) {
-            let transfer = self.lans.sessions.get_mut(token);
-            transfer.is_awaited = false;
-            let session_id = transfer.session_id;
+        if self.lans.sessions.contains(token)
+            && self.lans.sessions.get(token).stage == Stage::Awaited
+        {
+            self.enter_stage(token, Stage::UnderWay);
+        }
+    }
+
+    /// Moves a transfer to `stage`, and lets the next one start if it has been waiting.
+    fn enter_stage(&mut self, token: u32, stage: Stage) {
+        let transfer = self.lans.sessions.get_mut(token);
+        let session_id = transfer.session_id;
+        if std::mem::replace(&mut transfer.stage, stage) == Stage::Awaited {
             self.advance_session(session_id);
         }
     }
 
     /// Hands a transfer, whose turn in its session has come, to the LAN model.
     #[inline(never)]
-    fn transmit(&mut self, token: u32) {
-        self.lans.sessions.get_mut(token).sent_at = self.context.now;
+    pub(super) fn transmit(&mut self, token: u32) {
         let transfer = self.lans.sessions.get(token);
         let &Transfer { from, to, octets, ref payload, header_only, .. } = transfer;
         let is_custom = payload.as_message().is_custom();
@@ -117,7 +118,7 @@ impl Core<'_, '_> {
     /// document to be written to the receiver's disk.
     pub(crate) fn on_transfer_arrived(&mut self, token: u32) {
         if !self.lans.sessions.is_first(token) {
-            return self.hold_at_receiver(token);
+            return self.enter_stage(token, Stage::Arrived);
         }
         match self.write_time(self.lans.sessions.get(token)) {
             Some(write_time) => self.schedule_delivery(token, self.context.now + write_time),
@@ -137,14 +138,6 @@ impl Core<'_, '_> {
         let event = SimEvent::TransferWritten { transfer: token };
         let key = self.context.queue.push_cancellable(at, event);
         self.lans.sessions.get_mut(token).write_event = Some(key);
-        self.hold_at_receiver(token);
-    }
-
-    fn hold_at_receiver(&mut self, token: u32) {
-        let transfer = self.lans.sessions.get_mut(token);
-        transfer.has_arrived = true;
-        if transfer.is_awaited {
-            self.on_transmitted(token);
-        }
+        self.enter_stage(token, Stage::Arrived);
     }
 }

@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 
 use crate::engine::{EventKey, FastMap};
 use crate::ids::{JobId, ServerId};
-use crate::network::transport::{Direction, SessionLoad, Transport};
+use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
 use crate::simulation::connections::{Connection, ConnectionTable};
@@ -45,12 +45,18 @@ pub(crate) struct Transfer {
     /// The event at which the receiver finishes writing the transfer to disk, or at which a paused
     /// receiver resumes and takes delivery.
     pub(super) write_event: Option<EventKey>,
-    /// When the transfer left the queue of its session, if it has.
-    pub(super) sent_at: Time,
-    /// Whether the next transfer waits for a report that this one has been transmitted.
-    pub(super) is_awaited: bool,
-    /// Whether the transfer has reached its receiver, which has not yet taken delivery.
-    pub(super) has_arrived: bool,
+    pub(super) stage: Stage,
+}
+
+/// How far a transfer has got in its session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stage {
+    /// It is queued or in transit.
+    UnderWay,
+    /// It is in transit, and the next transfer waits for the end of its transmission.
+    Awaited,
+    /// It has reached its receiver, which has not yet taken delivery.
+    Arrived,
 }
 
 impl Transfer {
@@ -222,9 +228,7 @@ impl Sessions {
             is_admitted,
             was_queued,
             write_event,
-            sent_at: Time::ZERO,
-            is_awaited: false,
-            has_arrived: false,
+            stage: Stage::UnderWay,
         })
     }
 
@@ -262,9 +266,10 @@ impl Sessions {
     }
 
     /// Adds a transfer to the end of its session, but ahead of any less urgent transfers that are
-    /// waiting there if it `may_overtake`.
+    /// waiting there if it `may_overtake`. Returns whether it is alone there, and so must be
+    /// transmitted `now`.
     #[inline(always)]
-    pub(crate) fn admit(&mut self, token: u32, may_overtake: bool) {
+    pub(crate) fn admit(&mut self, token: u32, may_overtake: bool, now: Time) -> bool {
         let transfer = &mut self.transfers[token];
         if !self.unadmitted.is_empty() && transfer.is_submission() {
             self.unadmitted.remove(&(transfer.payload.job(), token));
@@ -273,22 +278,22 @@ impl Sessions {
         let (session_id, transfers) = (transfer.session_id, &self.transfers);
         let is_less_urgent =
             |other: u32| may_overtake && transfers[other].priority() > transfers[token].priority();
-        if self.transport.put_ahead_of(session_id, token, is_less_urgent) {
+        let is_queued = self.transport.put_ahead_of(session_id, token, now, is_less_urgent);
+        if is_queued {
             let transfer = &mut self.transfers[token];
             transfer.was_queued = true;
             *self.queued_counts.entry((session_id, transfer.message())).or_default() += 1;
         }
-    }
-
-    /// Marks the session's transfer as in transit if it has no other.
-    #[inline(always)]
-    pub(super) fn send_if_alone(&mut self, session_id: Direction) -> SessionLoad {
-        self.transport.send_if_alone(session_id)
+        !is_queued
     }
 
     /// Marks the session's first waiting transfer as in transit.
-    pub(super) fn mark_sent(&mut self, session_id: Direction) {
-        self.transport.mark_sent(session_id);
+    pub(super) fn mark_sent(&mut self, session_id: Direction, now: Time) {
+        self.transport.mark_sent_at(session_id, now);
+    }
+
+    pub(super) fn last_sent_at(&self, session_id: Direction) -> Time {
+        self.transport.last_sent_at(session_id)
     }
 
     /// Returns the tokens of the transfers that are in transit or await delivery, and of those that
@@ -304,16 +309,16 @@ impl Sessions {
         !transfer.was_queued || self.transport.tokens(transfer.session_id).first() == Some(&token)
     }
 
-    /// Removes and returns a transfer that has been delivered.
+    /// Removes a transfer that has been delivered. Returns it, and whether its session has others.
     #[inline(always)]
-    pub(crate) fn complete(&mut self, token: u32) -> Transfer {
+    pub(crate) fn complete(&mut self, token: u32) -> (Transfer, bool) {
         let Transfer { session_id, was_queued, .. } = self.transfers[token];
-        self.transport.mark_arrived(session_id);
+        let has_others = self.transport.pop_arrived(session_id);
         if was_queued {
             self.decrement_queued(token);
         }
         self.unindex(token);
-        self.transfers.remove(token)
+        (self.transfers.remove(token), has_others)
     }
 
     /// Takes a transfer out of its session, if it is admitted. Returns whether it was in transit,
@@ -323,8 +328,7 @@ impl Sessions {
         self.decrement_queued(token);
         let transfer = &mut self.transfers[token];
         transfer.is_admitted = false;
-        transfer.is_awaited = false;
-        transfer.has_arrived = false;
+        transfer.stage = Stage::UnderWay;
         (was_in_transit, transfer.write_event.take())
     }
 
@@ -474,7 +478,7 @@ mod tests {
 
     fn send(sessions: &mut Sessions, from: Node, to: Node, payload: Payload) -> u32 {
         let token = sessions.add(from, to, Octets::new(1), (payload, None), false);
-        sessions.admit(token, true);
+        sessions.admit(token, true, Time::ZERO);
         token
     }
 
@@ -495,7 +499,9 @@ mod tests {
         // After each delivery, the messages of these jobs must still be in the session. `[3, 3]`
         // stands for job 3 alone.
         for (&token, expected_jobs) in tokens.iter().zip([[2, 3], [2, 3], [3, 3]]) {
-            sessions.mark_sent(session_id);
+            if token != tokens[0] {
+                sessions.mark_sent(session_id, Time::ZERO);
+            }
             sessions.complete(token);
             let found_jobs: Vec<u32> = (1..=3).filter(|&job| contains(&sessions, job)).collect();
             assert!(
@@ -516,7 +522,7 @@ mod tests {
         sessions.mark_unadmitted(submission);
         assert!(!sessions.has_job_transfers(ServerId(0)), "the submission is not admitted yet");
         assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submission)]);
-        sessions.admit(submission, true);
+        sessions.admit(submission, true, Time::ZERO);
         assert!(
             sessions.has_job_transfers(ServerId(0))
                 && sessions.unadmitted_submissions().next().is_none()
