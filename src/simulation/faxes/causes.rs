@@ -89,6 +89,19 @@ impl Core<'_, '_> {
         }
     }
 
+    /// Records that `server` has checked its parts for a fax. If the fax was waiting for a retry or
+    /// for peers and no line is idle, it now waits for one: its server may queue it without a dial.
+    pub(crate) fn record_own_diagnosis(&mut self, server: ServerId, id: JobId) {
+        if self.servers[server].lines.idle_for_dials() == 0 {
+            let job = self.faxes.get(id);
+            if job.direction == Direction::Outgoing
+                && matches!(job.time_account.cause(), Cause::Pause | Cause::Peers)
+            {
+                self.record_line_wait(server, id);
+            }
+        }
+    }
+
     /// Records that a peer has offered to take over the fax. If the fax was waiting for a resource,
     /// it is now waiting for the other peers' replies and for the handover, unless its call goes on
     /// meanwhile.

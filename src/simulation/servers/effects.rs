@@ -4,7 +4,9 @@
 use super::site::Site;
 use crate::ids::parts::Part as FailingPart;
 use crate::ids::{JobId, ServerId};
-use crate::protocol::{CallResult, Input, Medium, Message, Node, Output, Part, Request};
+use crate::protocol::{
+    CallResult, DiagnosisReason, Input, Medium, Message, Node, Output, Part, Request,
+};
 use crate::record::causes::Cause;
 use crate::record::events::{AnnotationKind, CallFact};
 use crate::simulation::faxes::jobs::SubmissionState;
@@ -224,6 +226,9 @@ impl Core<'_, '_> {
                 client_only_lines: site.own_lines,
                 withheld_space: Octets::ZERO,
             };
+            if let DiagnosisReason::Job(job) = request.subject {
+                self.record_own_diagnosis(server, job);
+            }
             self.dispatch_event(server, station::Event::Diagnosed(request, readings));
         }
     }

@@ -32,6 +32,7 @@ use crate::units::{BitRate, Octets, Span, Time};
 
 /// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Site {
     pub(crate) lan: LanId,
     pub(crate) station: Station<EventKey, JobRef>,
