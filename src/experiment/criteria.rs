@@ -5,7 +5,7 @@
 use super::evaluation::has_uneven_runs;
 use super::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
-use crate::record::metrics::{self, MetricSpec, canonical_name};
+use crate::record::metrics::{self, canonical_name, is_clear_majority, needs_deliveries};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
@@ -132,20 +132,6 @@ pub(crate) struct LossProbes {
     outcome: usize,
     /// Whether `outcome` counts the delivered faxes rather than the undelivered ones.
     counts_delivered: bool,
-}
-
-/// Returns whether `count` exceeds half of `total` by two binomial standard deviations.
-pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
-    count > total / 2.0 + total.sqrt()
-}
-
-/// Returns whether a limit on `metric` is missed if most faxes never arrive.
-pub(crate) fn needs_deliveries(metric: &str) -> bool {
-    let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
-    // The keys of released searches have no probes of losses for the wait of a traffic source.
-    is_time
-        && metrics::is_about_jobs(metric)
-        && !metrics::template(metric).starts_with("TRAFFIC.wait.")
 }
 
 impl TargetCheck {

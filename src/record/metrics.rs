@@ -236,6 +236,18 @@ pub(crate) fn is_followed(name: &str) -> bool {
     is_time_of_faxes(name) || span(name).is_some() || template(name).ends_with("undelivered")
 }
 
+/// Returns whether `count` exceeds half of `total` by two binomial standard deviations.
+pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
+    count > total / 2.0 + total.sqrt()
+}
+
+/// Returns whether a limit on `metric` is missed if most faxes never arrive.
+pub(crate) fn needs_deliveries(metric: &str) -> bool {
+    let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
+    // The keys of released searches have no probes of losses for the wait of a traffic source.
+    is_time && is_about_jobs(metric) && !template(metric).starts_with("TRAFFIC.wait.")
+}
+
 /// A value that leaves out more than this fraction of its faxes gets a note.
 pub(crate) const MAX_LEFT_OUT: f64 = 0.05;
 

@@ -75,7 +75,7 @@ impl RankedStudy<'_> {
         )
     }
 
-    pub(super) fn verdict(&self, gap: &Gap) -> &'static str {
+    pub(super) fn verdict(gap: &Gap) -> &'static str {
         match gap.difference.verdict {
             PairedVerdict::Same => "identical",
             _ if gap.is_significant() && gap.is_negligible => "negligible",

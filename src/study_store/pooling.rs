@@ -68,7 +68,7 @@ impl StoredFindings {
     /// Returns the findings for [`FindingsTable::partial`].
     pub(crate) fn partial_findings(&self) -> Vec<(FindingIndex, f64)> {
         let mut partial = Vec::new();
-        for (&at, sample) in self.coverage.iter() {
+        for (&at, sample) in &self.coverage {
             let covered = sample.estimate(true).value().unwrap_or(1.0);
             // A time without any fax needs no explanation, but a missing on-time fraction does.
             let is_fraction = metrics::span(&self.findings.plan().metrics[at[2]].name).is_some();

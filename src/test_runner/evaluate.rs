@@ -15,7 +15,7 @@ use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format::{self, shell_quote};
-use crate::scenario::{Comparison, MetricClaim, ScenarioError};
+use crate::scenario::{Comparison, MetricClaim, Scenario, ScenarioError};
 use crate::statistics::interval::{Interval, MeanEstimate};
 use crate::verify::expect::{self, Agreement};
 
@@ -196,6 +196,18 @@ fn no_checks_result(suite: &TestSuite) -> CaseResult {
     CaseResult::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
 }
 
+/// For a claim about blocked faxes, returns the note that counts the calls with a busy signal.
+fn busy_calls_note(
+    claim: &MetricClaim,
+    scenario: &Scenario,
+    spec: CheckSpec,
+    runs: &[&RunOutput],
+) -> Option<String> {
+    let counts = runs.iter().filter_map(|output| output.busy_calls(spec));
+    let total = counts.reduce(|sum, next| sum + next)?;
+    Some(CallMetricNames::for_blocked_metric(&claim.measure, scenario)?.claim_suffix(&total))
+}
+
 /// Evaluates a claim about a metric, such as `lost == 0`. `output_for_seed` returns the output of
 /// the run with a given seed.
 fn check_claim<'r>(
@@ -233,10 +245,7 @@ fn check_claim<'r>(
     } else {
         expect::evaluate_pooled(claim, is_mean_claim, &values)
     };
-    let mut account = FaxAccount::default();
-    for own in runs.iter().filter_map(|output| output.account(spec)) {
-        account.add(own);
-    }
+    let account = FaxAccount::total(runs.iter().filter_map(|output| output.account(spec)));
     if account.are_most_undelivered(claim) {
         evaluation.verdict = CheckVerdict::Failed;
     }
@@ -253,18 +262,8 @@ fn check_claim<'r>(
         _ => account.note_on_miss(claim, runs.len()),
     };
     summary.extend(note.map(|note| format!("; {note}")));
-    // For a claim about blocked faxes, the summary also counts the calls that got a busy signal.
-    let busy_signal_counts =
-        runs.iter().filter_map(|output| output.busy_calls(spec)).reduce(|sum, next| sum + next);
-    let names_and_counts =
-        CallMetricNames::for_blocked_metric(&claim.measure, suite.scenario(spec.variant))
-            .zip(busy_signal_counts);
-    let summary = summary
-        + &names_and_counts.map_or_else(String::new, |(metric_names, busy_signal_counts)| {
-            metric_names.claim_suffix(&busy_signal_counts)
-        });
-    let warning = claim.triviality_error().map(|reason| format!(" (warning: {reason})"));
-    let summary = summary + &warning.unwrap_or_default();
+    summary.extend(busy_calls_note(claim, suite.scenario(spec.variant), spec, &runs));
+    summary.extend(claim.triviality_error().map(|reason| format!(" (warning: {reason})")));
     let worst = evaluation.worst.filter(|_| is_mean_claim);
     let mean_text =
         spec.replications.map_or(String::new(), |count| format!(", the mean of {count} runs"));

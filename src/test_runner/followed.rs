@@ -1,10 +1,11 @@
 //! Measures the limits that cover unfinished faxes, by following those beyond the end of the run as
 //! `plan` and `failover` do.
 
-use crate::experiment::criteria::{is_clear_majority, needs_deliveries};
 use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
-use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricValue};
+use crate::record::metrics::{
+    self, Better, MAX_LEFT_OUT, MetricValue, is_clear_majority, needs_deliveries,
+};
 use crate::record::window::WindowedMetric;
 use crate::report::format;
 use crate::scenario::traffic_load::scope::FaxScope;
@@ -130,13 +131,17 @@ impl FaxAccount {
         account
     }
 
-    /// Adds the counts of another run.
-    pub(super) fn add(&mut self, other: &Self) {
-        self.offered += other.offered;
-        self.failed_in_run += other.failed_in_run;
-        self.undelivered += other.undelivered;
-        self.followed += other.followed;
-        self.never_arrived += other.never_arrived;
+    /// Adds up the counts of several `runs`.
+    pub(super) fn total<'a>(runs: impl Iterator<Item = &'a Self>) -> Self {
+        let mut total = Self::default();
+        for run in runs {
+            total.offered += run.offered;
+            total.failed_in_run += run.failed_in_run;
+            total.undelivered += run.undelivered;
+            total.followed += run.followed;
+            total.never_arrived += run.never_arrived;
+        }
+        total
     }
 
     /// Returns whether `claim` limits a time, although clearly most faxes never arrive.

@@ -315,7 +315,7 @@ fn measure_claims(
         followed = Some(FollowedRun::simulate(scenario, &following, progress)?);
     }
     let mut output = RunOutput::default();
-    for key in keys.iter() {
+    for key in keys {
         let claim = claim_at(key);
         let weight_name = metrics::weight_of(&claim.measure);
         let weights = results.values_of(weight_name.as_deref().as_slice());

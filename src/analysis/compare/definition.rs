@@ -1,13 +1,12 @@
 //! Turns a request into the alternatives, metrics and stopping rule of a study.
 
-use super::default_metrics::{site_metrics, target_metrics};
+use super::default_metrics::{target_metrics, with_site_metrics};
 use super::{CompareRequest, MSER_5};
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::monitor::Monitor;
 use crate::analysis::policies::resolve;
-use crate::experiment::StudyError;
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::ordering::CompactSet;
@@ -93,22 +92,8 @@ impl CompareRequest {
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))
             })?;
-        let requested = for_each_server(&self.metrics, &loaded.scenario);
-        let metrics: Vec<&str> = if !requested.is_empty() {
-            requested.iter().map(String::as_str).collect()
-        } else if let Some(metrics) = &study.metrics {
-            metrics.iter().map(String::as_str).collect()
-        } else {
-            DEFAULT_METRICS.to_vec()
-        };
-        if let Some(duplicate_index) =
-            (1..metrics.len()).find(|&index| metrics[..index].contains(&metrics[index]))
-        {
-            return Err(invalid(format!(
-                "the metric `{}` is listed twice",
-                metrics[duplicate_index]
-            )));
-        }
+        let names = self.listed_metrics(&study, &loaded.scenario)?;
+        let metrics: Vec<_> = names.iter().map(String::as_str).collect();
         let mut variations =
             self.variations(&study, loaded.overrides(), monitor).map_err(invalid)?;
         if files.len() > 1 {
@@ -131,23 +116,14 @@ impl CompareRequest {
             files.iter().map(|file| (file.name.as_str(), file.loaded.file())).collect();
         let to_load =
             if self.is_listing { validation_sample(&variations) } else { variations.clone() };
+        let build = |metrics: &[&str]| {
+            Design::of_files(&sources, to_load.clone(), &policies, baseline_index, metrics)
+        };
         // Runs record the metrics of the site even if others are named, for a later command on their
         // folder. The runs of another model revision lack them.
-        let mut added = site_metrics(loaded);
-        added.retain(|name| !metrics.iter().any(|named| canonical_name(named) == *name));
-        if analysis.storage.outdated_study().is_some() {
-            added.clear();
-        }
-        let mut design = loop {
-            let all: Vec<_> =
-                metrics.iter().copied().chain(added.iter().map(String::as_str)).collect();
-            match Design::of_files(&sources, to_load.clone(), &policies, baseline_index, &all) {
-                // A variation can remove the part that a target names.
-                Err(StudyError::NoMetric(name, _)) if added.contains(&name) => {
-                    added.retain(|other| *other != name);
-                }
-                design => break design?,
-            }
+        let mut design = match analysis.storage.outdated_study() {
+            Some(_) => build(&metrics)?,
+            None => with_site_metrics(loaded, &metrics, &build)?,
         };
         if self.names_metrics(&study) {
             design.plan.metrics.truncate(metrics.len());
@@ -156,6 +132,19 @@ impl CompareRequest {
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
         Ok(design)
+    }
+
+    /// Returns the metrics that the request or the `study` names, or else those of every default study.
+    fn listed_metrics(&self, study: &Study, site: &Scenario) -> Result<Vec<String>, AnalysisError> {
+        let mut metrics = for_each_server(&self.metrics, site);
+        if metrics.is_empty() {
+            let defaults = || DEFAULT_METRICS.iter().map(|&name| name.to_owned()).collect();
+            metrics = study.metrics.clone().unwrap_or_else(defaults);
+        }
+        match (1..metrics.len()).find(|&index| metrics[..index].contains(&metrics[index])) {
+            Some(index) => Err(invalid(format!("the metric `{}` is listed twice", metrics[index]))),
+            None => Ok(metrics),
+        }
     }
 
     const fn names_metrics(&self, study: &Study) -> bool {

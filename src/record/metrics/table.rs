@@ -212,7 +212,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("jain.line_utilisation", "load-balancing fairness", Index, HIGHER, "load balance (load balancing): Jain's fairness index of the servers' line utilisation, including any standby; 1 is perfectly even, whatever their sizes", Run(|r| fairness(r.base, jain, |s| s.lines_busy_mean / f64::from(s.lines)))),
 
     row("not_submitted", "faxes not submitted", Count, LOWER, "faxes that clients would have submitted if they had not been down; they are not offered", Run(|r| count(r.extended.not_submitted))).meaningful_without_jobs(),
-    row("delivered.share", "share of faxes delivered", Fraction, HIGHER, "fraction of offered faxes that were delivered; a fax that is in flight at the end of the run counts as not delivered, but is left out if it is not due yet, or if it is within the deadline of its traffic source and has met no outage", Run(|r| ratio(r.jobs().delivered as f64, expected_faxes(r)))).per(Run(|r| count(expected_faxes(r)))),
+    row("delivered.share", "share of faxes delivered", Fraction, HIGHER, "fraction of offered faxes that were delivered; a fax that is in flight at the end of the run counts as not delivered, but is left out if it is not due yet, or if it is within the deadline of its traffic source and has met no outage", Run(|r| ratio(r.jobs().delivered as f64, expected_faxes(&r)))).per(Run(|r| count(expected_faxes(&r)))),
     row("within(SPAN)", "faxes delivered within SPAN", Fraction, HIGHER, "service level: fraction of offered faxes delivered within this time, counted from when a fax may be sent (send-at, hours); rejected, failed, lost and overdue faxes count as misses; a fax for a client counts as delivered once it is completely on a server's disk; a fax still in progress at the end of the run counts with the on-time rate of the faxes that had taken as long; no value if there is such a fax and the run is shorter than this time", Within(|w| on_time_fraction(w.outgoing + w.incoming + w.internal))).per(Within(|w| count((w.outgoing + w.incoming + w.internal).offered))),
     row("outgoing.within(SPAN)", "outgoing faxes delivered within SPAN", Fraction, HIGHER, "within(SPAN) for outgoing faxes", Within(|w| on_time_fraction(w.outgoing))).per(Within(|w| count(w.outgoing.offered))),
     row("incoming.within(SPAN)", "incoming faxes delivered within SPAN", Fraction, HIGHER, "within(SPAN) for incoming faxes", Within(|w| on_time_fraction(w.incoming))).per(Within(|w| count(w.incoming.offered))),
@@ -406,6 +406,6 @@ fn fairness(
 }
 
 /// Returns the number of faxes that a run should have delivered by its end.
-fn expected_faxes(run: MetricSource<'_, Record>) -> u64 {
+fn expected_faxes(run: &MetricSource<'_, Record>) -> u64 {
     run.jobs().offered.saturating_sub(run.extended.on_schedule)
 }

@@ -114,10 +114,12 @@ impl ValueAxis {
 
     /// Returns the axis title for `quantity`, noting a logarithmic scale.
     pub(in crate::report) fn title(self, quantity: &str) -> String {
-        match (self.is_logarithmic, quantity.strip_suffix(')')) {
+        // A note follows the unit after a semicolon.
+        let (name, note) = quantity.split_at(quantity.rfind("; *").unwrap_or(quantity.len()));
+        match (self.is_logarithmic, name.strip_suffix(')')) {
             (false, _) => quantity.to_owned(),
-            (true, Some(with_unit)) => format!("{with_unit}, log scale)"),
-            (true, None) => format!("{quantity} (log scale)"),
+            (true, Some(with_unit)) => format!("{with_unit}, log scale){note}"),
+            (true, None) => format!("{name} (log scale){note}"),
         }
     }
 }

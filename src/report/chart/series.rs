@@ -3,11 +3,9 @@
 
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
-use plotters::style::text_anchor::{HPos, VPos};
 
 use super::plotting::{
-    Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, draw_text_lines, line_style,
-    scaled, text_style,
+    Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, line_style, scaled,
 };
 
 /// The last style, which is reserved for the idealised reference policy.
@@ -58,8 +56,13 @@ pub(in crate::report) fn draw_marker(area: &Canvas<'_>, style: usize, (x, y): (i
 
 /// Draws an asterisk above and to the right of the marker at this position.
 pub(in crate::report) fn draw_asterisk(area: &Canvas<'_>, (x, y): (i32, i32)) {
-    let style = text_style(14, INK, HPos::Left, VPos::Center);
-    draw_text_lines(area, &["*".to_owned()], (x + scaled(5), y - scaled(3)), &style);
+    let x = x + scaled(8);
+    let y = y - scaled(6);
+    for (dx, dy) in
+        [(0, scaled(3)), (scaled(5) / 2, scaled(3) / 2), (scaled(5) / 2, -scaled(3) / 2)]
+    {
+        draw_line(area, &[(x - dx, y - dy), (x + dx, y + dy)], INK, 1.0);
+    }
 }
 
 /// Draws the marker of an exact value.

@@ -335,7 +335,8 @@ impl StudyCharts<'_> {
                         row.value =
                             Some(with_bounds(gap.difference.value, gap.difference.interval, unit));
                         row.is_hollow = !gap.is_significant();
-                        row.annotation.extend((!self.size.is_narrow()).then(|| study.verdict(gap)));
+                        row.annotation
+                            .extend((!self.size.is_narrow()).then(|| RankedStudy::verdict(gap)));
                     }
                     rows.push(row);
                 }

@@ -181,8 +181,8 @@ impl StudyPage<'_> {
                 @if let Some(interval) = interval { span.pale { "(" (unit.format_interval(interval)) ")" } }
             }
             @if let Some(gap) = ranking.from_baseline.get(&(member, metric)) {
-                @if gap.is_clear() { div { (study.verdict(gap)) ": " (unit.format_difference(gap.difference, "+")) } }
-                @else { div.pale { (study.verdict(gap)) } }
+                @if gap.is_clear() { div { (RankedStudy::verdict(gap)) ": " (unit.format_difference(gap.difference, "+")) } }
+                @else { div.pale { (RankedStudy::verdict(gap)) } }
             }
         }
     }

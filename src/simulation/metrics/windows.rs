@@ -594,7 +594,13 @@ mod tests {
         assert!(values.iter().any(|it| it.name == "calls.busy" && it.value > Some(0.0)));
         assert!(values.iter().any(|it| it.name == "within(5 min)" && it.value > Some(0.0)));
         let probes: Vec<_> = values.iter().map(|it| probe(&it.name, None)).collect();
-        assert_eq!(measure(&probes), values.iter().map(|it| it.value).collect::<Vec<_>>());
+        let basic_values = measure(&probes);
+        // A probe follows the faxes whose punctuality the run itself only estimates.
+        let with_all_events = measure(&[&probes[..], &[probe("undelivered", None)]].concat());
+        assert_eq!(basic_values, with_all_events[..probes.len()]);
+        for (measured, expected) in basic_values.into_iter().zip(&values) {
+            assert!(metrics::is_followed(&expected.name) || measured == expected.value);
+        }
 
         let at = |hours: u64| Time::ZERO + Span::from_secs(hours * 3_600);
         let window = Some(Window { from: at(1), until: at(3) });
