@@ -1,14 +1,14 @@
      0.000 s  Line 1 of server14 is unavailable.
      1.000 s  ws55 submits job 1 to server16, a fax for fax57 (a).
      1.000 s  ws56 submits job 2 to server17, a fax for fax57 (a).
-     4.571 s  ws55 submits job 3 to server16, a fax for fax57 (a).
+     4.570 s  ws55 submits job 3 to server16, a fax for fax57 (a).
+     4.570 s  ws56 submits job 4 to server17, a fax for fax57 (a).
      4.571 s  server16 accepts job 1.
-     4.571 s  ws56 submits job 4 to server17, a fax for fax57 (a).
      4.571 s  server17 accepts job 2.
-     8.142 s  ws55 submits job 5 to server16, a fax for fax57 (a).
-     8.142 s  server16 accepts job 3.
-     8.142 s  server17 accepts job 4.
-     9.928 s  server16 accepts job 5.
+     8.140 s  ws55 submits job 5 to server16, a fax for fax57 (a).
+     8.141 s  server16 accepts job 3.
+     8.141 s  server17 accepts job 4.
+     9.926 s  server16 accepts job 5.
     26.551 s  server16 starts sending job 1 to fax57 (k).
     26.551 s  server17 starts sending job 2 to fax57 (k).
     34.763 s  server16 starts sending job 3 to fax57 (k).

@@ -1,54 +1,54 @@
     10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
     10.000 s  pc52 submits job 5 to server16, a fax for ws55 (a).
-    10.893 s  pc52 submits job 2 to server14, a fax for fax58: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 2 to server14, a fax for fax58: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
     10.893 s  server14 asks server15 to store a second copy of job 1 (S).
-    10.894 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
-    10.894 s  server14 asks server15 to store a second copy of job 2 (S).
+    10.893 s  server14 asks server15 to store a second copy of job 2 (S).
+    10.893 s  server14 asks server15 to store a second copy of job 3 (S).
+    10.893 s  server14 asks server15 to store a second copy of job 4 (S).
     10.895 s  server16 asks server14 to store a second copy of job 5 (S).
     10.895 s  server15 tells server14 that it has space for job 1 (V).
-    10.895 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
-    10.895 s  server14 asks server15 to store a second copy of job 3 (S).
-    10.896 s  server15 tells server14 that it has space for job 2 (V).
+    10.895 s  server15 tells server14 that it has space for job 2 (V).
+    10.895 s  server15 tells server14 that it has space for job 3 (V).
+    10.895 s  server15 tells server14 that it has space for job 4 (V).
     10.896 s  server14 gives server15 a second copy of job 1 via the LAN (a).
-    10.897 s  server15 tells server14 that it has space for job 3 (V).
     10.899 s  server14 tells server16 that it has space for job 5 (V).
     10.902 s  server16 gives server14 a second copy of job 5 via the LAN: only the header, as the pages are already there (a).
     10.906 s  server14 confirms to server16 that it has job 5 as queued, with a copy (V).
     10.909 s  server16 accepts job 5.
     10.909 s  server16 notifies ws55 that job 5 has been received (e).
-    11.344 s  server14 asks server15 to store a second copy of job 4 (S).
+    11.343 s  server14 gives server15 a second copy of job 2 via the LAN: only the header, as the pages are already there (a).
+    11.343 s  server14 gives server15 a second copy of job 3 via the LAN: only the header, as the pages are already there (a).
+    11.343 s  server14 gives server15 a second copy of job 4 via the LAN: only the header, as the pages are already there (a).
     11.344 s  server15 confirms to server14 that it has job 1 as queued, with a copy (V).
-    11.345 s  server14 gives server15 a second copy of job 2 via the LAN: only the header, as the pages are already there (a).
+    11.344 s  server15 confirms to server14 that it has job 2 as queued, with a copy (V).
+    11.344 s  server15 confirms to server14 that it has job 3 as queued, with a copy (V).
+    11.344 s  server15 confirms to server14 that it has job 4 as queued, with a copy (V).
     11.345 s  server14 accepts job 1.
-    11.346 s  server15 tells server14 that it has space for job 4 (V).
-    11.346 s  server14 gives server15 a second copy of job 3 via the LAN: only the header, as the pages are already there (a).
-    11.347 s  server15 confirms to server14 that it has job 2 as queued, with a copy (V).
-    11.347 s  server14 gives server15 a second copy of job 4 via the LAN: only the header, as the pages are already there (a).
-    11.348 s  server15 confirms to server14 that it has job 3 as queued, with a copy (V).
-    11.348 s  server14 accepts job 2.
-    11.350 s  server15 confirms to server14 that it has job 4 as queued, with a copy (V).
-    11.350 s  server14 accepts job 3.
-    11.351 s  server14 accepts job 4.
-    11.351 s  server14 notifies pc53 that job 4 has been received (e).
+    11.345 s  server14 accepts job 2.
+    11.345 s  server14 accepts job 3.
+    11.345 s  server14 accepts job 4.
+    11.345 s  server14 notifies pc53 that job 4 has been received (e).
     13.399 s  server14 asks server15 to record job 1 as dialling (N).
-    13.400 s  server14 finds no idle line for job 2 and asks server16 and server15 (i, round 5).
+    13.400 s  server14 finds no idle line for job 2 and asks server15 and server16 (i, round 5).
     13.400 s  server15 confirms to server14 that it has job 1 as dialling, with a copy (V).
-    13.401 s  server14 finds no idle line for job 3 and asks server15 and server16 (i, round 6).
+    13.400 s  server14 finds no idle line for job 3 and asks server15 and server16 (i, round 6).
     13.402 s  server15 reserves disk space and a line for server14's job 2.
     13.402 s  server15 has an idle line and offers server14 a line for job 2 (j).
-    13.403 s  server15 can't help server14 with job 3 (i).
+    13.402 s  server15 can't help server14 with job 3 (i).
     13.404 s  server16 reserves disk space and a line for server14's job 2.
     13.404 s  server16 has an idle line and offers server14 a line for job 2 (j).
-    13.408 s  server14 tells server15 that its help with job 2 is no longer needed (x, round 5).
-    13.408 s  server14 hands job 2 over to server16 via the LAN (k).
-    13.408 s  server16 can't help server14 with job 3 (i).
+    13.404 s  server16 can't help server14 with job 3 (i).
+    13.407 s  server14 tells server15 that its help with job 2 is no longer needed (x, round 5).
+    13.407 s  server14 hands job 2 over to server16 via the LAN (k).
+    13.408 s  No peer can help server14 with job 3 now.
     13.409 s  The unused reservation at server15 for server14's job 2 is released.
-    13.411 s  No peer can help server14 with job 3 now.
     13.474 s  server16 confirms to server14 that it has job 2 on disk (d).
     13.477 s  server14 makes server16 the owner of job 2 (A).
     13.480 s  server16 asks server15 and server14 to record job 2 as queued (N).
-    13.484 s  server15 confirms to server16 that it has job 2 as queued, with a copy (V).
-    13.484 s  server14 confirms to server16 that it has job 2 as queued, with a copy (V).
+    13.483 s  server15 confirms to server16 that it has job 2 as queued, with a copy (V).
+    13.483 s  server14 confirms to server16 that it has job 2 as queued, with a copy (V).
     13.487 s  server16 asks server15 to record job 2 as dialling (N).
     13.487 s  server16 tells server14 to delete its copy of job 2 (R).
     13.490 s  server15 confirms to server16 that it has job 2 as dialling, with a copy (V).
@@ -61,33 +61,33 @@
     30.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
     34.001 s  server15 declares server14 dead.
     34.001 s  server15 claims job 1, and asks server16 for its record (C).
-    34.004 s  server15 claims job 3, and asks server16 for its record (C).
+    34.001 s  server15 claims job 3, and asks server16 for its record (C).
+    34.001 s  server15 claims job 4, and asks server16 for its record (C).
     34.004 s  server16 confirms to server15 that it has job 1 as queued, without a copy (V).
-    34.007 s  server15 claims job 4, and asks server16 for its record (C).
-    34.007 s  server16 confirms to server15 that it has job 3 as queued, without a copy (V).
+    34.004 s  server16 confirms to server15 that it has job 3 as queued, without a copy (V).
+    34.004 s  server16 confirms to server15 that it has job 4 as queued, without a copy (V).
     34.007 s  server15 takes job 1 over permanently.
     34.007 s  server15 can't tell whether job 1 was delivered.
-    34.010 s  server15 asks server16 to store a second copy of job 1 (S).
-    34.010 s  server16 confirms to server15 that it has job 4 as queued, without a copy (V).
-    34.010 s  server15 takes job 3 over permanently.
-    34.013 s  server15 asks server16 to store a second copy of job 3 (S).
-    34.013 s  server15 takes job 4 over permanently.
-    34.013 s  server15 notifies pc53 that job 4 has been received (e).
-    34.014 s  server16 tells server15 that it has space for job 1 (V).
-    34.017 s  server15 asks server16 to store a second copy of job 4 (S).
-    34.018 s  server16 tells server15 that it has space for job 3 (V).
-    34.020 s  server15 gives server16 a second copy of job 1 via the LAN: only the header, as the pages are already there (a).
-    34.021 s  server16 tells server15 that it has space for job 4 (V).
-    34.023 s  server15 gives server16 a second copy of job 3 via the LAN: only the header, as the pages are already there (a).
-    34.024 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
-    34.026 s  server15 gives server16 a second copy of job 4 via the LAN: only the header, as the pages are already there (a).
-    34.027 s  server16 confirms to server15 that it has job 3 as queued, with a copy (V).
-    34.030 s  server16 confirms to server15 that it has job 4 as queued, with a copy (V).
+    34.007 s  server15 asks server16 to store a second copy of job 1 (S).
+    34.007 s  server15 takes job 3 over permanently.
+    34.007 s  server15 asks server16 to store a second copy of job 3 (S).
+    34.007 s  server15 takes job 4 over permanently.
+    34.007 s  server15 notifies pc53 that job 4 has been received (e).
+    34.007 s  server15 asks server16 to store a second copy of job 4 (S).
+    34.011 s  server16 tells server15 that it has space for job 1 (V).
+    34.011 s  server16 tells server15 that it has space for job 3 (V).
+    34.011 s  server16 tells server15 that it has space for job 4 (V).
+    34.014 s  server15 gives server16 a second copy of job 1 via the LAN: only the header, as the pages are already there (a).
+    34.014 s  server15 gives server16 a second copy of job 3 via the LAN: only the header, as the pages are already there (a).
+    34.014 s  server15 gives server16 a second copy of job 4 via the LAN: only the header, as the pages are already there (a).
+    34.017 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
+    34.017 s  server16 confirms to server15 that it has job 3 as queued, with a copy (V).
+    34.018 s  server16 confirms to server15 that it has job 4 as queued, with a copy (V).
     36.061 s  server15 asks server16 to record job 1 as dialling (N).
-    36.064 s  server15 finds no idle line for job 3 and asks server16 (i, round 4).
+    36.062 s  server15 finds no idle line for job 3 and asks server16 (i, round 4).
     36.064 s  server16 confirms to server15 that it has job 1 as dialling, with a copy (V).
-    36.068 s  server16 can't help server15 with job 3 (i).
-    36.072 s  No peer can help server15 with job 3 now.
+    36.066 s  server16 can't help server15 with job 3 (i).
+    36.069 s  No peer can help server15 with job 3 now.
     44.405 s  Page 1 of job 2 is confirmed at server16.
     49.835 s  server15 starts sending job 1 to fax57 (k).
     66.979 s  Page 1 of job 1 is confirmed at server15.
@@ -97,31 +97,31 @@
     94.442 s  server16 asks server15 to record job 2 as sent (N).
     94.445 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
     94.448 s  server16 tells pc52 that job 2 has been sent (m).
-    94.452 s  server16 tells server15 to forget job 2 (R).
-    94.455 s  server15 tells server16 that it has dropped job 2 (D).
-    96.073 s  server15 finds no idle line for job 3 and asks server16 (i, round 5).
-    96.077 s  server16 can't help server15 with job 3 (i).
-    96.080 s  No peer can help server15 with job 3 now.
+    94.451 s  server16 tells server15 to forget job 2 (R).
+    94.454 s  server15 tells server16 that it has dropped job 2 (D).
+    96.070 s  server15 finds no idle line for job 3 and asks server16 (i, round 5).
+    96.075 s  server16 can't help server15 with job 3 (i).
+    96.078 s  No peer can help server15 with job 3 now.
     98.442 s  server16 declares server14 dead.
     98.442 s  server16 asks server15 to store a second copy of job 5 (S).
     98.446 s  server15 tells server16 that it has space for job 5 (V).
     98.449 s  server16 gives server15 a second copy of job 5 via the LAN: only the header, as the pages are already there (a).
-    98.453 s  server15 confirms to server16 that it has job 5 as queued, with a copy (V).
+    98.452 s  server15 confirms to server16 that it has job 5 as queued, with a copy (V).
    114.688 s  Page 2 of job 1 is confirmed at server15.
    114.688 s  Job 1 is delivered after 1 min 45 s.
    117.016 s  server15 asks server16 to record job 1 as sent (N).
    117.019 s  server16 confirms to server15 that it has job 1 as sent, without a copy (V).
    117.022 s  server15 tells pc52 that job 1 has been sent (m).
    117.022 s  server15 asks server16 to record job 3 as dialling (N).
-   117.025 s  server15 asks server16 to record job 1 as closed (N).
+   117.023 s  server15 asks server16 to record job 1 as closed (N).
    117.025 s  server16 confirms to server15 that it has job 3 as dialling, with a copy (V).
-   117.028 s  server16 confirms to server15 that it has job 1 as closed, without a copy (V).
+   117.026 s  server16 confirms to server15 that it has job 1 as closed, without a copy (V).
    130.796 s  server15 starts sending job 3 to fax59 (k).
-   131.352 s  pc53 asks server15 for the image of job 4 (f).
-   133.406 s  server15 sends pc53 the image of job 4 (a).
-   133.853 s  Job 4 is delivered after 2 min 04 s.
-   133.853 s  server15 asks server16 to record job 4 as closed (N).
-   133.856 s  server16 confirms to server15 that it has job 4 as closed, without a copy (V).
+   131.346 s  pc53 asks server15 for the image of job 4 (f).
+   133.400 s  server15 sends pc53 the image of job 4 (a).
+   133.848 s  Job 4 is delivered after 2 min 04 s.
+   133.848 s  server15 asks server16 to record job 4 as closed (N).
+   133.851 s  server16 confirms to server15 that it has job 4 as closed, without a copy (V).
    147.940 s  Page 1 of job 3 is confirmed at server15.
    190.910 s  ws55 asks server16 for the image of job 5 (f).
    192.964 s  server16 sends ws55 the image of job 5 (a).
@@ -138,14 +138,14 @@
    634.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
    634.004 s  The record timer for job 1 fires at server16.
    634.004 s  server16 asks server15 whether it is still needed for job 1 (P).
-   634.007 s  The record timer for job 3 fires at server16.
-   634.007 s  server16 asks server15 whether it is still needed for job 3 (P).
-   634.010 s  The record timer for job 4 fires at server16.
-   634.010 s  server16 asks server15 whether it is still needed for job 4 (P).
+   634.004 s  The record timer for job 3 fires at server16.
+   634.004 s  server16 asks server15 whether it is still needed for job 3 (P).
+   634.004 s  The record timer for job 4 fires at server16.
+   634.004 s  server16 asks server15 whether it is still needed for job 4 (P).
    698.442 s  server16 calls server14 to see whether it is up (t via the PSTN).
    698.445 s  The record timer for job 5 fires at server15.
    698.445 s  server15 asks server16 whether it is still needed for job 5 (P).
-   717.031 s  The record timer for job 1 fires at server15.
-   733.859 s  The record timer for job 4 fires at server15.
+   717.029 s  The record timer for job 1 fires at server15.
+   733.854 s  The record timer for job 4 fires at server15.
    793.418 s  The record timer for job 5 fires at server16.
    797.990 s  The record timer for job 3 fires at server15.

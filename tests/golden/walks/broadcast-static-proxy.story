@@ -1,17 +1,17 @@
     10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
     10.000 s  pc52 submits job 5 to server16, a fax for ws55 (a).
-    10.893 s  pc52 submits job 2 to server14, a fax for fax58: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 2 to server14, a fax for fax58: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
+    10.892 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
     10.893 s  server14 accepts job 1.
-    10.894 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
-    10.894 s  server14 accepts job 2.
+    10.893 s  server14 accepts job 2.
+    10.893 s  server14 accepts job 3.
+    10.893 s  server14 accepts job 4.
+    10.893 s  server14 notifies pc53 that job 4 has been received (e).
     10.895 s  server16 accepts job 5.
     10.895 s  server16 notifies ws55 that job 5 has been received (e).
-    10.895 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
-    10.895 s  server14 accepts job 3.
-    10.896 s  server14 accepts job 4.
-    10.896 s  server14 notifies pc53 that job 4 has been received (e).
     12.948 s  server14 hands job 2 over to server15 via the LAN (k).
-    13.012 s  server14 hands job 3 over to server15 via the LAN: only the header, as the pages are already there (k).
+    13.011 s  server14 hands job 3 over to server15 via the LAN: only the header, as the pages are already there (k).
     26.715 s  server14 starts sending job 1 to fax57 (k).
     26.780 s  server15 starts sending job 2 to fax58 (k).
     43.859 s  Page 1 of job 1 is confirmed at server14.
@@ -25,9 +25,9 @@
     93.962 s  server14 tells pc52 that job 2 has been sent (m).
    107.729 s  server15 starts sending job 3 to fax59 (k).
    124.873 s  Page 1 of job 3 is confirmed at server15.
-   130.897 s  pc53 asks server14 for the image of job 4 (f).
-   132.951 s  server14 sends pc53 the image of job 4 (a).
-   133.399 s  Job 4 is delivered after 2 min 03 s.
+   130.894 s  pc53 asks server14 for the image of job 4 (f).
+   132.948 s  server14 sends pc53 the image of job 4 (a).
+   133.396 s  Job 4 is delivered after 2 min 03 s.
    172.582 s  Page 2 of job 3 is confirmed at server15.
    172.582 s  Job 3 is delivered after 2 min 43 s.
    174.910 s  server15 tells server14 that job 3 has been sent (m).

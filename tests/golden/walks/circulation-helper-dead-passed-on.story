@@ -19,7 +19,7 @@
    240.003 s  server14 reaches server16 via the LAN again.
    240.003 s  server15 reaches server16 via the LAN again.
    240.003 s  server15 asks server16 for the status of job 1 (r, round 1).
-   240.006 s  server15 tells server16 to continue with job 1 (w, round 1).
+   240.003 s  server15 tells server16 to continue with job 1 (w, round 1).
    240.006 s  server16 confirms to server15 that it has job 1 on disk (d).
    310.000 s  pc52 submits job 2 to server14, a fax for fax57 (a).
    310.447 s  server14 accepts job 2.
@@ -39,7 +39,7 @@
    610.908 s  server15 notifies pc53 that job 1 has been received (e).
    610.909 s  server15 deletes job 1: it has expired.
    610.909 s  Job 1 fails after 10 min 01 s.
-   610.911 s  server15 takes job 1 back from server16 (x, round 1).
+   610.909 s  server15 takes job 1 back from server16 (x, round 1).
    610.911 s  server16 confirms to server15 that it has job 1 on disk (d).
-   610.915 s  server16 tells server15 that it does not have job 1 (x, round 1).
+   610.912 s  server16 tells server15 that it does not have job 1 (x, round 1).
    610.915 s  server15 takes job 1 back from server16 (x, round 1).

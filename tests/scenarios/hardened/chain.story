@@ -12,7 +12,7 @@
    114.092 s  Page 5 of job 1 is confirmed at server14.
    114.092 s  server14 accepts job 1.
    114.109 s  server15 confirms to server14 that it has job 1 on disk (d).
-   114.110 s  server15 needs disk space for job 1 and asks server16 and server14 (b, round 1).
+   114.110 s  server15 needs disk space for job 1 and asks server14 and server16 (b, round 1).
    114.111 s  server14 can't help server15 with job 1 (b).
    114.114 s  server16 reserves disk space for server15's job 1.
    114.114 s  server16 has 155 KiB free and offers server15 disk space for job 1 (c).

@@ -34,9 +34,9 @@
    260.000 s  The call for job 2 at server16 drops: its fax modem has failed.
    260.000 s  server16 needs a fax modem for job 2 and asks server14 and server15 (n, round 1).
    260.003 s  server14 takes job 2 back from server16 (x, round 2).
+   260.003 s  server14 can't help server16 with job 2 (q).
    260.004 s  server15 reserves disk space and a line for server16's job 2.
    260.004 s  server15 has an idle line and offers server16 its fax modem for job 2 (p).
-   260.006 s  server14 can't help server16 with job 2 (q).
    260.006 s  server16 refuses to take job 2 from server14 (x, round 2).
    260.010 s  server14 needs a fax modem for job 2 and asks server15 and server16 (n, round 3).
    260.013 s  server15 can't help server14 with job 2 (q).

@@ -32,26 +32,26 @@
    136.722 s  server14 starts sending job 3 to fax58 (k).
    150.000 s  server14 starts draining and gets no new jobs.
    150.000 s  server14 makes server15 the owner of job 1 (A).
-   150.001 s  server14 makes server15 the owner of job 2 (A).
+   150.000 s  server14 makes server15 the owner of job 2 (A).
    150.001 s  server15 takes job 1 over permanently.
    150.001 s  server15 notifies pc52 that job 1 has been received (e).
    150.001 s  server15 asks server14 to record job 1 as queued (N).
-   150.002 s  server15 takes job 2 over permanently.
-   150.002 s  server15 asks server14 to record job 2 as to be retried (N).
+   150.001 s  server15 takes job 2 over permanently.
+   150.001 s  server15 asks server14 to record job 2 as to be retried (N).
    150.002 s  server14 confirms to server15 that it has job 1 as queued, with a copy (V).
-   150.003 s  server14 confirms to server15 that it has job 2 as to be retried, with a copy (V).
+   150.002 s  server14 confirms to server15 that it has job 2 as to be retried, with a copy (V).
    150.003 s  server15 asks server16 to store a second copy of job 1 (S).
-   150.006 s  server15 asks server16 to store a second copy of job 2 (S).
+   150.003 s  server15 asks server16 to store a second copy of job 2 (S).
    150.007 s  server16 tells server15 that it has space for job 1 (V).
+   150.007 s  server16 tells server15 that it has space for job 2 (V).
    150.010 s  server15 gives server16 a second copy of job 1 via the LAN (a).
-   150.010 s  server16 tells server15 that it has space for job 2 (V).
-   150.095 s  server15 gives server16 a second copy of job 2 via the LAN (a).
+   150.092 s  server15 gives server16 a second copy of job 2 via the LAN (a).
    150.095 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
    150.098 s  server15 tells server14 to forget job 1 (R).
    150.099 s  server14 tells server15 that it has dropped job 1 (D).
-   150.545 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
-   150.548 s  server15 tells server14 to forget job 2 (R).
-   150.549 s  server14 tells server15 that it has dropped job 2 (D).
+   150.541 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
+   150.544 s  server15 tells server14 to forget job 2 (R).
+   150.545 s  server14 tells server15 that it has dropped job 2 (D).
    153.866 s  Page 1 of job 3 is confirmed at server14.
    172.160 s  Page 2 of job 3 is confirmed at server14.
    172.160 s  Job 3 is delivered after 52.2 s.
@@ -78,23 +78,23 @@
    300.447 s  server15 asks server16 to store a second copy of job 4 (S).
    300.451 s  server16 tells server15 that it has space for job 4 (V).
    300.454 s  server15 gives server16 a second copy of job 4 via the LAN (a).
-   300.903 s  server15 asks server16 to record job 2 as sent (N).
+   300.900 s  server15 asks server16 to record job 2 as sent (N).
    300.903 s  server16 confirms to server15 that it has job 4 as queued, with a copy (V).
-   300.906 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
+   300.903 s  server16 confirms to server15 that it has job 2 as sent, without a copy (V).
    300.906 s  server15 accepts job 4.
-   300.910 s  server15 tells pc52 that job 2 has been sent (m).
-   300.911 s  server15 tells server16 to forget job 2 (R).
-   300.914 s  server16 tells server15 that it has dropped job 2 (D).
+   300.906 s  server15 tells pc52 that job 2 has been sent (m).
+   300.908 s  server15 tells server16 to forget job 2 (R).
+   300.911 s  server16 tells server15 that it has dropped job 2 (D).
    302.960 s  server15 asks server16 to record job 4 as dialling (N).
    302.963 s  server16 confirms to server15 that it has job 4 as dialling, with a copy (V).
-   316.735 s  server15 starts sending job 4 to fax58 (k).
+   316.734 s  server15 starts sending job 4 to fax58 (k).
    333.878 s  Page 1 of job 4 is confirmed at server15.
    352.172 s  Page 2 of job 4 is confirmed at server15.
    352.172 s  Job 4 is delivered after 52.2 s.
    354.500 s  server15 asks server16 to record job 4 as sent (N).
    354.503 s  server16 confirms to server15 that it has job 4 as sent, without a copy (V).
    354.506 s  server15 tells pc52 that job 4 has been sent (m).
-   354.508 s  server15 tells server16 to forget job 4 (R).
+   354.507 s  server15 tells server16 to forget job 4 (R).
    354.511 s  server16 tells server15 that it has dropped job 4 (D).
    416.508 s  pc52 asks server15 for the image of job 1 (f).
    421.641 s  server15 sends pc52 the image of job 1 (a).

@@ -26,21 +26,21 @@
    190.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    194.001 s  server15 declares server14 dead.
    194.001 s  server15 claims job 1, and asks server16 for its record (C).
+   194.001 s  server15 claims job 2, and asks server16 for its record (C).
    194.003 s  server16 declares server14 dead.
-   194.004 s  server15 claims job 2, and asks server16 for its record (C).
    194.004 s  server16 confirms to server15 that it has job 1 as queued, without a copy (V).
-   194.007 s  server16 confirms to server15 that it has job 2 as queued, without a copy (V).
+   194.004 s  server16 confirms to server15 that it has job 2 as queued, without a copy (V).
    194.007 s  server15 takes job 1 over permanently.
    194.007 s  server15 notifies pc52 that job 1 has been received (e).
    194.007 s  server15 asks server16 to store a second copy of job 1 (S).
-   194.010 s  server15 takes job 2 over permanently.
-   194.010 s  server15 asks server16 to store a second copy of job 2 (S).
+   194.007 s  server15 takes job 2 over permanently.
+   194.007 s  server15 asks server16 to store a second copy of job 2 (S).
    194.011 s  server16 tells server15 that it has space for job 1 (V).
+   194.011 s  server16 tells server15 that it has space for job 2 (V).
    194.014 s  server15 gives server16 a second copy of job 1 via the LAN (a).
-   194.014 s  server16 tells server15 that it has space for job 2 (V).
-   194.099 s  server15 gives server16 a second copy of job 2 via the LAN (a).
+   194.096 s  server15 gives server16 a second copy of job 2 via the LAN (a).
    194.099 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
-   195.218 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
+   195.214 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
    251.373 s  server15 asks server16 to record job 2 as queued (N).
    251.376 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
    256.506 s  server15 asks server16 to record job 2 as dialling (N).
@@ -59,19 +59,19 @@
    362.938 s  server16 confirms to server15 that it has job 2 as closed, without a copy (V).
    600.000 s  server14 is up again.
    600.000 s  server14 asks server15 to record job 1 as queued (N).
+   600.000 s  server14 asks server15 to record job 2 as to be retried (N).
    600.001 s  server15 reaches server14 via the LAN again.
    600.001 s  server15 asks server14 to record job 1 as queued (N).
-   600.001 s  server14 asks server15 to record job 2 as to be retried (N).
-   600.002 s  server15 tells server14 to forget job 2 (R).
+   600.001 s  server15 tells server14 to forget job 2 (R).
+   600.001 s  server15 confirms to server14 that it has job 1 as queued, with a copy (V).
+   600.001 s  server15 confirms to server14 that it has job 2 as closed, without a copy (V).
    600.002 s  server14 confirms to server15 that it has job 1 as queued, with a copy (V).
+   600.002 s  server14 tells server15 that it has dropped job 2 (D).
    600.003 s  server16 reaches server14 via the LAN again.
-   600.003 s  server15 confirms to server14 that it has job 1 as queued, with a copy (V).
-   600.003 s  server14 tells server15 that it has dropped job 2 (D).
-   600.004 s  server15 confirms to server14 that it has job 2 as closed, without a copy (V).
-   600.004 s  server15 tells server16 to forget job 2 (R).
-   600.006 s  server15 tells server14 to forget job 1 (R).
-   600.007 s  server14 tells server15 that it has dropped job 1 (D).
-   600.008 s  server16 tells server15 that it has dropped job 2 (D).
+   600.003 s  server15 tells server14 to forget job 1 (R).
+   600.003 s  server15 tells server16 to forget job 2 (R).
+   600.004 s  server14 tells server15 that it has dropped job 1 (D).
+   600.006 s  server16 tells server15 that it has dropped job 2 (D).
    716.508 s  pc52 asks server15 for the image of job 1 (f).
    721.641 s  server15 sends pc52 the image of job 1 (a).
    722.758 s  Job 1 is delivered after 11 min 53 s.

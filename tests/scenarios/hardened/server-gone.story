@@ -26,21 +26,21 @@
    190.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    194.001 s  server15 declares server14 dead.
    194.001 s  server15 claims job 1, and asks server16 for its record (C).
+   194.001 s  server15 claims job 2, and asks server16 for its record (C).
    194.003 s  server16 declares server14 dead.
-   194.004 s  server15 claims job 2, and asks server16 for its record (C).
    194.004 s  server16 confirms to server15 that it has job 1 as queued, without a copy (V).
-   194.007 s  server16 confirms to server15 that it has job 2 as queued, without a copy (V).
+   194.004 s  server16 confirms to server15 that it has job 2 as queued, without a copy (V).
    194.007 s  server15 takes job 1 over permanently.
    194.007 s  server15 notifies pc52 that job 1 has been received (e).
    194.007 s  server15 asks server16 to store a second copy of job 1 (S).
-   194.010 s  server15 takes job 2 over permanently.
-   194.010 s  server15 asks server16 to store a second copy of job 2 (S).
+   194.007 s  server15 takes job 2 over permanently.
+   194.007 s  server15 asks server16 to store a second copy of job 2 (S).
    194.011 s  server16 tells server15 that it has space for job 1 (V).
+   194.011 s  server16 tells server15 that it has space for job 2 (V).
    194.014 s  server15 gives server16 a second copy of job 1 via the LAN (a).
-   194.014 s  server16 tells server15 that it has space for job 2 (V).
-   194.099 s  server15 gives server16 a second copy of job 2 via the LAN (a).
+   194.096 s  server15 gives server16 a second copy of job 2 via the LAN (a).
    194.099 s  server16 confirms to server15 that it has job 1 as queued, with a copy (V).
-   195.218 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
+   195.214 s  server16 confirms to server15 that it has job 2 as to be retried, with a copy (V).
    251.373 s  server15 asks server16 to record job 2 as queued (N).
    251.376 s  server16 confirms to server15 that it has job 2 as queued, with a copy (V).
    256.506 s  server15 asks server16 to record job 2 as dialling (N).
@@ -66,14 +66,14 @@
    794.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
    794.004 s  The record timer for job 1 fires at server16.
    794.004 s  server16 asks server15 whether it is still needed for job 1 (P).
-   794.007 s  The record timer for job 2 fires at server16.
-   794.007 s  server16 asks server15 whether it is still needed for job 2 (P).
+   794.004 s  The record timer for job 2 fires at server16.
+   794.004 s  server16 asks server15 whether it is still needed for job 2 (P).
    962.941 s  The record timer for job 2 fires at server15.
   1022.764 s  The record timer for job 1 fires at server15.
   1394.004 s  The record timer for job 1 fires at server16.
   1394.004 s  server16 asks server15 whether it is still needed for job 1 (P).
-  1394.007 s  The record timer for job 2 fires at server16.
-  1394.007 s  server16 asks server15 whether it is still needed for job 2 (P).
+  1394.004 s  The record timer for job 2 fires at server16.
+  1394.004 s  server16 asks server15 whether it is still needed for job 2 (P).
   1398.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
   1398.003 s  server16 calls server14 to see whether it is up (t via the PSTN).
   1562.941 s  The record timer for job 2 fires at server15.

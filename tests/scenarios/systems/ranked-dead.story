@@ -4,16 +4,14 @@
     50.448 s  The transfer of job 1 from server14 to server15 is interrupted.
     55.000 s  pc52 submits job 2 to server14, a fax for fax57 (a).
     55.447 s  server14 accepts job 2.
-    55.448 s  server14 hands job 2 over to server16 via the LAN (a).
-    66.269 s  server14 starts sending job 1 to fax57 (k).
-    71.718 s  server16 starts sending job 2 to fax57 (k).
-    83.412 s  Page 1 of job 1 is confirmed at server14.
-    88.862 s  Page 1 of job 2 is confirmed at server16.
-   101.706 s  Page 2 of job 1 is confirmed at server14.
-   101.706 s  Job 1 is delivered after 51.7 s.
-   104.034 s  server14 tells pc52 that job 1 has been sent (m).
-   107.156 s  Page 2 of job 2 is confirmed at server16.
-   107.156 s  Job 2 is delivered after 52.2 s.
-   109.484 s  server16 tells server14 that job 2 has been sent (m).
-   109.487 s  server14 tells pc52 that job 2 has been sent (m).
+    66.270 s  server14 starts sending job 1 to fax57 (k).
+    83.413 s  Page 1 of job 1 is confirmed at server14.
+   101.707 s  Page 2 of job 1 is confirmed at server14.
+   101.707 s  Job 1 is delivered after 51.7 s.
+   104.035 s  server14 tells pc52 that job 1 has been sent (m).
+   117.803 s  server14 starts sending job 2 to fax57 (k).
+   134.947 s  Page 1 of job 2 is confirmed at server14.
+   153.241 s  Page 2 of job 2 is confirmed at server14.
+   153.241 s  Job 2 is delivered after 1 min 38 s.
+   155.569 s  server14 tells pc52 that job 2 has been sent (m).
    280.000 s  server15 is up again.

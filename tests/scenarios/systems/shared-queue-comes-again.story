@@ -24,6 +24,6 @@
    102.581 s  Page 4 of job 1 is confirmed at server16.
    102.581 s  Job 1 is delivered after 1 min 33 s.
    104.909 s  server16 tells queue that job 1 has been sent (m).
-   104.913 s  server16 can take 2 faxes from queue (l).
+   104.910 s  server16 can take 2 faxes from queue (l).
    104.913 s  queue acknowledges server16's message about job 1 (y).
    104.913 s  queue tells pc52 that job 1 has been sent (m).

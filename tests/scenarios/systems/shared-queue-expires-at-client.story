@@ -21,5 +21,5 @@
    140.202 s  queue reaches branch via the LAN again.
    140.202 s  queue asks branch how many faxes it can take (o).
    140.224 s  branch passes job 1 on to queue (a).
-   140.649 s  branch can take a fax from queue (l).
+   140.447 s  branch can take a fax from queue (l).
    140.649 s  queue confirms to branch that it has job 1 on disk (d).

@@ -18,8 +18,8 @@
     70.000 s  pc submits job 1 to branch, a fax for far (a).
     70.001 s  branch can take a fax from queue (l).
    130.600 s  wan works again.
+   130.600 s  branch passes job 1 on to queue (a).
    130.802 s  queue reaches branch via the LAN again.
    130.802 s  queue asks branch how many faxes it can take (o).
-   130.802 s  branch passes job 1 on to queue (a).
-   131.227 s  branch can take a fax from queue (l).
-   131.227 s  queue confirms to branch that it has job 1 on disk (d).
+   131.005 s  branch can take a fax from queue (l).
+   131.025 s  queue confirms to branch that it has job 1 on disk (d).

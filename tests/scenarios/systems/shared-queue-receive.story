@@ -7,7 +7,7 @@
     59.207 s  Page 2 of job 1 is confirmed at server14.
     59.207 s  server14 accepts job 1.
     61.535 s  server14 passes job 1 on to queue (a).
-    61.571 s  server14 can take a fax from queue (l).
+    61.568 s  server14 can take a fax from queue (l).
     61.571 s  queue confirms to server14 that it has job 1 on disk (d).
     61.571 s  queue notifies pc52 that job 1 has been received (e).
     91.574 s  pc52 asks server14 for the image of job 1 (f).

@@ -1,7 +1,7 @@
     10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
-    10.447 s  pc52 submits job 2 to server14, a fax for fax57 (a).
+    10.446 s  pc52 submits job 2 to server14, a fax for fax57 (a).
     10.447 s  server14 accepts job 1.
-    10.894 s  server14 accepts job 2.
+    10.893 s  server14 accepts job 2.
     14.555 s  server14 hands job 2 over to server15 via the LAN (k).
     26.269 s  server14 starts sending job 1 to fax57 (k).
     28.356 s  server15 starts sending job 2 to fax57 (k).

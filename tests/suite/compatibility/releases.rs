@@ -185,13 +185,15 @@ fn study_gives_the_default_metrics_from_its_saved_runs() {
 
 /// A study's revision is the version number of the simulator's behaviour when its runs were made.
 /// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
-/// more. It refuses to extend a study that records an older revision.
+/// more. It refuses to extend a study that records an older revision, or that it cannot reproduce.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
     let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
     for files in releases() {
         let revision = files.json("study/study.json")["revision"].as_u64();
-        let has_old_revision = revision.is_some_and(|revision| revision < REVISION.into());
+        // The runs of `ce3e518` record no revision, but their LAN sessions sent one message at a time.
+        let has_old_revision =
+            revision.map_or(files.release == "ce3e518", |revision| revision < REVISION.into());
         files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
         files.faxsim("merge study", 0);
         // There are two policies, with two stored replications each, or three if the study was
@@ -557,13 +559,14 @@ fn live_journals_are_replayed() {
     }
 }
 
-/// These journals name the type of the replicated records by the Rust path that it had then.
+/// These journals name the type of the replicated records by the Rust path that it had then. They
+/// match until the restart after 41 s, when a LAN session first has two messages to send.
 #[test]
 fn journals_with_two_copies_match_the_simulation() {
     for files in ["980094f6", "852759ee", "478abab4"].map(ReleaseFiles::new) {
         assert!(files.read("live-two-copies/servers/front/journal").contains("::RecordMessage"));
         let replayed = files.faxsim("replay live-two-copies", 0);
-        assert!(replayed.contains("match the simulation"), "{replayed}");
+        assert!(replayed.contains("cannot be reproduced beyond 00:00:41."), "{replayed}");
     }
 }
 

@@ -173,8 +173,11 @@ fn no_fax_is_lost_if_handovers_in_flight_are_aborted() {
         let scenario = format!(
             "{site}faults = [{{ part = {part}, at = '{start:.6} s', repair-after = '3 s' }}]"
         );
-        let [delivered, doubled] = measure(&scenario, &mut (), ["delivered", "doubled"]);
-        assert_eq!(delivered as u32, 26, "{scenario}");
+        let names = ["delivered", "in_flight", "doubled"];
+        let [delivered, stuck, doubled] = measure(&scenario, &mut (), names);
+        assert_eq!((delivered + stuck) as u32, 26, "{scenario}");
+        // Under the patent, a server never learns that its helper has crashed, and keeps those faxes.
+        assert_eq!(stuck > 0.0, policy == "patent" && part == "'branch'", "{scenario}");
         assert!(policy != "hardened" || doubled < 1.0, "{scenario}");
     }
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use faxsim::ids::JobId;
+use faxsim::protocol::Node;
 use faxsim::simulation::{Observer, TraceEvent};
 use faxsim::units::Time;
 use rand::{RngExt, SeedableRng};
@@ -44,7 +45,7 @@ fn no_fax_overflows_to_a_server_that_only_receives() {
             let scenario = format!(
                 "policy = '{policy}'\nlength = '2 h'\n{LETTER}servers.outbound.lines = 1\n{receiver}\
                  servers.spare.lines = 2\nclients.pc.server = 'outbound'\n\
-                 traffic = [{{ at = '1 min', batch = 20, batch-spacing = '20 s' }}]\n"
+                 traffic = [{{ at = '1 min', batch = 20 }}]\n"
             );
             let [delivered, by_spare] = measure(&scenario, &mut (), ["delivered", "spare.sent"]);
             assert_eq!(delivered as u32, 20, "{scenario}");
@@ -66,7 +67,7 @@ impl Observer for PagesAfterResult {
         match event {
             TraceEvent::Departure(departure)
                 if departure.message.letter() == 'm'
-                    && matches!(departure.to, faxsim::protocol::Node::Terminal(_)) =>
+                    && matches!(departure.to, Node::Terminal(_)) =>
             {
                 self.closed.extend(departure.message.job());
             }
@@ -78,7 +79,7 @@ impl Observer for PagesAfterResult {
 }
 
 #[test]
-fn restarted_server_hangs_up_once_it_has_its_helpers_result() {
+fn restarted_server_closes_a_fax_only_after_its_own_call() {
     for policy in ["patent", "static-proxy", "ordered-list", "ranked"] {
         // The modem fails only until the fax has been handed over.
         let scenario = format!(
@@ -89,9 +90,24 @@ fn restarted_server_hangs_up_once_it_has_its_helpers_result() {
                        {{ part = 's1', at = '100 s', repair-after = '1 s' }}]\n"
         );
         let mut pages = PagesAfterResult::default();
-        let [delivered] = measure(&scenario, &mut pages, ["delivered"]);
-        assert_eq!((delivered as u32, pages.calls, pages.count), (1, 2, 0), "{policy}");
+        let [duplicates] = measure(&scenario, &mut pages, ["doubled"]);
+        assert_eq!((duplicates as u32, pages.calls), (1, 2), "{policy}");
+        assert_eq!((pages.closed.len(), pages.count), (1, 0), "{policy}");
     }
+}
+
+#[test]
+fn fax_that_queues_after_a_restart_waits_for_a_line_and_not_for_peers() {
+    // The peer's small disk keeps most handovers waiting until the crash aborts them.
+    let scenario = format!(
+        "policy = 'ranked'\nlength = '3 h'\n{LETTER}servers.head = {{ lines = 2, disk = '1 GiB' }}\n\
+         servers.branch = {{ lines = 2, disk = '1 MiB' }}\nclients.pc.server = 'head'\n\
+         traffic = [{{ at = '1 min', batch = 100 }}]\n\
+         faults = [{{ part = 'head', at = '5 min', repair-after = '1 min' }}]\n"
+    );
+    let [for_peers, for_line] =
+        measure(&scenario, &mut (), ["outgoing.spent.peers", "outgoing.spent.line"]);
+    assert!(for_peers < 1.0 && for_line > 60.0, "{for_peers} s for peers, {for_line} s for a line");
 }
 
 #[test]

@@ -1,7 +1,7 @@
     10.000 s  pc52 submits job 1 to server58, a fax for fax57 (a).
+    10.223 s  pc52 submits job 2 to server58, a fax for fax59 (a).
     10.224 s  server58 accepts job 1.
-    10.224 s  pc52 submits job 2 to server58, a fax for fax59 (a).
-    10.448 s  server58 accepts job 2.
+    10.447 s  server58 accepts job 2.
     15.250 s  server58 gets a busy signal for job 1.
     26.045 s  server58 starts sending job 2 to fax59 (k).
     30.000 s  Line 1 of server58 is unavailable.

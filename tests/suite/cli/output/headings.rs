@@ -22,8 +22,8 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
         ["Faxes waited while or after lines of server14 were down", "All delivered within 5 min"],
     ),
     (
-        "tests/scenarios/hardened/bridge-broken.toml",
-        ["Faxes waited for replies from peers", "All delivered within 2 min"],
+        "scenarios/seed/claim-1.toml --set server16.diagnosis-time=100s --set settings.patent.answer-time=200s",
+        ["Faxes waited for replies from peers", "All delivered within 5 min"],
     ),
     (
         "scenarios/services/deferred.toml",

@@ -88,9 +88,10 @@ fn undelivered_document_counts_as_not_in_time() {
     // `within(3 h)` has no value, because the run ends less than three hours after the faxes are
     // submitted.
     assert_eq!(metric_values(TEN_CALLS, &[metrics_override], names), ["0.1", "0.2", "", "0"]);
+    // Without a queue, every fax has an outcome by then.
     assert_eq!(
         metric_values(TEN_CALLS, &[metrics_override, "s.waiting-room=0"], names),
-        ["0.1", "0.1", "", "0"]
+        ["0.1", "0.1", "0.1", "0"]
     );
 }
 
@@ -284,5 +285,5 @@ fn values_are_printed_precisely_enough_to_compare_with_limits() {
     let dir =
         TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) > 10.00001 %\"\n"));
     let output = dir.faxsim("test office.toml");
-    assert!(output.stdout.contains("\n  seen      10 %\n"), "{output:?}");
+    assert!(output.stdout.contains("\n  seen      10 %;"), "{output:?}");
 }

@@ -239,21 +239,14 @@ fn the_counts_of_a_run_equal_a_recount() {
     assert!(check_seeds(0..runs as u64, check_run_counts) > runs / 2);
 }
 
-/// Returns the faxes at the end of a run, but those that an outage touches at their own end. These
-/// arrive before the repair, or are delayed by a backlog that has not cleared.
-fn followed_jobs(scenario: &str, seed: u64, repair_s: f64) -> Vec<JobRow> {
-    let (findings, mut jobs) = simulate(scenario, seed);
-    let is_recovering = findings["metrics"]["recovery_time"].as_f64().is_none_or(|secs| secs > 1e9);
-    for later in simulate(&scenario.replace(&format!("{LENGTH_S} s"), "2 d"), seed).1 {
-        let job =
-            jobs.iter_mut().find(|job| job.arrived_s.total_cmp(&later.arrived_s).is_eq()).unwrap();
-        if job.arrived_s < repair_s || is_recovering && job.outage_delay_s > 0.0 {
-            *job = later;
-            let has_ended = job.has_failed() || ["delivered", "lost"].contains(&&*job.outcome);
-            if !has_ended && job.direction == "outgoing" && job.arrived_s < repair_s {
-                // The fax is stuck.
-                "abandoned".clone_into(&mut job.outcome);
-            }
+/// Returns the faxes of a run, each at its own end.
+fn followed_jobs(scenario: &str, seed: u64) -> Vec<JobRow> {
+    let (_, mut jobs) = simulate(&scenario.replace(&format!("{LENGTH_S} s"), "2 d"), seed);
+    for job in &mut jobs {
+        let has_ended = job.has_failed() || ["delivered", "lost"].contains(&&*job.outcome);
+        if !has_ended && job.direction == "outgoing" {
+            // The fax is stuck.
+            "abandoned".clone_into(&mut job.outcome);
         }
     }
     jobs
@@ -280,9 +273,7 @@ fn check_plan_counts(seed: u64) -> bool {
     let scenario = format!(
         "{scenario}[[faults]]\npart = \"{part}\"\nat = \"{start_minute} min\"\nrepair-after = \"{duration_minutes} min\"\n"
     );
-    let repair_s = f64::from((start_minute + duration_minutes) * 60);
-    let jobs: Vec<_> =
-        [1, 2].into_iter().flat_map(|seed| followed_jobs(&scenario, seed, repair_s)).collect();
+    let jobs: Vec<_> = [1, 2].into_iter().flat_map(|seed| followed_jobs(&scenario, seed)).collect();
     let outage_period =
         f64::from(start_minute * 60)..f64::from((start_minute + duration_minutes) * 60);
     let is_hit_by_outage = |job: &JobRow| {

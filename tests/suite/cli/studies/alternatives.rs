@@ -228,7 +228,7 @@ fn no_load_is_called_best() {
     let headline =
         first_line(&dir, "compare office.toml --policy conventional --vary load=0.5,1,2");
     assert!(
-        headline.starts_with("Undelivered faxes: ") && headline.contains("load=2"),
+        headline.starts_with("Share of faxes delivered: ") && headline.contains("load=2"),
         "{headline}"
     );
 }
@@ -296,7 +296,7 @@ fn headline_is_about_the_most_severe_difference() {
     let study = "compare office.toml --policy conventional,hardened --vary s1.lines=30,3 --vary s2.lines=6,30";
     let text = dir.faxsim(study).expect_success();
     assert!(text.lines().next().unwrap().contains(" with s1.lines=3, "), "{text}");
-    assert!(text.lines().nth(1).unwrap().starts_with("Undelivered faxes: "), "{text}");
+    assert!(text.lines().nth(1).unwrap().starts_with("Share of faxes delivered: "), "{text}");
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn batch_within_its_deadline_does_not_outrank_the_callers() {
     };
     let dir = two_files(&office(0), &office(2));
     let study = dir.faxsim("compare old.toml new.toml --json").json();
-    assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["new.toml"]);
+    assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"]);
 }
 
 #[test]
