@@ -9,7 +9,8 @@ message letters, and docs/node-format.md the requests and replies.
 
 The program is written from the documentation alone, so it is an independent check of the built-in
 `patent` policy; tests/patent/messages.py compares the two. Do not copy from the built-in code.
-Like the patent, it does not survive lost messages, and a crash can duplicate a fax.
+Like the patent, it does not survive lost messages, and a crash can duplicate a fax. Every request
+carries its whole state, so a backlog of several hundred faxes takes about a minute to simulate.
 """
 
 from __future__ import annotations
