@@ -82,6 +82,8 @@ impl<W: Environment> EventContext<'_, W> {
         self.emit(StationEffect::UsageChanged(job));
     }
 
+    #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+    #[inline(always)]
     pub(super) fn on_outbound_call_ended(&mut self, to: FacsimileId) {
         if self.state.destinations.end_call(to) {
             self.emit(StationEffect::DestinationFreed(to));

@@ -15,7 +15,8 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     /// Adds `octets` to the job's stored document directly, without waiting for a transfer to end.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
+    #[inline(always)]
     pub(super) fn store_chunk(&mut self, job: JobId, octets: Octets) {
         self.state.storage.add(job, octets);
         self.emit(StationEffect::UsageChanged(job));

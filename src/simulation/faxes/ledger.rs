@@ -137,7 +137,7 @@ fn stored_at(job: &Job) -> Option<Time> {
 ///
 /// A job is late if it takes longer than its source allows from when it is due. If it would have been
 /// late even without an outage, the outage is not blamed.
-#[inline]
+#[inline(always)]
 pub(crate) fn latency_breakdown(job: &Job, now: Time, scenario: &Scenario) -> LatencyBreakdown {
     let is_delivered_or_in_flight = job.outcome.is_none_or(|outcome| outcome == Outcome::Delivered);
     let (spent, outage) = job.time_account.totals_at(now);

@@ -214,6 +214,7 @@ impl MetricsCollector {
 
     /// Returns whether an unfinished fax is not due yet, or is within the deadline of its source and has
     /// met no outage.
+    #[cold]
     fn is_on_schedule(&self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) -> bool {
         let deadline = self.outcomes.limits.deadline(job.flow).unwrap_or(Span::ZERO);
         let has_met_outage = breakdown.spent.on(Cause::Down) > Span::ZERO;
