@@ -1,7 +1,7 @@
 //! Detects a program whose replies depend on more than the request.
 //!
 //! A sample of the requests is repeated in a second process, in batches and in reverse order. That
-//! process thus has another history than the first, and another clock and hash seed. A short command
+//! process thus has another history than the first, and another clock. A short command
 //! may have too few requests for that, so the first of each type are finally repeated in several orders.
 
 use std::sync::Arc;

@@ -1,6 +1,7 @@
 //! One process of a node's program, which answers one line with one line.
 
 use std::collections::VecDeque;
+use std::env;
 use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _, Write as _};
 use std::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
@@ -13,6 +14,8 @@ use serde_json::Value as Json;
 use super::error::{NodeError, Problem, Report};
 use super::supervision::{self, lock};
 
+/// Unless this variable has a value, each Python process orders a set of strings in its own way.
+const PYTHON_HASH_SEED: &str = "PYTHONHASHSEED";
 const MAX_LINE_MEGABYTES: u64 = 16;
 /// How much of the end of standard error is kept.
 const STDERR_BYTES: usize = 8_192;
@@ -72,6 +75,9 @@ impl Process {
         };
         let mut command = Command::new(&words[0]);
         command.args(&words[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(stderr);
+        if env::var_os(PYTHON_HASH_SEED).is_none_or(|seed| seed.is_empty()) {
+            command.env(PYTHON_HASH_SEED, "0");
+        }
         let mut pipes = None;
         let status = supervision::spawn(&mut command, |mut child| {
             pipes = child.stdin.take().zip(child.stdout.take());

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 
-use super::policy_names;
+use super::{policy_names, policy_option};
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::interrupts;
 use crate::external::{self, CommandLine, NodeError};
@@ -77,14 +77,20 @@ pub(in crate::cli) fn run_with(
     let was_cut_short =
         matches!(result.as_ref().map_err(Failure::exit), Err(Exit::Usage | Exit::Interrupted));
     if !only_describes && !was_cut_short {
-        warn_of_unused_nodes(subcommand);
+        warn_of_unused_nodes(subcommand, options);
     }
     result
 }
 
-fn warn_of_unused_nodes(subcommand: &str) {
+fn warn_of_unused_nodes(subcommand: &str, options: &ArgMatches) {
+    let policies = options.try_get_many::<String>(policy_option::ID).ok().flatten();
+    let selected: Vec<_> = policies.into_iter().flatten().map(String::as_str).collect();
     for name in external::unused_policies() {
         let advice = match subcommand {
+            "test" if selected.contains(&name) => {
+                "--policy skips golden records, and applies only to an [[expect]] table without a `policy`".to_owned()
+            }
+            _ if selected.contains(&name) => "nothing was run under it".to_owned(),
             "replay" => "the log names another policy".to_owned(),
             "test" => {
                 format!("select it with --policy {name}, or give it the name that a saved log has")
