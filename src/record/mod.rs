@@ -39,8 +39,8 @@ pub mod verdict;
 pub(crate) mod window;
 pub(crate) mod year;
 
-pub(crate) use results::FaxStats;
 pub use results::{ExtendedMetrics, Results};
+pub(crate) use results::{FaxStats, Unobserved};
 
 use crate::units::{Octets, Span};
 

@@ -67,6 +67,18 @@ pub struct ExtendedMetrics {
     pub(crate) service: ServiceRecord,
     /// Traffic sources only.
     pub(crate) faxes: Option<FaxStats>,
+    /// Runs and servers only.
+    pub(crate) unobserved: Unobserved,
+}
+
+/// The counts that a custom protocol hides from the simulator. Their metrics have no value.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Unobserved {
+    pub(crate) requests: bool,
+    pub(crate) unhelped: bool,
+    pub(crate) heartbeats: bool,
+    pub(crate) takeovers: bool,
 }
 
 /// The outcomes and times of the faxes of one traffic source.

@@ -86,8 +86,7 @@ pub(super) fn check_golden_file(
             "first     unknown: a version 1 record holds only digests\n".to_owned()
         }
         StoredRecord::Version2(expected) => {
-            format_line_diff(host, suite, expected, actual)?
-                + &format_metric_diff(expected, &actual.transcript)
+            format_line_diff(host, suite, expected, actual)? + &format_metric_diff(expected, actual)
         }
     };
     let revision_note = match expected.revision() {
@@ -125,7 +124,7 @@ fn format_line_diff(
 }
 
 /// Formats the first metrics that differ, with their old and new values.
-fn format_metric_diff(expected: &Transcript, actual: &Transcript) -> String {
+fn format_metric_diff(expected: &Transcript, actual: &RecordedRun) -> String {
     let differing = expected.differing_metrics(actual);
     let shown = differing.iter().take(MAX_METRICS_SHOWN);
     let mut lines: Vec<_> = shown

@@ -188,6 +188,11 @@ impl Message {
         self.custom_letter().is_some()
     }
 
+    /// Returns whether one of faxsim's protocols defines this message. `hardened` has custom ones.
+    pub(crate) fn is_built_in(&self) -> bool {
+        !matches!(self, Self::Own { .. }) || self.stored().is_some_and(StoredValue::is_built_in)
+    }
+
     /// Returns the text that stands for a custom message in charts and logs.
     pub(crate) fn custom_label(&self) -> Option<&'static str> {
         self.stored().map(StoredValue::label)

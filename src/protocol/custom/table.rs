@@ -187,6 +187,10 @@ impl StoredValue {
         self.handle
     }
 
+    pub(super) fn is_built_in(&self) -> bool {
+        self.content.type_name.starts_with("faxsim::protocol::hardened::")
+    }
+
     pub(super) fn label(&self) -> &str {
         &self.content.label
     }

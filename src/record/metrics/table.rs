@@ -159,22 +159,22 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("reading_time.p95", "95th percentile retrieval time", Time(""), LOWER, "95th percentile of time for a client to retrieve a fax image", Run(|r| time_statistic(r.reading_time, |t| t.p95))),
     row("reading_time.p99", "99th percentile retrieval time", Time(""), LOWER, "99th percentile of time for a client to retrieve a fax image", Run(|r| time_statistic(r.reading_time, |t| t.p99))),
     row("reading_time.max", "maximum retrieval time", Time(""), LOWER, "maximum time for a client to retrieve a fax image", Run(|r| time_statistic(r.reading_time, |t| t.max))),
-    row("takeover_time.mean", "mean takeover time", Time(""), LOWER, "mean time from the request to the peers until the peer that takes over has the whole fax", Run(|r| time_statistic(r.takeover_time, |t| t.mean))).per(Run(|r| count(r.takeover_time.count))),
+    row("takeover_time.mean", "mean takeover time", Time(""), LOWER, "mean time from the request to the peers until the peer that takes over has the whole fax; under a custom protocol, the request is the server's first message to a peer about the fax", Run(|r| time_statistic(r.takeover_time, |t| t.mean))).per(Run(|r| count(r.takeover_time.count))),
     row("takeover_time.p50", "median takeover time", Time(""), LOWER, "median time for a takeover", Run(|r| time_statistic(r.takeover_time, |t| t.p50))),
     row("takeover_time.p95", "95th percentile takeover time", Time(""), LOWER, "95th percentile of time for a takeover", Run(|r| time_statistic(r.takeover_time, |t| t.p95))),
     row("takeover_time.p99", "99th percentile takeover time", Time(""), LOWER, "99th percentile of time for a takeover", Run(|r| time_statistic(r.takeover_time, |t| t.p99))),
     row("takeover_time.max", "maximum takeover time", Time(""), LOWER, "maximum time for a takeover", Run(|r| time_statistic(r.takeover_time, |t| t.max))),
-    row("takeovers", "faxes taken over by a peer", Count, NEITHER, "load sharing: handovers of a fax to a peer that were started, including rejected and interrupted ones", Run(|r| count_takeovers(r.base, |_| true))),
-    row("takeovers.share", "takeovers per offered fax", Fraction, NEITHER, "takeovers as a fraction of offered faxes", Run(|r| ratio(r.takeovers.iter().map(|kind| kind.count).sum::<u64>() as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
-    row("takeovers.storage", "takeovers for disk space", Count, NEITHER, "takeovers started for lack of disk space, or because a server that holds a fax is being drained", Run(|r| count_takeovers(r.base, |t| t.cause == "storage"))),
-    row("takeovers.line", "takeovers for a line", Count, NEITHER, "takeovers started for lack of a free line", Run(|r| count_takeovers(r.base, |t| t.cause == "line"))),
-    row("takeovers.unit", "takeovers for a modem", Count, NEITHER, "takeovers started because a fax modem had failed, or because a server with a fax to send is being drained", Run(|r| count_takeovers(r.base, |t| t.cause == "unit"))),
-    row("takeovers.imaging", "takeovers for rendering", Count, NEITHER, "takeovers started because rendering had failed", Run(|r| count_takeovers(r.base, |t| t.cause == "imaging"))),
-    row("takeovers.cost", "takeovers for a cheaper call", Count, NEITHER, "takeovers started because the call costs less from the peer (least-cost routing)", Run(|r| count_takeovers(r.base, |t| t.cause == "lower cost"))),
-    row("takeovers.lan", "takeovers over the LAN", Count, NEITHER, "takeovers over the LAN, for any reason", Run(|r| count_takeovers(r.base, |t| t.way == "lan"))),
-    row("takeovers.pstn", "takeovers over the PSTN", Count, NEITHER, "takeovers over the PSTN, for any reason", Run(|r| count_takeovers(r.base, |t| t.way == "pstn"))),
-    row("asked.share", "faxes for which peers were asked", Fraction, NEITHER, "fraction of offered faxes for which a server asked its peers to take over", Run(|r| ratio(r.asked as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
-    row("asked.mean", "peers asked per offered fax", Count, NEITHER, "mean number of requests to peers per offered fax; each peer that is asked counts once per request", Run(|r| ratio(r.questions as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
+    row("takeovers", "faxes taken over by a peer", Count, NEITHER, "load sharing: handovers of a fax to a peer that were started, including rejected and interrupted ones", Run(|r| count_takeovers(&r, |_| true))),
+    row("takeovers.share", "takeovers per offered fax", Fraction, NEITHER, "takeovers as a fraction of offered faxes", Run(|r| ratio(count_takeovers(&r, |_| true)?, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
+    row("takeovers.storage", "takeovers for disk space", Count, NEITHER, "takeovers started for lack of disk space, or because a server that holds a fax is being drained", Run(|r| count_takeovers(&r, |t| t.cause == "storage"))),
+    row("takeovers.line", "takeovers for a line", Count, NEITHER, "takeovers started for lack of a free line", Run(|r| count_takeovers(&r, |t| t.cause == "line"))),
+    row("takeovers.unit", "takeovers for a modem", Count, NEITHER, "takeovers started because a fax modem had failed, or because a server with a fax to send is being drained", Run(|r| count_takeovers(&r, |t| t.cause == "unit"))),
+    row("takeovers.imaging", "takeovers for rendering", Count, NEITHER, "takeovers started because rendering had failed", Run(|r| count_takeovers(&r, |t| t.cause == "imaging"))),
+    row("takeovers.cost", "takeovers for a cheaper call", Count, NEITHER, "takeovers started because the call costs less from the peer (least-cost routing)", Run(|r| count_takeovers(&r, |t| t.cause == "lower cost"))),
+    row("takeovers.lan", "takeovers over the LAN", Count, NEITHER, "takeovers over the LAN, for any reason", Run(|r| count_takeovers(&r, |t| t.way == "lan"))),
+    row("takeovers.pstn", "takeovers over the PSTN", Count, NEITHER, "takeovers over the PSTN, for any reason", Run(|r| count_takeovers(&r, |t| t.way == "pstn"))),
+    row("asked.share", "faxes for which peers were asked", Fraction, NEITHER, "fraction of offered faxes for which a server asked its peers to take over", Run(|r| unless(r.extended.unobserved.requests, ratio(r.asked as f64, r.jobs().offered)))).per(Run(|r| count(r.jobs().offered))),
+    row("asked.mean", "peers asked per offered fax", Count, NEITHER, "mean number of requests to peers per offered fax; each peer that is asked counts once per request", Run(|r| unless(r.extended.unobserved.requests, ratio(r.questions as f64, r.jobs().offered)))).per(Run(|r| count(r.jobs().offered))),
     row("servers_up.mean", "mean number of servers up", Count, HIGHER, "number of servers that are up, averaged over time", Run(|r| Some(r.servers_up_mean))).meaningful_without_jobs(),
     row("servers_up.none", "time with no server up", Fraction, NEITHER, "fraction of the time in which no server is up; `availability` also covers trunks, LANs and other components", Run(|r| Some(r.servers_up.none))).meaningful_without_jobs(),
     row("servers_up.one", "time with one server up", Fraction, NEITHER, "fraction of the time in which exactly one server is up", Run(|r| Some(r.servers_up.one))).meaningful_without_jobs(),
@@ -194,7 +194,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("max_to_mean.carried", "ratio of highest to mean carried traffic", Index, LOWER, "load balancing: traffic carried by the busiest server as a multiple of the mean; 1 is perfectly even", Run(|r| fairness(r.base, largest_to_mean, |s| s.lines_busy_mean))),
     row("messages.lan", "messages over the LANs", Count, NEITHER, "messages sent over the LANs", Run(|r| count(r.messages_lan))),
     row("messages.pstn", "messages over the PSTN", Count, NEITHER, "messages sent over the PSTN", Run(|r| count(r.messages_pstn))),
-    row("heartbeats", "heartbeats sent", Count, NEITHER, "heartbeats sent over the LANs or the PSTN; they are not counted as messages", Run(|r| count(r.heartbeats))),
+    row("heartbeats", "heartbeats sent", Count, NEITHER, "heartbeats sent over the LANs or the PSTN; they are not counted as messages", Run(|r| unless(r.extended.unobserved.heartbeats, count(r.heartbeats)))),
     row("mirrored", "second copies", Count, NEITHER, "second copies (replicas) received by a mirror", Run(|r| count(r.mirrored))),
     row("in_doubt", "times a fax was in doubt", Count, LOWER, "times a fax was in doubt: no server could tell whether the remote fax machine had received it", Run(|r| count(r.in_doubt))),
     row("accepted_with_one_copy", "faxes accepted with one copy", Count, LOWER, "faxes that a server accepted without a second copy because no peer stored one in time (`accept-one-copy`)", Run(|r| count(r.extended.with_one_copy))),
@@ -222,10 +222,10 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("SERVER.received", "faxes received by SERVER", Count, NEITHER, "incoming faxes that the server received from remote fax machines", Server(|s| count(s.received))),
     row("SERVER.pages", "pages handled by SERVER", Count, NEITHER, "pages that the server sent and received", Server(|s| count(s.pages))),
     row("SERVER.not_answered", "calls that SERVER did not answer", Count, LOWER, "incoming calls that the server did not answer", Server(|s| count(s.not_answered))),
-    row("SERVER.asked", "requests by SERVER to its peers", Count, NEITHER, "rounds in which the server asked its peers to take over a fax", Server(|s| count(s.asked))),
-    row("SERVER.unhelped", "requests by SERVER with no peer available", Count, LOWER, "rounds in which the server asked its peers and none was available", Server(|s| count(s.unhelped))),
-    row("SERVER.handed_over", "handovers from SERVER", Count, NEITHER, "handovers that the server started to a peer", Server(|s| count(s.handed_over))),
-    row("SERVER.helped", "handovers to SERVER", Count, NEITHER, "handovers that a peer started to the server", Server(|s| count(s.helped))),
+    row("SERVER.asked", "requests by SERVER to its peers", Count, NEITHER, "rounds in which the server asked its peers to take over a fax", Server(|s| unless(s.extended.unobserved.requests, count(s.asked)))),
+    row("SERVER.unhelped", "requests by SERVER with no peer available", Count, LOWER, "rounds in which the server asked its peers and none was available", Server(|s| unless(s.extended.unobserved.unhelped, count(s.unhelped)))),
+    row("SERVER.handed_over", "handovers from SERVER", Count, NEITHER, "handovers that the server started to a peer", Server(|s| unless(s.extended.unobserved.takeovers, count(s.handed_over)))),
+    row("SERVER.helped", "handovers to SERVER", Count, NEITHER, "handovers that a peer started to the server", Server(|s| unless(s.extended.unobserved.takeovers, count(s.helped)))),
     row("SERVER.lines_busy.mean", "carried traffic of SERVER", Erlang, NEITHER, "carried traffic in erlangs: the server's busy lines, averaged over time", Server(|s| Some(s.lines_busy_mean))),
     row("SERVER.lines_busy.max", "peak busy lines of SERVER", Count, NEITHER, "peak number of the server's lines that were busy at once", Server(|s| count(u64::from(s.lines_busy_max)))),
     row("SERVER.lines_busy.variance", "variance of the busy lines of SERVER", Count, NEITHER, "variance over time of the server's busy lines; divided by the mean, it is the peakedness of the traffic", Server(|s| Some(s.lines_busy_variance))),
@@ -356,6 +356,10 @@ fn count(count: u64) -> Option<f64> {
     Some(count as f64)
 }
 
+const fn unless(is_unobserved: bool, value: Option<f64>) -> Option<f64> {
+    if is_unobserved { None } else { value }
+}
+
 fn undelivered(jobs: JobCounts) -> Option<f64> {
     count(jobs.refused + jobs.abandoned + jobs.lost)
 }
@@ -383,7 +387,13 @@ fn time_statistic(times: TimeStats, statistic: fn(TimeStats) -> f64) -> Option<f
     (times.count > 0).then(|| statistic(times))
 }
 
-fn count_takeovers(record: &Record, predicate: fn(&TakeoverCount) -> bool) -> Option<f64> {
+fn count_takeovers(
+    record: &MetricSource<'_, Record>,
+    predicate: fn(&TakeoverCount) -> bool,
+) -> Option<f64> {
+    if record.extended.unobserved.takeovers {
+        return None;
+    }
     count(
         record
             .takeovers

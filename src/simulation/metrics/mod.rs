@@ -27,6 +27,7 @@ use std::collections::BTreeSet;
 use self::takeovers::TakeoverTally;
 use super::faxes::jobs::{Direction, Outcome};
 use super::observer::{Observer, Settlement, Takeover, TraceEvent};
+use super::servers::custom_requests::BlindSpots;
 use super::{Core, FinishedRun};
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::JobId;
@@ -443,6 +444,7 @@ pub struct ResourceMetrics {
     first_total_outage: Option<f64>,
     downtimes: Vec<(FailingPart, Downtime)>,
     untriggered_faults: u64,
+    blind_spots: BlindSpots,
     service: ServiceRecord,
     /// The service metrics of the windows that the run was asked to watch.
     service_by_window: Vec<ServiceRecord>,
@@ -552,6 +554,7 @@ impl ResourceMetrics {
                 .first_total_outage
                 .map(|at| at.since(start).as_secs_f64()),
             downtimes: simulation.outages.downtimes(now),
+            blind_spots: simulation.servers.blind_spots(),
             untriggered_faults: simulation.untriggered_faults(),
             service: simulation.service.record(simulation.context.scenario, now),
             service_by_window: simulation.service.window_records(simulation.context.scenario, now),
@@ -659,7 +662,9 @@ impl MetricsCollector {
         run_metrics.taken_over = self.taken_over.results();
         (run_metrics.with_one_copy, run_metrics.referred) =
             (self.accepted_with_one_copy, self.referred);
+        run_metrics.unobserved = resources.blind_spots.unobserved_in(&record);
         for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {
+            metrics.unobserved = run_metrics.unobserved;
             metrics.always_busy = counts.always_busy;
         }
         run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);

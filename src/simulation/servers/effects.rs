@@ -145,7 +145,7 @@ impl Core<'_, '_> {
     fn record_node_report(&mut self, server: ServerId, output: Output) {
         match output {
             Output::Expired(job) => self.on_server_expiry(server, job),
-            // The node is forwarding the job to a peer without asking for help first.
+            // The node is forwarding the job to a peer. Only a custom one may have asked for help first.
             Output::Gives { job, trouble: shortage } => {
                 // To a node that has only tried to dial, a failed modem looks like a lack of lines.
                 let can_call = self.servers[server].can_call();
@@ -153,9 +153,15 @@ impl Core<'_, '_> {
                     Some(Part::Line) if !can_call => Some(Part::Unit),
                     other => other,
                 };
-                self.faxes.get_mut(job).help_request = Some((self.context.now, shortage));
+                let requests = self.servers.custom_requests.as_ref();
+                let start = requests.and_then(|requests| requests.start_of_takeover(server, job));
+                self.faxes.get_mut(job).help_request =
+                    Some((start.unwrap_or(self.context.now), shortage));
             }
             Output::Unhelped(job) => {
+                if let Some(requests) = &mut self.servers.custom_requests {
+                    requests.end_round(job);
+                }
                 self.emit_for_job(job, TraceEvent::Unhelped { asker: server, job });
             }
             Output::InDoubt(job) => self.emit_for_job(job, TraceEvent::InDoubt { server, job }),
@@ -277,6 +283,12 @@ impl Core<'_, '_> {
                 self.annotate(job, AnnotationKind::Returned(job, from));
                 self.send_control_message(from, to, message, medium);
             }
+            (Node::Server(_), Message::Own { .. } | Message::Notice { .. })
+                if self.servers.custom_requests.is_some() =>
+            {
+                self.record_possible_request(from, message);
+                self.send_control_message(from, to, message, medium);
+            }
             // A notice is a request for help.
             (_, Message::Notice { trouble: shortage, job, .. }) => {
                 self.record_help_request(from, job, shortage);
@@ -313,6 +325,17 @@ impl Core<'_, '_> {
             && self.lans.sessions().contains_message(from, to, message))
         {
             self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE + message.custom_size(), payload);
+        }
+    }
+
+    /// Records a message with which a custom protocol may be asking a peer for help.
+    #[inline(never)]
+    fn record_possible_request(&mut self, from: ServerId, message: Message) {
+        if let Some(requests) = &mut self.servers.custom_requests {
+            requests.on_message(self.context.now, from, &message, &|job| self.faxes.is_alive(job));
+        }
+        if let Message::Notice { trouble: shortage, job, .. } = message {
+            self.record_help_request(from, job, shortage);
         }
     }
 

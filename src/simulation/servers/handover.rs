@@ -148,6 +148,11 @@ impl Core<'_, '_> {
                 counted,
                 TraceEvent::TakenOver(self.context.now.since(requested_at)),
             );
+            if let Some(requests) = &mut self.servers.custom_requests {
+                requests.end_round(id);
+            }
+        } else if let Some(requests) = &mut self.servers.custom_requests {
+            requests.on_unexplained_handover();
         }
         // The two flags mean that the transfer had started and is complete.
         self.context.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));

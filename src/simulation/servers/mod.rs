@@ -8,6 +8,7 @@
 //! queue (`shared_store`), `imaging`, the `standby` servers and the baseline with a central
 //! `dispatcher`. `readiness` and `line_queues` answer the questions of the other subsystems.
 
+pub(crate) mod custom_requests;
 mod dispatcher;
 pub(crate) mod effects;
 pub(crate) mod events;
@@ -39,6 +40,7 @@ use crate::scenario::{PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;
+use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
 use site::Site;
 use standby::StandbyState;
@@ -50,6 +52,8 @@ pub(crate) struct Servers<'s> {
     peers: PeerTopology<'s>,
     standbys: Vec<StandbyState>,
     dispatcher: Option<Box<Dispatcher>>,
+    /// Only under a custom protocol.
+    custom_requests: Option<Box<CustomRequests>>,
     /// Diagnoses in progress. Each has its request, the incarnation of its server (the number of
     /// times that the server has stopped), and a reference that keeps its job in memory.
     diagnoses: Slab<(DiagnosisRequest, u32, Option<JobRef>)>,
@@ -79,7 +83,18 @@ impl<'s> Servers<'s> {
         }
         let dispatcher =
             rules.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
-        Self { sites, peers, dispatcher, standbys: Vec::new(), diagnoses: Slab::new() }
+        Self {
+            sites,
+            peers,
+            dispatcher,
+            custom_requests: CustomRequests::of(rules),
+            standbys: Vec::new(),
+            diagnoses: Slab::new(),
+        }
+    }
+
+    pub(crate) fn blind_spots(&self) -> BlindSpots {
+        self.custom_requests.as_deref().map(CustomRequests::blind_spots).unwrap_or_default()
     }
 
     /// Returns the number of sites, which includes the shared queue.

@@ -89,7 +89,7 @@ impl StoredRecord {
                 aspects.retain(|level| ["outcome", "messages"].contains(level));
                 aspects
             }
-            Self::Version2(transcript) => transcript.differing_aspects(&current.transcript),
+            Self::Version2(transcript) => transcript.differing_aspects(current),
         }
     }
 }

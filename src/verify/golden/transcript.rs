@@ -30,6 +30,9 @@ const SIGNIFICANT_DIGITS: usize = 6;
 /// faxes spend their time. From this revision on, they attribute that time to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
 
+/// From this revision on, the `takeover_time` of a custom protocol includes its request.
+const CUSTOM_REQUEST_REVISION: u32 = 8;
+
 /// How a record writes a protocol's own messages. The value is the version of its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageNaming {
@@ -72,23 +75,24 @@ impl Transcript {
         self.digests.first_difference(run)
     }
 
-    /// Returns the names of the aspects in which `other` differs: digest levels, and `measures` if
+    /// Returns the names of the aspects in which `run` differs: digest levels, and `measures` if
     /// any metric differs.
-    pub(crate) fn differing_aspects(&self, other: &Self) -> Vec<&'static str> {
-        let mut aspects = self.digests.differing(&other.digests);
-        if !self.differing_metrics(other).is_empty() {
+    pub(crate) fn differing_aspects(&self, run: &RecordedRun) -> Vec<&'static str> {
+        let mut aspects = self.digests.differing(&run.transcript.digests);
+        if !self.differing_metrics(run).is_empty() {
             aspects.push("measures");
         }
         aspects
     }
 
-    /// Returns each differing metric as its name, its value in `self` and its value in `other`.
+    /// Returns each differing metric as its name, its value in `self` and its value in `run`.
     /// Metrics present in only one transcript are ignored, because the set of metrics varies
     /// between releases and scenarios.
     pub(crate) fn differing_metrics<'a>(
         &'a self,
-        other: &'a Self,
+        run: &'a RecordedRun,
     ) -> Vec<(&'a str, &'a str, &'a str)> {
+        let other = &run.transcript;
         let other_values: CompactMap<&str, &str> = str_pairs(&other.metrics).collect();
         let in_both = str_pairs(&self.metrics)
             .filter_map(|(name, value)| other_values.get(name).map(|&other| (name, value, other)));
@@ -96,6 +100,11 @@ impl Transcript {
         let spent_redefined =
             (self.revision < ROOT_CAUSE_REVISION) != (other.revision < ROOT_CAUSE_REVISION);
         let compared = in_both.filter(|(name, ..)| !(spent_redefined && name.contains(".spent.")));
+        let takeover_redefined = run.has_custom_protocol
+            && (self.revision < CUSTOM_REQUEST_REVISION)
+                != (other.revision < CUSTOM_REQUEST_REVISION);
+        let compared = compared
+            .filter(|(name, ..)| !(takeover_redefined && name.starts_with("takeover_time.")));
         compared.filter(|(_, value, other)| value != other).collect()
     }
 }
@@ -135,6 +144,7 @@ pub(crate) struct RecordedRun {
     pub(crate) checkpoints: Checkpoints,
     /// The same run as a version 1 record.
     pub(super) version_1: GoldenRecord,
+    has_custom_protocol: bool,
 }
 
 impl<'s> TranscriptRecorder<'s> {
@@ -145,7 +155,7 @@ impl<'s> TranscriptRecorder<'s> {
 
     /// Completes the transcript with the metrics in `results`.
     pub(crate) fn finish(self, results: &Results) -> RecordedRun {
-        let Self { naming, digest, checkpoints, line_count, lines, .. } = self;
+        let Self { scenario, naming, digest, checkpoints, line_count, lines } = self;
         // The event count depends on engine internals.
         let metrics = results.values().into_iter().filter(|value| value.name != "events");
         let transcript = Transcript {
@@ -159,6 +169,7 @@ impl<'s> TranscriptRecorder<'s> {
             transcript,
             checkpoints,
             version_1: GoldenRecord::from_record(&results.record),
+            has_custom_protocol: scenario.policy().is_custom(),
         }
     }
 
