@@ -24,6 +24,7 @@ pub(crate) mod load_balance;
 pub mod metrics;
 pub(crate) mod proposal;
 pub(crate) mod ranking;
+pub(crate) mod regressions;
 pub(crate) mod reruns;
 mod results;
 pub mod revision;

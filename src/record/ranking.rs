@@ -80,7 +80,7 @@ impl Gap {
     }
 
     /// Returns whether the mean of `own` is the worse one, however slightly.
-    fn is_adverse(&self) -> bool {
+    pub(super) fn is_adverse(&self) -> bool {
         match self.better {
             Some(Better::Less) => self.difference.value > 0.0,
             Some(Better::More) => self.difference.value < 0.0,
@@ -151,6 +151,8 @@ pub(crate) struct RankedStudy<'a> {
     pub(crate) subject: Dimension,
     /// The policy under which variations are shown.
     pub(crate) main_policy: usize,
+    /// The file's policy, if the user asks about variations and the other policies are only defaults.
+    pub(super) only_policy: Option<usize>,
     of_policies: Vec<Ranking>,
     of_variations: Vec<Ranking>,
 }
@@ -182,6 +184,7 @@ impl<'a> RankedStudy<'a> {
             x_axis: Sweep::new(plan, focus),
             subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
             main_policy: own_policy.unwrap_or(plan.baseline),
+            only_policy: if is_about_variations { own_policy } else { None },
             of_policies,
             of_variations,
         }

@@ -26,6 +26,7 @@ mod metric_labels;
 mod observations;
 pub mod origin;
 pub mod page;
+pub(crate) mod regressions;
 mod reruns;
 pub mod sequence;
 pub mod sequence_mermaid;

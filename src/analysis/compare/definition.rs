@@ -19,6 +19,7 @@ use crate::record::synonyms::position_of_path;
 use crate::report::format;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
+use crate::systems::{self, Entry};
 use crate::units::Span;
 
 /// `seed` is the internal name of the `patent` policy, not a random seed.
@@ -66,7 +67,7 @@ impl CompareRequest {
             })
         };
         let policies: Vec<&str> = if self.rules.is_empty() {
-            study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec()
+            default_policies(analysis, &study)
         } else {
             self.rules
                 .iter()
@@ -293,6 +294,25 @@ impl CompareRequest {
                 .collect(),
         })
     }
+}
+
+/// Returns the policies of a request that names none: those of the `study`, or else the defaults and the
+/// file's own, followed by each `--node`.
+fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
+    let mut policies = study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec();
+    // Several files each run their own policy, and the folder of an earlier release has no further runs.
+    let outdated = analysis.storage.outdated_study().and_then(|saved| saved.plan());
+    if analysis.files.len() > 1 || outdated.is_some_and(|plan| plan.rules == policies) {
+        return policies;
+    }
+    let own = study.rules.is_none().then_some(analysis.site().scenario.rules);
+    let nodes = systems::entries().filter(|entry| entry.default_rules().program().is_some());
+    for policy in own.into_iter().chain(nodes.map(Entry::name)) {
+        if !policies.contains(&policy) {
+            policies.push(policy);
+        }
+    }
+    policies
 }
 
 /// Replaces each of `metrics` that starts with `SERVER.` with that metric of every server.

@@ -17,15 +17,17 @@ use crate::cli::study::{StudyArguments, fax_records, output, shard};
 use crate::experiment::stopping::StoppingRule;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
+use crate::record::regressions::{self, Standing};
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::report::page::FILE;
-use crate::report::{comparison, format, json};
+use crate::report::{self, comparison, format, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::shard::Shard;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml
+  faxsim compare old.toml new.toml --fail-if-worse
   faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
   faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
       --only \"server1.lines <= server2.lines\" --list
@@ -51,7 +53,8 @@ pub(in crate::cli) struct Compare {
     /// Override a scenario value in all runs, such as `server1.lines=6`; repeatable
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// The policies to compare, separated by commas
+    /// The policies to compare, separated by commas [default: conventional, patent, hardened, ideal-pool, the file's
+    /// own and each --node]
     #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// The policy that the others are compared with [default: the first]
@@ -85,6 +88,10 @@ pub(in crate::cli) struct Compare {
     /// Add replications until this metric's confidence interval is this narrow, such as `outgoing.delivery_time.p95=5%`
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
+    /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric: significantly,
+    /// and by more than a negligible amount. Here, more messages are worse
+    #[arg(long, conflicts_with_all = ["shard", "list"])]
+    fail_if_worse: bool,
     #[command(flatten)]
     study: StudyArguments,
     /// Like --out, and also write plots and a report, index.html
@@ -153,6 +160,38 @@ fn imprecision_failure(replications: u32) -> Failure {
     Failure::new(Exit::Undecided, message)
 }
 
+/// Returns the result of `--fail-if-worse`. A regression takes precedence over the study's own `status`.
+fn hold_against_baseline(
+    study: &RankedStudy<'_>,
+    status: Result<(), Failure>,
+) -> Result<(), Failure> {
+    let judgements = regressions::judge(study);
+    let (worse, unknown): (Vec<_>, Vec<_>) = judgements
+        .iter()
+        .filter(|judgement| judgement.standing != Standing::NotWorse)
+        .partition(|judgement| judgement.standing == Standing::Worse);
+    if !worse.is_empty() {
+        return Err(Failure::unshortened(
+            Exit::CheckFailed,
+            report::regressions::list(study, &worse),
+        ));
+    }
+    status?;
+    if !unknown.is_empty() {
+        return Err(Failure::unshortened(
+            Exit::Vacuous,
+            report::regressions::list(study, &unknown),
+        ));
+    }
+    if judgements.is_empty() {
+        let message = "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
+                       metric that can be worse, such as outgoing.delivery_time.p95";
+        return Err(Failure::new(Exit::Vacuous, message));
+    }
+    scenario_notes::print_new(&[report::regressions::describe_pass(study, &judgements)]);
+    Ok(())
+}
+
 impl Compare {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let (figures, request) = (self.figures.resolve()?, self.request());
@@ -164,6 +203,7 @@ impl Compare {
             storage,
         )?;
         if !self.list
+            && !self.fail_if_worse
             && self.format == OutputFormat::Table
             && self.fax_records.is_none()
             && let Some(answer) = AnswerFile::of(&analysis, &request.command_line(&analysis.files))
@@ -222,7 +262,7 @@ impl Compare {
         if let Some(file) = fax_file {
             fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
         }
-        status
+        if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status }
     }
 
     fn request(&self) -> CompareRequest {

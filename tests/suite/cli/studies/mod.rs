@@ -5,5 +5,6 @@ mod cluster;
 mod compare;
 mod figures;
 mod ranking;
+mod regressions;
 mod study_records;
 mod worse_sites;
