@@ -73,7 +73,7 @@ impl CampaignResult {
 }
 
 /// Runs the campaign described by `config`, stopping early if `should_continue` returns false.
-/// Fails if a generated plan is not valid for the network.
+/// Fails if the network is not valid without its traffic and faults.
 pub fn run(
     network: &BaseNetwork,
     config: CampaignConfig,
@@ -130,7 +130,7 @@ fn run_and_verify(
     seed: u64,
     must_repeat: bool,
 ) -> Result<(MarkedTrial, bool), ScenarioError> {
-    let mut trial = trial::run_marked(&network.apply_plan(&generator::plan(network, seed))?);
+    let mut trial = trial::run_marked(&generator::scenario(network, seed)?);
     let trial_result = &mut trial.result;
     let should_repeat =
         must_repeat || trial_result.broken.is_some() || seed.is_multiple_of(REPEAT_INTERVAL);

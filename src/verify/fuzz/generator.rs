@@ -114,6 +114,19 @@ impl FaultKind {
 
 /// Generates the random plan for `seed`.
 pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
+    let mut plan = draw(network, seed);
+    // If the network itself is invalid, running the plan reports that.
+    let _ = network.apply_what_fits(&mut plan);
+    plan
+}
+
+/// Returns the scenario of the [`plan`] for `seed`, which it parses only once.
+pub(super) fn scenario(network: &BaseNetwork, seed: u64) -> Result<Scenario, ScenarioError> {
+    network.apply_what_fits(&mut draw(network, seed))
+}
+
+/// Draws the actions for `seed`. Some may conflict with a setting of the network.
+fn draw(network: &BaseNetwork, seed: u64) -> FuzzPlan {
     let scenario = &network.scenario;
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("plan"));
     let window_secs = rng.choose(&WINDOW_SECS);
@@ -271,9 +284,13 @@ impl PlanGenerator<'_> {
 
     fn vary_lines(&mut self, actions: &mut Vec<PlanAction>) {
         let servers = names(&self.scenario.servers);
-        self.set_on_some(actions, ("servers", &servers), "lines", |rng| {
-            i64::from(1 + rng.below(3))
-        });
+        for (index, server) in servers.iter().enumerate() {
+            if self.rng.bernoulli(0.7) {
+                let reserved = self.scenario.line_use(index.into()).incoming_only;
+                let lines = reserved + 1 + self.rng.below(3);
+                actions.push(PlanAction::set(&["servers", server, "lines"], lines));
+            }
+        }
         if self.rng.bernoulli(0.3) {
             let queue_limit = |rng: &mut Sampler| i64::from(rng.below(4));
             self.set_on_some(actions, ("servers", &servers), "waiting-room", queue_limit);

@@ -22,9 +22,8 @@ impl Omissions {
     }
 
     pub(super) fn apply(&self, plan: &mut FuzzPlan, network: &BaseNetwork) {
-        let drawn = plan.actions.len();
         if !self.kinds.is_empty()
-            && let Ok(scenario) = network.apply_plan(plan)
+            && let Ok(scenario) = network.apply_what_fits(plan)
         {
             plan.actions.retain(|action| {
                 !classes_of(action, &scenario).iter().any(|class| self.kinds.contains(class))
@@ -33,15 +32,6 @@ impl Omissions {
         plan.actions.retain(|action| {
             !changed_paths(action).iter().any(|path| self.fixed_paths.contains(path))
         });
-        if plan.actions.len() < drawn && network.apply_plan(plan).is_err() {
-            // An action relied on one that is gone, as a fault of two lines does on having them.
-            for action in std::mem::take(&mut plan.actions) {
-                plan.actions.push(action);
-                if network.apply_plan(plan).is_err() {
-                    plan.actions.pop();
-                }
-            }
-        }
     }
 }
 

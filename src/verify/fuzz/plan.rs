@@ -6,6 +6,7 @@ use std::{fmt, iter};
 
 use toml::{Table, Value};
 
+use super::edits::names;
 use super::omissions::Omissions;
 use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
 use crate::units::Span;
@@ -29,7 +30,7 @@ pub struct BaseNetwork {
 
 /// The scenario keys that are removed from the base network, because the plan defines the run
 /// instead. Each LAN's `other-traffic` is removed too.
-const REPLACED_KEYS: [&str; 11] = [
+const REPLACED_KEYS: [&str; 12] = [
     "title",
     "seed",
     "length",
@@ -41,11 +42,20 @@ const REPLACED_KEYS: [&str; 11] = [
     "disturbances",
     "expect",
     "targets",
+    "study",
 ];
 
 impl BaseNetwork {
-    /// Extracts the network from a loaded scenario.
+    /// Extracts the network from a loaded scenario. One without clients or documents gets the default ones.
     pub fn new(name: &str, loaded: &LoadedScenario) -> Self {
+        let network = Self::extract(name, loaded);
+        if network.check_fuzzable().is_ok() {
+            return network;
+        }
+        network.with_default_entities().unwrap_or(network)
+    }
+
+    fn extract(name: &str, loaded: &LoadedScenario) -> Self {
         let mut table: Table =
             toml::from_str(&loaded.to_toml()).expect("a loaded scenario serializes to valid TOML");
         for key in REPLACED_KEYS {
@@ -62,6 +72,24 @@ impl BaseNetwork {
             table,
             omissions: Omissions::default(),
         }
+    }
+
+    /// Returns this network with the default clients, document and fax machine that it lacks. A file
+    /// gets those only if its traffic needs them, so this loads it with one fax.
+    fn with_default_entities(&self) -> Result<Self, ScenarioError> {
+        let Scenario { terminals, facsimiles, documents, .. } = &self.scenario;
+        let mut fax = PlanAction::new(PlanActionKind::Traffic, [("at", "0 s")]);
+        for (key, names) in
+            [("from", names(terminals)), ("to", names(facsimiles)), ("documents", names(documents))]
+        {
+            if let Some(first) = names.first() {
+                fax.keys.insert(key.to_owned(), first.as_str().into());
+            }
+        }
+        let plan = FuzzPlan { seed: 1, length: self.scenario.length, actions: vec![fax] };
+        let text = self.text(&plan, &self.scenario.title);
+        let loaded = scenario::parse(&self.name, &text, &Overrides::default())?;
+        Ok(Self::extract(&self.name, &loaded))
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.
@@ -85,6 +113,24 @@ impl BaseNetwork {
     pub fn apply_plan(&self, plan: &FuzzPlan) -> Result<Scenario, ScenarioError> {
         let loaded = scenario::parse(&self.name, &self.text(plan, ""), &Overrides::default())?;
         Ok(loaded.scenario)
+    }
+
+    /// Like [`Self::apply_plan`], but drops the actions that make the scenario invalid. An action may
+    /// conflict with a setting of the site, or rely on one that the user has left out.
+    pub(super) fn apply_what_fits(&self, plan: &mut FuzzPlan) -> Result<Scenario, ScenarioError> {
+        if let Ok(scenario) = self.apply_plan(plan) {
+            return Ok(scenario);
+        }
+        let drawn = std::mem::take(&mut plan.actions);
+        let mut scenario = self.apply_plan(plan)?;
+        for action in drawn {
+            plan.actions.push(action);
+            match self.apply_plan(plan) {
+                Ok(extended) => scenario = extended,
+                Err(_) => _ = plan.actions.pop(),
+            }
+        }
+        Ok(scenario)
     }
 }
 

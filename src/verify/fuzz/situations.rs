@@ -325,7 +325,9 @@ impl SituationGenerator<'_> {
             let (server, duration) = (self.random_server(), self.rng.log_uniform(10.0, 1_800.0));
             let mut fault = with_key(self.fault(format!("{server}.line"), duration), "hangs", true);
             if self.rng.bernoulli(0.3) {
-                self.set(&["servers", &server, "lines"], 3);
+                let index = self.servers.iter().position(|name| *name == server);
+                let line_use = self.scenario.line_use(index.expect("the server exists").into());
+                self.set(&["servers", &server, "lines"], line_use.incoming_only + 3);
                 fault = with_key(fault, "lines", 2);
             }
             self.actions.push(fault);

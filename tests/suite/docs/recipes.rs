@@ -4,6 +4,7 @@ use std::fs;
 
 use toml::{Table, Value};
 
+use crate::support::size::quick_or_full;
 use crate::support::{programs, repository};
 
 const NOON_BATCH: &str = "traffic = [{ from = 'desks', at = '12:00', batch = 200 }]";
@@ -31,12 +32,17 @@ fn merge(site: &mut Table, more: Table) {
     }
 }
 
+fn recipes() -> Vec<String> {
+    let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
+    let blocks = manual.split("```").filter_map(|block| block.strip_prefix("toml\n"));
+    let recipes: Vec<_> = blocks.map(str::to_owned).collect();
+    assert_eq!(recipes.len(), CASES.len() + 3);
+    recipes
+}
+
 /// Runs `command` on the example, with the one recipe that each of the `words` finds and with `more` lines.
 fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
-    let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
-    let mut recipes: Vec<_> =
-        manual.split("```").filter_map(|block| block.strip_prefix("toml\n")).collect();
-    assert_eq!(recipes.len(), CASES.len() + 3);
+    let mut recipes = recipes();
     for word in words.split(' ') {
         for search in ["keys", "help"] {
             let output = programs::faxsim().args([search, word]).output().unwrap();
@@ -45,8 +51,12 @@ fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
         }
     }
     assert_eq!(recipes.len(), 1, "{words}");
+    run_on_example(&recipes[0], more, command)
+}
+
+fn run_on_example(recipe: &str, more: &str, command: &str) -> String {
     let mut site = Table::new();
-    for text in [include_str!("../../../scenarios/one-office.toml"), recipes[0], more] {
+    for text in [include_str!("../../../scenarios/one-office.toml"), recipe, more] {
         merge(&mut site, text.parse().unwrap());
     }
     let folder = tempfile::tempdir().unwrap();
@@ -79,6 +89,15 @@ fn recipes_have_their_effect() {
         table.contains("of 2 failures") && table.contains("Assumed to be redundant"),
         "{table}"
     );
+}
+
+#[test]
+fn every_recipe_can_be_fuzzed() {
+    let command = format!("fuzz site.toml --policy hardened --runs {}", quick_or_full(2, 40));
+    for recipe in recipes() {
+        let text = run_on_example(&recipe, "", &command);
+        assert!(text.contains("; 0 failed\n"), "{recipe}{text}");
+    }
 }
 
 #[test]

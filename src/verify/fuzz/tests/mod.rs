@@ -6,4 +6,5 @@ mod metamorphic;
 mod offices;
 mod relations;
 mod sites;
+mod valid_plans;
 mod waste;

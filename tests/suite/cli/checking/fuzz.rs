@@ -129,3 +129,30 @@ fn a_campaign_without_runs_is_vacuous() {
     let output = TestDir::new(OFFICE).run(["fuzz", "office.toml", "--for", "0 s"]);
     assert_eq!((output.code, output.stderr.as_str()), (4, "error: no run finished\n"));
 }
+
+#[test]
+#[ignore = "fuzzes dozens of sites"]
+fn every_example_can_be_fuzzed() {
+    let list = TestDir::new(OFFICE).faxsim("new --list-examples").expect_success();
+    let names: Vec<_> = list.lines().filter_map(|line| line.split_whitespace().next()).collect();
+    assert!(names.contains(&"three-offices"), "{list}");
+    for name in names {
+        let dir = TestDir::new(OFFICE);
+        dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
+        let output = dir.faxsim("fuzz site.toml --policy hardened --runs 20");
+        assert_eq!(output.code, 0, "{name}: {output:?}");
+    }
+}
+
+#[test]
+fn unusual_sites_can_be_fuzzed() {
+    for site in [
+        "[servers.fax]\ncount = 2",
+        "[servers.fax]\n[clients.desk]\ncount = 2",
+        "[servers.fax]\nlines = 8\nincoming-only = 6\n[[traffic]]\nrate = '3 /h'",
+        "[servers.fax]\n[[traffic]]\nname = 'orders'\nrate = '3 /h'\n[study]\nmetrics = 'orders.offered'",
+    ] {
+        let output = TestDir::new(site).faxsim("fuzz office.toml --policy hardened --runs 8");
+        assert_eq!(output.code, 0, "{site}: {output:?}");
+    }
+}
