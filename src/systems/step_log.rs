@@ -76,6 +76,14 @@ pub(crate) fn set_time(now: Option<Time>) {
     with_recorder(|recorder| recorder.now = now);
 }
 
+/// Forgets the steps so far, because the driver starts again.
+pub(crate) fn clear() {
+    with_recorder(|recorder| {
+        recorder.notes.clear();
+        recorder.states = CompactMap::new();
+    });
+}
+
 pub(crate) fn begin_step(server: ServerId, input: &Input) {
     with_recorder(|recorder| recorder.step = recorder.now.map(|now| (now, server, *input)));
 }

@@ -13,13 +13,16 @@ use crate::report::headline::pluralise;
 use crate::scenario::{FuzzCampaign, Overrides};
 use crate::systems::Rules;
 use crate::trace::RunError;
-use crate::verify::check::{self, Limits, SearchSpace};
+use crate::verify::check::{self, SearchSpace, SizeLimit};
 use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, DETERMINISM};
 use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
+
+/// The limit of a `check` without `max-states`.
+const DEFAULT_LIMIT: SizeLimit = SizeLimit::with_default_memory(5_000_000);
 
 /// The coverage of one policy in the checks so far.
 #[derive(Default)]
@@ -56,7 +59,8 @@ impl<'h> ProtocolChecker<'h> {
             ProtocolCase::Search { variant, ref bounds } => {
                 let scenario = suite.scenario(variant);
                 let space = search_space(scenario.policy(), bounds);
-                (variant, search(self.host, &space, scenario.rules, bounds.max_states)?)
+                let limit = bounds.max_states.map_or(DEFAULT_LIMIT, SizeLimit::of_states);
+                (variant, search(self.host, &space, scenario.rules, limit)?)
             }
             ProtocolCase::Fuzz { variant, ref campaign } => {
                 (variant, fuzz(self.host, suite, variant, campaign)?)
@@ -159,7 +163,7 @@ pub(super) fn search(
     host: &dyn Host,
     space: &SearchSpace,
     policy_name: &str,
-    max_states: u32,
+    limit: SizeLimit,
 ) -> Result<(CaseResult, OwnMarks), TestError> {
     let policy = &space.system.rules;
     if policy.are_ideal() {
@@ -175,9 +179,9 @@ pub(super) fn search(
         return Err(TestError::HiddenState(policy.name()));
     }
     let should_continue = host.start_task(format!("searching {}", space.system.describe()));
-    let limits = Limits { states: max_states, threads: host.threads() };
-    let (report, marks) =
-        check::explore(space, &limits, &mut |progress| progress.broken == 0 && should_continue());
+    let (report, marks) = check::explore(space, limit, host.threads(), &mut |progress| {
+        progress.broken == 0 && should_continue()
+    });
     if !should_continue() {
         return Err(RunError::Interrupted.into());
     }
@@ -191,7 +195,8 @@ pub(super) fn search(
         None => CaseResult::with_advice(
             CheckVerdict::Undecided,
             format!(
-                "stopped after {states}; the search is complete only below depth {}",
+                "stopped after {states}{}; the search is complete only below depth {}",
+                limit.memory_note(report.states),
                 report.depth
             ),
             "use smaller bounds or a `check` with more `max-states`, and let no counter grow for ever",

@@ -11,15 +11,13 @@ use crate::report::headline::pluralise;
 use crate::scenario::ActionLog;
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{RunError, counterexample};
-use crate::verify::check::SearchSpace;
+use crate::verify::check::{SearchSpace, SizeLimit};
 use crate::verify::fuzz::saved_run::SavedRun;
 use crate::verify::fuzz::shrink::Counterexample;
 use crate::verify::fuzz::{retiming, trial};
 use crate::verify::log;
 use crate::verify::replay::replay;
 
-/// As many states as `faxsim check` allows by default.
-const MAX_STATES: u32 = 20_000_000;
 /// The most runs in which the faults of a fuzzing log are tried at other times.
 const RETIMED_RUNS: usize = 300;
 
@@ -49,7 +47,7 @@ fn check_search_log(
         return Ok(CaseResult::passed(format!("{steps} replayed under {name}")));
     }
     let space = SearchSpace::around_log(&start, &lines);
-    let (mut result, _) = protocol_checks::search(host, &space, &name, MAX_STATES)?;
+    let (mut result, _) = protocol_checks::search(host, &space, &name, SizeLimit::DEFAULT)?;
     result.summary = format!(
         "{} of {steps} skipped under {name}, so searched {} again: {}",
         outcome.skipped.len(),

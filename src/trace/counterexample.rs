@@ -195,9 +195,13 @@ fn is_above_zero(metric: &str, scenario: &Scenario) -> bool {
         .any(|value| value.name == metric && value.value > Some(0.0))
 }
 
-/// Returns the job that the violation's message names, if any.
+/// Returns the job that the violation's message names, unless it names several.
 fn mentioned_job(violation: &Violation) -> Option<JobId> {
-    let number = violation.what.split("job ").nth(1)?;
-    let number = number.split(|char: char| !char.is_ascii_digit()).next()?;
-    number.parse().ok().map(JobId)
+    let mut jobs = Vec::new();
+    for rest in violation.what.split("job ").skip(1) {
+        let number = rest.split(|char: char| !char.is_ascii_digit()).next()?;
+        jobs.extend(number.parse().ok().map(JobId));
+    }
+    jobs.dedup();
+    if let [job] = jobs[..] { Some(job) } else { None }
 }

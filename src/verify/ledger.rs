@@ -11,6 +11,7 @@ use smallvec::SmallVec;
 
 use super::exposure::Exposure;
 use super::invariants::{DELIVERED_ONCE, Violation};
+use super::plurals::format_job_ids;
 use super::plurals::format_times;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Guarantees, Medium};
@@ -154,6 +155,17 @@ impl CallLedger {
 
     pub(super) fn holders(&self, job: JobId) -> &[ServerId] {
         self.faxes.get(&job).map_or(&[], |fax| &fax.holders)
+    }
+
+    /// Names the faxes that `server` may still have a record of, since a node tells only their number.
+    pub(super) fn describe_faxes_of(&self, server: ServerId) -> String {
+        let mut jobs: Vec<_> = self.faxes.keys().copied().collect();
+        if jobs.iter().any(|&job| self.holders(job).contains(&server)) {
+            jobs.retain(|&job| self.holders(job).contains(&server));
+            format!("it was given {}", format_job_ids(jobs, "and"))
+        } else {
+            format!("it can only have heard of {}", format_job_ids(jobs, "or"))
+        }
     }
 
     /// Records that the document is being sent to `server`.

@@ -1,5 +1,24 @@
 //! Formats counts for the messages of violated invariants.
 
+use crate::ids::JobId;
+
+/// The most jobs that a message lists.
+const MAX_LISTED_JOBS: usize = 4;
+
+/// Names jobs, as in "job 1" or "job 1, job 2 or job 5". Without any, it says "no job".
+pub(super) fn format_job_ids(jobs: impl IntoIterator<Item = JobId>, conjunction: &str) -> String {
+    let mut names: Vec<_> = jobs.into_iter().map(|job| format!("job {}", job.0)).collect();
+    if names.len() > MAX_LISTED_JOBS {
+        let others = names.split_off(MAX_LISTED_JOBS - 1);
+        names.push(format!("{} others", others.len()));
+    }
+    match &names[..] {
+        [] => "no job".to_owned(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} {conjunction} {last}", first.join(", ")),
+    }
+}
+
 /// Formats a job count: "a job" or "2 jobs".
 pub(super) fn format_jobs(count: usize) -> String {
     if count == 1 { "a job".to_owned() } else { format!("{count} jobs") }

@@ -8,7 +8,9 @@ use super::check::Reductions;
 use super::invariants::{self, Violation};
 use super::log::{ActionLine, ChosenAction, LogStart};
 use super::walk::{self, ActionWeights};
-use super::world::{Action, START_CLOCK, Setting, WAIT, World};
+use super::world::{
+    Action, FIRST_START, START_CLOCK, Setting, StartingWorld, TimerOrder, WAIT, World,
+};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
@@ -94,8 +96,10 @@ pub struct ReplayResult {
 #[derive(Clone, Debug)]
 pub struct Replayer {
     world: World,
-    /// Kept until the first action, which may start the clock.
+    /// Kept during the opening actions, which may start the world in another way.
     setting: Option<Setting>,
+    /// The random choices of the servers' first start.
+    start_choices: Vec<u32>,
     use_reductions: bool,
     exemptions: ExemptionUses,
     /// The number of actions so far, as seconds. Traces use this in place of a clock.
@@ -111,6 +115,7 @@ impl Replayer {
         let mut replayer = Self {
             world: World::new(&start.setting),
             setting: Some(start.setting.clone()),
+            start_choices: Vec::new(),
             use_reductions: start.tidied,
             exemptions: ExemptionUses::default(),
             step_time: Time::ZERO,
@@ -135,7 +140,10 @@ impl Replayer {
 
     /// Returns the distinct enabled actions that display as `text`.
     fn actions_with_text(&self, text: &str) -> Vec<Action> {
-        if self.setting.is_some() && text == START_CLOCK.to_string() {
+        if self.setting.is_some() && text == FIRST_START.to_string() {
+            return vec![FIRST_START];
+        }
+        if self.setting.is_some() && !self.world.is_timed() && text == START_CLOCK.to_string() {
             return vec![START_CLOCK];
         }
         let mut world = self.world.clone();
@@ -164,9 +172,13 @@ impl Replayer {
         let chosen = ChosenAction { action, choices: line.choices.clone() };
         let mut cursor =
             ChoiceCursor { recorded: &chosen.choices, position: 0, all_in_range: true };
-        let mut world = self.world.clone();
-        world.normalize_budget();
-        world.apply_choosing(&action, |n| cursor.next_choice(n));
+        if let (FIRST_START, Some(setting)) = (action, &self.setting) {
+            StartingWorld::new(setting, TimerOrder::Any).finish(&mut |n| cursor.next_choice(n));
+        } else {
+            let mut world = self.world.clone();
+            world.normalize_budget();
+            world.apply_choosing(&action, |n| cursor.next_choice(n));
+        }
         (cursor.all_in_range && cursor.position >= chosen.choices.len()).then_some(chosen)
     }
 
@@ -197,8 +209,10 @@ impl Replayer {
     fn apply_observed(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
         let ChosenAction { action, choices } = chosen;
         let mut cursor = ChoiceCursor { recorded: choices, position: 0, all_in_range: true };
-        if let Some(setting) = self.setting.take().filter(|_| *action == START_CLOCK) {
-            self.world = World::timed(&setting);
+        match *action {
+            FIRST_START => self.start_choices.clone_from(choices),
+            START_CLOCK => self.start_again(TimerOrder::ByDeadline),
+            _ => self.setting = None,
         }
         observer.begins(&self.world, action);
         let on_step = |server, input: &Input, outputs: &[Output]| {
@@ -206,9 +220,23 @@ impl Replayer {
         };
         self.step_time = self.step_time + Span::from_secs(1);
         step_log::set_time(Some(self.step_time));
-        self.world.apply_with(action, on_step, |n| cursor.next_choice(n));
+        if *action == FIRST_START {
+            step_log::clear();
+            self.start_again(TimerOrder::timed_if(self.world.is_timed()));
+        } else {
+            self.world.apply_with(action, on_step, |n| cursor.next_choice(n));
+        }
         step_log::set_time(None);
         observer.ends(&self.world);
+    }
+
+    /// Replaces the initial world with the one that the opening actions so far describe.
+    fn start_again(&mut self, timer_order: TimerOrder) {
+        let Some(setting) = &self.setting else { return };
+        let mut cursor =
+            ChoiceCursor { recorded: &self.start_choices, position: 0, all_in_range: true };
+        self.world =
+            StartingWorld::new(setting, timer_order).finish(&mut |n| cursor.next_choice(n));
     }
 
     /// Returns whether the `actions` of an untimed log are possible with a clock, by waiting for each timer.
@@ -339,8 +367,11 @@ pub(crate) fn replay_and_count(
     };
     let verdict = (|| {
         let in_tail = |violation| (ViolationPoint::Tail, violation);
-        // A protocol's own invariant may fail before anything has happened.
-        replayer.check_invariants().map_err(|violation| (ViolationPoint::Rest, violation))?;
+        let first_action = lines.first().and_then(|line| replayer.find(line));
+        if first_action.is_none_or(|chosen| chosen.action != FIRST_START) {
+            // A protocol's own invariant may fail before anything has happened.
+            replayer.check_invariants().map_err(|violation| (ViolationPoint::Rest, violation))?;
+        }
         for (index, line) in lines.iter().enumerate() {
             let Some(found) = replayer.find(line) else {
                 let (applied_count, suggestion) =

@@ -6,7 +6,7 @@ use std::io::Write;
 use maud::html;
 
 use super::violation::{self, ViolationReport};
-use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
+use super::{collapsible, page_header, provenance, render_figure, status_icon};
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, bars};
 use crate::report::headline::{format_thousands, pluralise};
@@ -145,5 +145,5 @@ pub(crate) fn html_with_diagram(
             })))
         }
     };
-    render_page(&format!("{title}: random runs"), &body)
+    violation::render_page(&format!("{title}: random runs"), &body)
 }

@@ -56,11 +56,15 @@ const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
 
 /// Wraps `body` in an HTML document, adding the PNG export script if `body` has a PNG link.
 fn render_page(title: &str, body: &Markup) -> String {
-    let body = html! {
+    render_page_with_head(title, &html! {}, &with_png_export(body))
+}
+
+/// Appends the script for the links that save a chart as PNG, if `body` has any.
+fn with_png_export(body: &Markup) -> Markup {
+    html! {
         (body)
         @if body.0.contains("class=\"png\"") { script { (PreEscaped(PNG_EXPORT_SCRIPT)) } }
-    };
-    render_page_with_head(title, &html! {}, &body)
+    }
 }
 
 /// Wraps `body` in an HTML document, appending `head` to its `<head>` element.

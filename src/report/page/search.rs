@@ -5,7 +5,7 @@ use std::io::Write;
 use maud::html;
 
 use super::violation::{self, ViolationReport};
-use super::{collapsible, page_header, provenance, render_figure, render_page};
+use super::{collapsible, page_header, provenance, render_figure};
 use crate::report::figure::{Figure, curves};
 use crate::report::headline::format_thousands;
 use crate::report::origin::Command;
@@ -28,7 +28,7 @@ pub struct SearchSummary<'a> {
     pub transitions: u64,
     /// The depth of the last state explored, in steps from the initial state.
     pub depth: u32,
-    /// The memory used by the search, in octets.
+    /// The memory of the visited-state table and the graph, in octets.
     pub octets: usize,
     /// Whether every reachable state was explored.
     pub is_exhausted: bool,
@@ -81,9 +81,9 @@ pub fn html(
         states,
         transitions,
         depth,
-        octets: memory_octets,
         is_exhausted: is_complete,
         never: never_occurred,
+        ..
     } = search;
     let no_violation_text =
         if *is_complete { "No violation in this small system." } else { "Inconclusive." };
@@ -102,7 +102,6 @@ pub fn html(
         (html! { (format_thousands((*states).into())) }, states_label.to_owned()),
         (html! { (format_thousands(*transitions)) }, "transitions".to_owned()),
         (html! { (depth) }, "steps to the deepest state".to_owned()),
-        (html! { (memory_octets / (*states).max(1) as usize) }, "bytes per state".to_owned()),
     ];
     let body = html! {
         (page_header(&context_line, &headline, lead, &key_figures))
@@ -115,5 +114,5 @@ pub fn html(
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };
-    render_page("Model check", &body)
+    violation::render_page("Model check", &body)
 }

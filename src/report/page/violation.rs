@@ -91,6 +91,13 @@ pub(super) fn summarise(violations: &[ViolationReport], no_violation_text: &str)
     }
 }
 
+/// Renders a page that has violations. A chart ends at its violation, so it is shown at full height.
+pub(super) fn render_page(title: &str, body: &Markup) -> String {
+    // The repeated class outranks the rule that lets tall charts scroll.
+    let style = html! { style { "section .counterexample .wide.wide.wide{max-height:none}" } };
+    super::render_page_with_head(title, &style, &super::with_png_export(body))
+}
+
 /// Renders the most severe violation in full, and the others collapsed.
 pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
     let sorted = by_severity(violations);
@@ -112,7 +119,7 @@ fn render_counterexample(violation: &ViolationReport) -> Markup {
     let heading = invariants::capitalise_description(&violation.what);
     html! {
         @match &violation.chart {
-            Some(svg) => (sequence_chart(svg, &heading, &caption, &files)),
+            Some(svg) => div.counterexample { (sequence_chart(svg, &heading, &caption, &files)) },
             None => { h2 { (heading) } p { (caption) } }
         }
         details open[violation.chart.is_none()] {

@@ -27,6 +27,8 @@ enum Detail {
     DuplicateResult,
     /// The clock of a timed search has reached this time.
     Clock(Span),
+    /// The servers of a search start with random choices.
+    FirstStart,
 }
 
 impl<'a> From<Sentence<'a>> for StoryLine<'a> {
@@ -78,6 +80,10 @@ impl<'a> StoryLine<'a> {
         Self { sentence: Sentence::Network(NetworkEvent::WarmUpOver), detail: Detail::Clock(time) }
     }
 
+    pub(crate) const fn first_start() -> Self {
+        Self { sentence: Sentence::Network(NetworkEvent::WarmUpOver), detail: Detail::FirstStart }
+    }
+
     /// Creates the line for a timer that fires at `server`.
     pub(crate) fn timer(server: &'a str, timer: Timer) -> Self {
         let name = timer.custom_label().unwrap_or(match timer {
@@ -121,6 +127,7 @@ impl<'a> StoryLine<'a> {
             | Detail::CustomArrival(_)
             | Detail::Record(_)
             | Detail::Clock(_)
+            | Detail::FirstStart
             | Detail::DuplicateResult => None,
         }
     }
@@ -144,6 +151,7 @@ impl fmt::Display for StoryLine<'_> {
                     message.letter
                 )
             }
+            (_, Detail::FirstStart) => f.write_str("The servers start, and make random choices."),
             (_, Detail::Clock(time)) => write!(f, "The time is {} s.", time.as_secs_f64()),
             (sentence, _) => f.write_str(&sentence.text(self.label())),
         }

@@ -47,8 +47,9 @@ section! {
         pauses: bool = boolean(), default "false";
         /// Whether timers fire in the order of their deadlines.
         timed: bool = boolean(), default "false";
-        /// The check is not decided if the search needs more states.
-        max_states: u32 = integer(1, 4_000_000_000), default "5000000";
+        /// The check is not decided if the search needs more states. Default: 5 million, or fewer at
+        /// about 2 GB of memory.
+        max_states: Option<u32> = integer(1, 4_000_000_000), optional;
     }
 }
 

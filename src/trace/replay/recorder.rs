@@ -20,8 +20,8 @@ use crate::trace::rows::MessageFate;
 use crate::units::{Octets, Span};
 use crate::verify::replay::ReplayObserver;
 use crate::verify::world::{
-    Action, ClientState, Envelope, IncomingCall, JobProgress, PAUSE, Payload, START_CLOCK, WAIT,
-    World,
+    Action, ClientState, Envelope, FIRST_START, IncomingCall, JobProgress, PAUSE, Payload,
+    START_CLOCK, WAIT, World,
 };
 
 /// The model's only remote fax machine.
@@ -184,6 +184,9 @@ impl<'s> ReplayRecorder<'s> {
                 self.fates.on_document_end(server_node(id), FACSIMILE, job, true);
                 let page = world.job(job).pages;
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
+            }
+            FIRST_START => {
+                self.add(EntryKind::ModelEvent(server_node(ServerId(0)), StoryLine::first_start()));
             }
             START_CLOCK | WAIT => {
                 self.clock +=

@@ -19,7 +19,7 @@ pub(super) struct StateGraph {
     /// For each state, the state from which it was first reached, or `NO_PARENT`.
     parents: Vec<u32>,
     /// For each state, the step that first reached it, as an index among its parent's steps. An
-    /// initial state (a root) stores its index among the roots instead.
+    /// initial state (a root) has 0.
     steps: Vec<u16>,
     /// The final states, which need no path to quiescence: they are quiescent or violate an
     /// invariant.
@@ -40,9 +40,9 @@ impl StateGraph {
         self.parents.len()
     }
 
-    /// Adds the initial state with the given `root_index` and returns its state index.
-    pub(super) fn add_root(&mut self, root_index: u16) -> u32 {
-        self.add_state(Parent { state: NO_PARENT, step: root_index })
+    /// Adds an initial state and returns its state index. All roots come before any other state.
+    pub(super) fn add_root(&mut self) -> u32 {
+        self.add_state(Parent { state: NO_PARENT, step: 0 })
     }
 
     /// Adds a state first reached from `parent` by `step` and returns its state index.
@@ -77,12 +77,12 @@ impl StateGraph {
     }
 
     /// Returns the index of the root from which `state` was reached, and the steps from that root.
-    pub(super) fn path(&self, state: u32) -> (u16, Vec<u16>) {
+    pub(super) fn path(&self, state: u32) -> (u32, Vec<u16>) {
         let (mut current, mut steps) = (state, Vec::new());
         loop {
             let step = self.steps[current as usize];
             match self.parents[current as usize] {
-                NO_PARENT => break (step, steps.into_iter().rev().collect()),
+                NO_PARENT => break (current, steps.into_iter().rev().collect()),
                 parent => {
                     steps.push(step);
                     current = parent;
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn state_without_path_to_final_state_is_stuck() {
         let mut graph = StateGraph::default();
-        let root = graph.add_root(5);
+        let root = graph.add_root();
         let children = [graph.add_child(root, 0), graph.add_child(root, 7)];
         let last = graph.add_child(children[0], 2);
         for targets in [&children[..], &[last], &[children[1]], &[]] {
@@ -165,7 +165,7 @@ mod tests {
         graph.mark_final(last);
         assert_eq!(graph.first_stuck_state(), Some(children[1]));
         // The path consists of the root's index and the step indices, as passed above.
-        assert_eq!(graph.path(last), (5, vec![0, 2]));
+        assert_eq!(graph.path(last), (root, vec![0, 2]));
         assert_eq!(graph.depth(last), 2);
         graph.mark_final(children[1]);
         assert_eq!(graph.first_stuck_state(), None);
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn final_state_is_reachable_through_back_edges() {
         let mut graph = StateGraph::default();
-        let root = graph.add_root(0);
+        let root = graph.add_root();
         let [first, second] = [graph.add_child(root, 0), graph.add_child(root, 1)];
         graph.add_child(second, 0);
         for target in [Some(first), None, Some(root), Some(second)] {

@@ -2,16 +2,20 @@
 //! interleavings of message deliveries, timers, faults and message losses, and all random choices.
 //! The search is breadth first, so it finds the shortest counterexample to each invariant.
 //!
-//! `system` defines the transitions, `space` bounds them,
+//! `system` defines the transitions, `space` bounds them, `starts` lists the initial states,
 //! `search` explores them, `visited` and `graph` store the
-//! states, and `coverage` records which kinds of messages, timers and faults occurred.
+//! states, and `coverage` records which kinds of messages, timers and faults occurred. A search ends
+//! early at its `size_limit`, for which `memory` estimates its size.
 
 mod coverage;
 #[cfg(test)]
 mod custom_value_tests;
 mod graph;
+mod memory;
 mod search;
+mod size_limit;
 mod space;
+mod starts;
 mod system;
 mod visited;
 
@@ -20,14 +24,18 @@ use std::num::NonZeroUsize;
 
 pub use coverage::ActionCoverage;
 use search::Search;
-pub(crate) use space::{SearchSpace, TimerOrder};
+pub(crate) use size_limit::SizeLimit;
+pub(crate) use space::SearchSpace;
 pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
 
-use super::invariants::{EVERY_JOB_COMPLETES, NO_CRASH, Violation};
+use super::invariants::{EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, LogStart};
 use super::own_marks::OwnMarks;
+use super::plurals::format_job_ids;
 use super::replay::{Replayer, ViolationPoint};
-use super::world::{START_CLOCK, Setting};
+pub(crate) use super::world::TimerOrder;
+use super::world::{FIRST_START, START_CLOCK, Setting};
+use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 
 #[doc(hidden)]
@@ -90,7 +98,7 @@ impl CounterexampleTrace {
     /// Returns whether an untimed counterexample of a custom protocol fires a timer before one that is due earlier.
     pub(crate) fn breaks_order_of_timers(&self) -> bool {
         self.setting.rules.is_custom()
-            && self.steps.first().is_some_and(|step| step.action != START_CLOCK)
+            && self.steps.iter().all(|step| step.action != START_CLOCK)
             && !Replayer::new(&self.start())
                 .can_follow_with_clock(self.steps.iter().flat_map(Step::actions))
     }
@@ -177,40 +185,54 @@ pub fn check_with(
     limits: &Limits,
     should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> Report {
-    explore(&SearchSpace::new(*system, extra, TimerOrder::Any), limits, should_continue).0
+    let space = SearchSpace::new(*system, extra, TimerOrder::Any);
+    explore(&space, SizeLimit::of_states(limits.states), limits.threads, should_continue).0
 }
 
 /// Like [`check`], and returns the marks that a custom protocol has reached.
 pub(crate) fn explore(
     space: &SearchSpace,
-    limits: &Limits,
+    limit: SizeLimit,
+    threads: NonZeroUsize,
     should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> (Report, OwnMarks) {
+    let extent = Extent { until_violation: limit, afterwards: limit };
     if !space.uses_symmetry() {
-        return search(space, limits, should_continue);
+        return search(space, extent, threads, should_continue);
     }
     let mut until_violation =
         |progress: Progress| progress.broken == 0 && should_continue(progress);
-    let (report, marks) = search(space, limits, &mut until_violation);
+    let (report, marks) = search(space, extent, threads, &mut until_violation);
     if report.broken.is_empty() {
         return (report, marks);
     }
     // Symmetry reduction swaps server IDs, but a counterexample must use the real ones. So repeat
     // the search without that reduction. This search may visit twice as many states, so double the
-    // limit.
+    // limit. The further memory is only for finding that violation again.
     let reductions = Reductions { exchange: false, ..space.system.reductions };
-    let limits = Limits { states: limits.states.saturating_mul(2), ..*limits };
-    search(&space.with_reductions(reductions), &limits, should_continue)
+    let extent = Extent {
+        until_violation: limit.doubled(),
+        afterwards: SizeLimit { bytes: limit.bytes, ..limit.doubled() },
+    };
+    search(&space.with_reductions(reductions), extent, threads, should_continue)
+}
+
+/// The limits of one search, before and after its first violation.
+#[derive(Clone, Copy)]
+struct Extent {
+    until_violation: SizeLimit,
+    afterwards: SizeLimit,
 }
 
 fn search(
     space: &SearchSpace,
-    limits: &Limits,
+    extent: Extent,
+    threads: NonZeroUsize,
     should_continue: &mut dyn FnMut(Progress) -> bool,
 ) -> (Report, OwnMarks) {
-    let mut search = Search::new(space);
+    let mut search = Search::new(space, extent.until_violation);
     let mut violation_count = 0;
-    search.run(limits.threads.get(), |explored| {
+    search.run(threads.get(), |explored| {
         let states = explored.graph.len() as u32;
         let should_report = explored.expanded % PROGRESS_INTERVAL == 0
             || explored.violations.len() > violation_count;
@@ -219,28 +241,31 @@ fn search(
             let (transitions, depth) = (explored.transitions, explored.depth());
             Progress { states, transitions, depth, broken: violation_count }
         };
-        // Each further exception would cost the start of a process.
-        let has_crashed =
-            explored.violations.iter().any(|(_, violation)| violation.law == NO_CRASH);
-        states < limits.states && !has_crashed && (!should_report || should_continue(progress()))
+        let limit = if violation_count == 0 { extent.until_violation } else { extent.afterwards };
+        explored.may_grow(limit) && (!should_report || should_continue(progress()))
     });
     let is_exhausted = search.is_done();
     // Check liveness, which needs the complete graph.
     if is_exhausted && let Some(state) = search.explored.graph.first_stuck_state() {
+        let jobs = format_job_ids((1..=space.system.faxes).map(JobId), "or");
         let description =
-            "from this state on, a job never finishes or is never cleaned up".to_owned();
+            format!("from this state on, {jobs} never finishes or is never cleaned up");
         search
             .explored
             .violations
             .push((state, Violation { law: EVERY_JOB_COMPLETES, what: description }));
     }
     let build_trace = |&(state, ref violation): &(u32, Violation)| {
-        let (root, mut steps) = search.trace(state);
+        let (start, mut steps) = search.trace(state);
         if space.is_timed() {
             steps.insert(
                 0,
                 Step { crash: None, action: START_CLOCK, then: None, choices: Vec::new() },
             );
+        }
+        if !start.choices.is_empty() {
+            let choices = start.choices.clone();
+            steps.insert(0, Step { crash: None, action: FIRST_START, then: None, choices });
         }
         // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
         // found when its state is discovered.
@@ -249,7 +274,7 @@ fn search(
         } else {
             state + 1
         };
-        let setting = space.settings[root].clone();
+        let setting = space.settings[start.setting].clone();
         let mut trace =
             CounterexampleTrace { setting, steps, violation: violation.clone(), states };
         if violation.law == EVERY_JOB_COMPLETES

@@ -4,18 +4,22 @@
 //! not depend on the number of threads.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
+use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Mutex, RwLock, mpsc};
 use std::thread;
 
 use super::coverage::ActionCoverage;
 use super::graph::StateGraph;
+use super::memory::MemoryEstimate;
+use super::size_limit::SizeLimit;
 use super::space::SearchSpace;
+use super::starts::Start;
 use super::system::{HashedState, Reductions, State, StateInterner, Step, System};
 use super::visited::VisitedTable;
 use crate::systems::Rules;
 use crate::verify::exemptions::ExemptionUses;
-use crate::verify::invariants::{self, Violation};
+use crate::verify::invariants::{self, NO_CRASH, Violation};
 use crate::verify::own_marks::OwnMarks;
 use crate::verify::world::{Action, Payload, World};
 
@@ -23,6 +27,9 @@ use crate::verify::world::{Action, Payload, World};
 const BATCH_SIZE: usize = 256;
 /// The maximum number of batches per thread that are waiting to be expanded or merged.
 const MAX_BATCHES_PER_THREAD: usize = 8;
+/// The number of successors that those batches may be expected to have. The memory estimate leaves them
+/// out, so they must not grow with the number of threads.
+const MAX_UNMERGED_SUCCESSORS: u64 = 100_000;
 
 /// A breadth-first search over the states of a [`System`].
 #[derive(Debug)]
@@ -30,6 +37,10 @@ pub(super) struct Search<'a> {
     space: &'a SearchSpace,
     /// Read by the workers while the merging thread inserts into it.
     visited: RwLock<VisitedTable>,
+    /// The origin of each initial state, by state index.
+    starts: Vec<Start>,
+    /// False if the search had to end before it had listed its initial states.
+    has_all_roots: bool,
     pub(super) explored: ExploredSpace,
 }
 
@@ -37,9 +48,10 @@ pub(super) struct Search<'a> {
 #[derive(Debug, Default)]
 pub(super) struct ExploredSpace {
     pub(super) graph: StateGraph,
-    /// Discovered states not yet assigned to a worker, in index order. `None` stands for a state
-    /// that violates an invariant.
-    frontier: VecDeque<Option<HashedState>>,
+    /// Discovered states not yet assigned to a worker, in index order. One queue of states would
+    /// take up to three times their memory as it grows.
+    frontier: VecDeque<Batch>,
+    memory: MemoryEstimate,
     /// The number of expanded states.
     pub(super) expanded: u32,
     pub(super) transitions: u64,
@@ -110,28 +122,50 @@ fn record_own_marks(marks: &mut OwnMarks, world: &World) {
 }
 
 impl<'a> Search<'a> {
-    /// Creates a search in which the initial states have been discovered.
-    pub(super) fn new(space: &'a SearchSpace) -> Self {
-        let (mut visited, mut explored) = (VisitedTable::new(), ExploredSpace::default());
-        for (root_index, root) in (0..).zip(space.roots()) {
-            let root = HashedState::new(root);
-            let fingerprint = root.fingerprint();
-            if visited.get(fingerprint).is_none() {
-                let index = explored.graph.add_root(root_index);
-                if visited.must_grow(1) {
-                    visited.grow();
-                }
-                visited.insert(fingerprint, index);
-                let status = classify(&root.state);
-                explored.add_discovered(index, root, status);
-            }
+    /// Creates a search in which the initial states have been discovered, as far as `limit` allows.
+    pub(super) fn new(space: &'a SearchSpace, limit: SizeLimit) -> Self {
+        let mut search = Self {
+            space,
+            visited: RwLock::new(VisitedTable::new()),
+            starts: Vec::new(),
+            has_all_roots: false,
+            explored: ExploredSpace::default(),
+        };
+        for (setting, root) in space.roots().into_iter().enumerate() {
+            search.add_root(Start { setting, choices: Vec::new() }, HashedState::new(root));
         }
-        Self { space, visited: RwLock::new(visited), explored }
+        let mut interner = StateInterner::default();
+        let listing = space.visit_other_roots(&mut |start, root| {
+            if !search.explored.may_grow(limit) {
+                return ControlFlow::Break(());
+            }
+            let mut root = HashedState::new(root);
+            interner.intern(&mut root);
+            search.add_root(start, root);
+            ControlFlow::Continue(())
+        });
+        search.has_all_roots = listing.is_continue();
+        search
     }
 
-    /// Returns whether every discovered state has been expanded.
+    fn add_root(&mut self, start: Start, root: HashedState) {
+        let visited = self.visited.get_mut().expect(NO_PANIC);
+        let fingerprint = root.fingerprint();
+        if visited.get(fingerprint).is_none() {
+            let index = self.explored.graph.add_root();
+            if visited.must_grow(1) {
+                visited.grow();
+            }
+            visited.insert(fingerprint, index);
+            self.starts.push(start);
+            let status = classify(&root.state);
+            self.explored.add_discovered(index, root, status);
+        }
+    }
+
+    /// Returns whether every reachable state has been expanded.
     pub(super) fn is_done(&self) -> bool {
-        self.explored.expanded as usize == self.explored.graph.len()
+        self.has_all_roots && self.explored.expanded as usize == self.explored.graph.len()
     }
 
     /// Returns the memory used by the visited-state table and the graph, in octets. The frontier is
@@ -164,7 +198,7 @@ impl<'a> Search<'a> {
         threads: usize,
         should_continue: &mut impl FnMut(&ExploredSpace) -> bool,
     ) {
-        let Self { space, visited, explored } = self;
+        let Self { space, visited, explored, .. } = self;
         let (system, visited) = (&space.system, &*visited);
         let (batch_tx, batch_rx) = mpsc::channel();
         let (result_tx, result_rx) = mpsc::channel();
@@ -177,7 +211,7 @@ impl<'a> Search<'a> {
             let (mut sent_count, mut merged_count) = (0, 0);
             let mut out_of_order = BTreeMap::new();
             'all: loop {
-                while sent_count - merged_count < threads * MAX_BATCHES_PER_THREAD
+                while sent_count - merged_count < explored.max_unmerged_batches(threads)
                     && let Some(batch) = explored.next_batch()
                 {
                     batch_tx.send((sent_count, batch)).expect(NO_PANIC);
@@ -201,18 +235,19 @@ impl<'a> Search<'a> {
         });
     }
 
-    /// Returns the index of the initial state and the steps that lead from it to `state`.
+    /// Returns the initial state and the steps that lead from it to `state`.
     ///
     /// Servers number their requests to peers, and these numbers are called rounds. The search
     /// renumbers rounds canonically. To recover the real numbers, this function follows the same
     /// path in parallel without that reduction.
-    pub(super) fn trace(&self, state: u32) -> (usize, Vec<Step>) {
+    pub(super) fn trace(&self, state: u32) -> (&Start, Vec<Step>) {
         let (root, step_indices) = self.explored.graph.path(state);
+        let start = &self.starts[root as usize];
         let system = &self.space.system;
         let real_space =
             self.space.with_reductions(Reductions { rounds: false, ..system.reductions });
-        let mut canonical = self.space.roots().swap_remove(root.into());
-        let mut real = real_space.roots().swap_remove(root.into());
+        let mut canonical = self.space.root(start);
+        let mut real = real_space.root(start);
         let mut steps = Vec::with_capacity(step_indices.len());
         for step_index in step_indices {
             let mut successors = Vec::new();
@@ -229,7 +264,7 @@ impl<'a> Search<'a> {
             steps.push(step);
             real = next;
         }
-        (root.into(), steps)
+        (start, steps)
     }
 }
 
@@ -241,7 +276,16 @@ impl ExploredSpace {
         if self.expanded == 0 { 0 } else { self.graph.depth(self.expanded - 1) }
     }
 
+    /// Returns whether the search is below `limit`, and no node has crashed. Each further exception
+    /// would cost the start of a process.
+    pub(super) fn may_grow(&self, limit: SizeLimit) -> bool {
+        self.graph.len() < limit.states as usize
+            && self.memory.bytes() < limit.bytes
+            && self.violations.iter().all(|(_, violation)| violation.law != NO_CRASH)
+    }
+
     fn add_discovered(&mut self, index: u32, state: HashedState, status: StateStatus) {
+        self.memory.on_discovery(&state);
         let mut state = Some(state);
         match status {
             StateStatus::Active(uses) => self.coverage.exemptions.add(&uses.counts()),
@@ -257,12 +301,24 @@ impl ExploredSpace {
                 }
             }
         }
-        self.frontier.push_back(state);
+        match self.frontier.back_mut() {
+            Some(batch) if batch.len() < BATCH_SIZE => batch.push(state),
+            _ => {
+                let mut batch = Vec::with_capacity(BATCH_SIZE);
+                batch.push(state);
+                self.frontier.push_back(batch);
+            }
+        }
+    }
+
+    fn max_unmerged_batches(&self, threads: usize) -> usize {
+        let Some(per_state) = self.transitions.checked_div(self.expanded.into()) else { return 1 };
+        let affordable = MAX_UNMERGED_SUCCESSORS / (per_state.max(1) * BATCH_SIZE as u64);
+        (affordable as usize).clamp(2, threads * MAX_BATCHES_PER_THREAD)
     }
 
     fn next_batch(&mut self) -> Option<Batch> {
-        let count = self.frontier.len().min(BATCH_SIZE);
-        (count > 0).then(|| self.frontier.drain(..count).collect())
+        self.frontier.pop_front()
     }
 
     /// Merges the successors of the next states in index order. Returns whether to continue.
@@ -306,6 +362,7 @@ impl ExploredSpace {
         let parent = self.expanded;
         self.expanded += 1;
         self.graph.expand_next();
+        self.memory.on_expansion(transitions.len());
         self.coverage.merge(coverage);
         if let Some(marks) = own_marks {
             self.own_marks.include(&marks);
@@ -431,7 +488,7 @@ mod tests {
                 let system =
                     System { rules, servers, faxes, services, room, faults, losses, reductions };
                 let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
-                let mut search = Search::new(&space);
+                let mut search = Search::new(&space, SizeLimit::DEFAULT);
                 search.run(1, |_| true);
                 // The numbers of states, transitions and violations.
                 (
@@ -442,6 +499,31 @@ mod tests {
             });
         assert!(built_in_counts.0 > 100, "the state space is not trivial");
         assert_eq!(wrapped_counts, built_in_counts);
+    }
+
+    #[test]
+    fn memory_limit_stops_at_the_same_state_with_any_threads() {
+        let system = System {
+            rules: timeless(protocol::Rules::Hardened(HardenedSettings::default()).into()),
+            servers: 3,
+            faxes: 2,
+            services: false,
+            room: 3,
+            faults: 1,
+            losses: 1,
+            reductions: Reductions::ALL,
+        };
+        let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
+        let limit = SizeLimit { states: 20_000, bytes: 8_000_000 };
+        let mut counts = Vec::new();
+        for threads in [1, 3] {
+            let mut search = Search::new(&space, limit);
+            search.run(threads, |explored| explored.may_grow(limit));
+            assert!(!search.is_done());
+            counts.push(search.explored.graph.len());
+        }
+        assert_eq!(counts[0], counts[1]);
+        assert!((2 * BATCH_SIZE..20_000).contains(&counts[0]), "{counts:?}");
     }
 
     /// Every state that the reduced search finds must also be reachable with the real round
@@ -459,7 +541,7 @@ mod tests {
             let system =
                 System { rules, servers, faxes, services, room, faults, losses, reductions };
             let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
-            let mut search = Search::new(&space);
+            let mut search = Search::new(&space, SizeLimit::DEFAULT);
             search.run(1, |explored| explored.graph.len() < states);
             for state in (0..search.explored.graph.len() as u32).step_by(sample_interval) {
                 let (_, steps) = search.trace(state);

@@ -1,40 +1,25 @@
 //! The bounds and initial states of one search.
 
 use std::collections::HashSet;
+use std::ops::ControlFlow;
 
+use super::starts::{self, Start};
 use super::system::{ExtraFaults, HashedState, Reductions, State, System};
-use crate::systems::Rules;
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, LogStart};
-use crate::verify::world::{Action, Budget, START_CLOCK, Setting, World};
+use crate::verify::world::{
+    Action, Budget, START_CLOCK, Setting, StartingWorld, TimerOrder, World,
+};
 
 /// The number of states that [`SearchSpace::has_hidden_state`] expands twice.
 const AUDITED_STATES: usize = 5_000;
-
-/// The order in which timers fire.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TimerOrder {
-    Any,
-    ByDeadline,
-}
-
-impl TimerOrder {
-    pub(crate) const fn timed_if(is_timed: bool) -> Self {
-        if is_timed { Self::ByDeadline } else { Self::Any }
-    }
-
-    /// Without a clock, states should not differ in durations alone.
-    pub(crate) fn prepare(self, rules: Rules) -> Rules {
-        if self == Self::Any { rules.timeless() } else { rules }
-    }
-}
 
 #[derive(Clone, Debug)]
 pub(crate) struct SearchSpace {
     timer_order: TimerOrder,
     pub(crate) system: System,
     pub(crate) extra_faults: ExtraFaults,
-    /// One for each initial state.
+    /// One for each mix of faxes and number of lines.
     pub(super) settings: Vec<Setting>,
 }
 
@@ -89,20 +74,45 @@ impl SearchSpace {
         Self { system: System { reductions, ..self.system }, ..self.clone() }
     }
 
+    /// Returns an initial state for each setting, in which every random choice took its first option.
     pub(super) fn roots(&self) -> Vec<State> {
-        let mut roots = Vec::new();
-        for setting in &self.settings {
-            let world = if self.is_timed() { World::timed(setting) } else { World::new(setting) };
-            let mut root = self.system.initial_state(world);
-            if self.extra_faults.stops_within_steps {
-                root.world.enable_mid_step_crashes();
-            }
-            if self.extra_faults.pauses {
-                root.world.enable_pauses();
-            }
-            roots.push(root);
+        let settings = 0..self.settings.len();
+        settings.map(|setting| self.root(&Start { setting, choices: Vec::new() })).collect()
+    }
+
+    pub(super) fn root(&self, start: &Start) -> State {
+        let mut choices = start.choices.iter().copied();
+        let world = StartingWorld::new(&self.settings[start.setting], self.timer_order);
+        self.initial_state(world.finish(&mut |_| choices.next().unwrap_or(0)))
+    }
+
+    /// Calls `visit` with the initial states that follow from other random choices than those of
+    /// [`Self::roots`], until it breaks.
+    pub(super) fn visit_other_roots(
+        &self,
+        visit: &mut dyn FnMut(Start, State) -> ControlFlow<()>,
+    ) -> ControlFlow<()> {
+        for (index, setting) in self.settings.iter().enumerate() {
+            let starting = StartingWorld::new(setting, self.timer_order);
+            starts::visit_outcomes(&starting, &mut |choices, world| {
+                if choices.iter().all(|&choice| choice == 0) {
+                    return ControlFlow::Continue(());
+                }
+                visit(Start { setting: index, choices }, self.initial_state(world))
+            })?;
         }
-        roots
+        ControlFlow::Continue(())
+    }
+
+    fn initial_state(&self, world: World) -> State {
+        let mut root = self.system.initial_state(world);
+        if self.extra_faults.stops_within_steps {
+            root.world.enable_mid_step_crashes();
+        }
+        if self.extra_faults.pauses {
+            root.world.enable_pauses();
+        }
+        root
     }
 
     /// Returns whether symmetry reduction applies to any initial state.

@@ -295,7 +295,8 @@ impl System {
         }
     }
 
-    /// Returns the initial states, one for each of [`System::settings`].
+    /// Returns the initial states, one for each of [`System::settings`]. Each random choice of a
+    /// starting server takes its first option; [`check`](super::check) also tries the others.
     pub fn roots(&self) -> Vec<State> {
         self.settings().iter().map(|setting| self.initial_state(World::new(setting))).collect()
     }
@@ -692,9 +693,9 @@ fn job_advanced_by(action: &Action) -> Option<JobId> {
 
 /// Enumerates all combinations of random choices. Each execution of an action uses one combination.
 #[derive(Debug, Default)]
-struct ChoiceEnumerator {
+pub(super) struct ChoiceEnumerator {
     /// The option selected at each choice in the current execution.
-    selected: Vec<u32>,
+    pub(super) selected: Vec<u32>,
     /// The number of options at each choice.
     option_counts: Vec<u32>,
     /// The index of the next choice in the current execution.
@@ -702,7 +703,7 @@ struct ChoiceEnumerator {
 }
 
 impl ChoiceEnumerator {
-    fn choose(&mut self, option_count: u32) -> u32 {
+    pub(super) fn choose(&mut self, option_count: u32) -> u32 {
         if self.cursor == self.selected.len() {
             self.selected.push(0);
             self.option_counts.push(option_count);
@@ -712,7 +713,7 @@ impl ChoiceEnumerator {
     }
 
     /// Advances to the next combination. Returns false if there is none.
-    fn advance(&mut self) -> bool {
+    pub(super) fn advance(&mut self) -> bool {
         self.cursor = 0;
         while let (Some(selected), Some(count)) = (self.selected.pop(), self.option_counts.pop()) {
             if selected + 1 < count {
@@ -730,7 +731,7 @@ impl ChoiceEnumerator {
 #[derive(Debug)]
 pub(super) struct HashedState {
     pub(super) state: State,
-    site_fingerprints: SmallVec<[u64; 4]>,
+    pub(super) site_fingerprints: SmallVec<[u64; 4]>,
 }
 
 impl HashedState {
@@ -796,6 +797,9 @@ impl StateInterner {
     }
 }
 
+/// A table of interned values is cleared when it grows beyond this size.
+pub(super) const MAX_INTERNED: usize = 1 << 15;
+
 /// Interned values, keyed by fingerprint.
 #[derive(Debug)]
 struct InternTable<T>(HashMap<u64, Arc<T>>);
@@ -807,11 +811,8 @@ impl<T> Default for InternTable<T> {
 }
 
 impl<T: PartialEq> InternTable<T> {
-    /// The table is cleared when it grows beyond this size.
-    const MAX_ENTRIES: usize = 1 << 15;
-
     fn intern(&mut self, value: &mut Arc<T>, fingerprint: u64) {
-        if self.0.len() > Self::MAX_ENTRIES {
+        if self.0.len() > MAX_INTERNED {
             self.0.clear();
         }
         let interned = self.0.entry(fingerprint).or_insert_with(|| Arc::clone(value));

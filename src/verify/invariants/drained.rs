@@ -19,6 +19,10 @@ pub(super) fn find_violation(world: &World) -> Option<String> {
         // (`helping`), and received faxes that a peer also stores (`safe`).
         let own_jobs =
             view.jobs.saturating_sub(view.mirrored + view.helping + view.safe + lost_jobs);
-        (own_jobs > 0).then(|| format!("s{index} still has {} of its own", format_jobs(own_jobs)))
+        if own_jobs == 0 {
+            return None;
+        }
+        let faxes = world.calls().describe_faxes_of(index.into());
+        Some(format!("s{index} still has {} of its own; {faxes}", format_jobs(own_jobs)))
     })
 }

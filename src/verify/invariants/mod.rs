@@ -13,6 +13,7 @@ mod waits;
 
 use std::fmt;
 
+use super::ledger::RESULTS_ARE_TRUE;
 use super::world::World;
 use crate::protocol::PropertyKind;
 use crate::systems::crash::Crash;
@@ -99,6 +100,7 @@ pub(super) fn check_safety_with(world: &World, uses: &mut ExemptionUses) -> Resu
     uses.merge(world.calls().exemptions());
     to_result(NO_JOB_LOST, durability::find_violation(world, uses))?;
     to_result(REPORTED_ONCE, reported_once::find_violation(world, uses))?;
+    to_result(RESULTS_ARE_TRUE, reported_once::find_false_success(world))?;
     to_result(DELIVERED_ONCE, delivered_once::find_violation(world, uses))?;
     to_result("every wait has a timer", waits::find_violation(world))?;
     to_result(REQUESTS_ARE_VALID, valid_requests::find_violation(world))?;

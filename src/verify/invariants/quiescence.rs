@@ -120,7 +120,8 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
             ));
         }
         if view.jobs > 0 && view.jobs > count_excused_records(world, uses) {
-            return Some(format!("s{index} still has {}", format_jobs(view.jobs)));
+            let faxes = world.calls().describe_faxes_of(index.into());
+            return Some(format!("s{index} still has {}; {faxes}", format_jobs(view.jobs)));
         }
     }
     let unfinished = world.transfers().iter().find(|transfer| {

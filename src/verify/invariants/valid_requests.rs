@@ -4,5 +4,9 @@
 use crate::verify::world::World;
 
 pub(super) fn find_violation(world: &World) -> Option<String> {
-    world.invalid_request().map(str::to_owned)
+    let request = world.invalid_request()?;
+    Some(match world.invalid_job() {
+        Some(job) => format!("{request} (job {})", job.0),
+        None => request.to_owned(),
+    })
 }

@@ -12,7 +12,7 @@
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
 use crate::station::Reservation;
-use crate::verify::plurals::format_count;
+use crate::verify::plurals::{format_count, format_job_ids};
 use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
 
 /// Checks only protocols that declare this guarantee. The patent's protocol, for example, does not
@@ -38,13 +38,20 @@ fn find_stalled_job(world: &World, id: ServerId) -> Option<String> {
     // A job that waits for a line needs no timer: it gets the next idle line.
     let needing_wakeup = view.jobs - view.waiting_for_line;
     let count_with_wakeup = || world.job_ids().filter(|&job| has_wakeup(world, id, job)).count();
-    (needing_wakeup > 0 && needing_wakeup > count_with_wakeup()).then(|| {
-        format!(
-            "a job on s{} is waiting with no timer or pending event ({} there)",
-            id.0,
-            format_count(view.jobs as u64, "job")
-        )
-    })
+    if needing_wakeup == 0 || needing_wakeup <= count_with_wakeup() {
+        return None;
+    }
+    let mut stalled: Vec<_> = world.job_ids().filter(|&job| !has_wakeup(world, id, job)).collect();
+    if stalled.is_empty() {
+        // The node keeps several records of one fax.
+        stalled.extend(world.job_ids());
+    }
+    Some(format!(
+        "{} is waiting on s{} with no timer or pending event ({} there)",
+        format_job_ids(stalled, "or"),
+        id.0,
+        format_count(view.jobs as u64, "job")
+    ))
 }
 
 fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {

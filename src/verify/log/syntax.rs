@@ -11,7 +11,7 @@ pub(super) type SyntaxError = (Range<usize>, String);
 
 /// Each verb with the pattern of words that follows it. Some verbs have several patterns.
 /// Upper-case words are placeholders; see [`Token`].
-const PATTERNS: [(&str, &str); 39] = [
+const PATTERNS: [(&str, &str); 40] = [
     ("submit", "job JOB to SERVER"),
     ("arrive", "job JOB"),
     ("call", "job JOB"),
@@ -36,6 +36,7 @@ const PATTERNS: [(&str, &str); 39] = [
     ("call-ends", "SERVER job JOB END"),
     ("probe", "SERVER of SERVER"),
     ("elapse", "SERVER TIMER"),
+    ("start", ""),
     ("start-clock", ""),
     ("wait", ""),
     ("stop", "SERVER before input"),

@@ -334,6 +334,7 @@ impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             super::WAIT => f.write_str("wait"),
+            super::FIRST_START => f.write_str("start"),
             super::START_CLOCK => f.write_str("start-clock"),
             Self::Submit(job, to) => write!(f, "submit job {} to {}", job.0, label(to)),
             Self::Arrive(job) => write!(f, "arrive job {}", job.0),

@@ -8,14 +8,33 @@ use std::collections::BTreeMap;
 use super::{Action, World};
 use crate::ids::ServerId;
 use crate::protocol::{Node, Timer};
+use crate::systems::Rules;
 use crate::units::Span;
 
 /// Lets time pass until the next deadline. Like a pause, this has no variant of its own, because downstream
 /// code matches on [`Action`] exhaustively. No server has this number.
 pub(crate) const WAIT: Action = Action::Elapse(ServerId(u32::MAX), Timer::State);
 
-/// The first action of a log whose world has a clock.
+/// Opens a log whose world has a clock.
 pub(crate) const START_CLOCK: Action = Action::Elapse(ServerId(u32::MAX - 1), Timer::State);
+
+/// The order in which timers fire.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TimerOrder {
+    Any,
+    ByDeadline,
+}
+
+impl TimerOrder {
+    pub(crate) const fn timed_if(is_timed: bool) -> Self {
+        if is_timed { Self::ByDeadline } else { Self::Any }
+    }
+
+    /// Without a clock, states should not differ in durations alone.
+    pub(crate) fn prepare(self, rules: Rules) -> Rules {
+        if self == Self::Any { rules.timeless() } else { rules }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Deadline {

@@ -38,6 +38,7 @@ impl World {
         for (index, output) in outputs.iter().enumerate() {
             if let Some(fault) = find_wrong_address(output, self.sites.len(), addresses_of) {
                 self.invalid_request = Some(fault);
+                self.invalid_job = output.job();
                 return outputs.truncate(index);
             }
         }

@@ -1,9 +1,9 @@
 //! Determines which actions are enabled in a world (a state of the model).
 
 use super::{
-    Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
-    PAUSE, PageState, Payload, RunState, START_CLOCK, Transfer, TransferKey, WAIT, World,
-    pages_to_octets,
+    Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, FIRST_START, IncomingCall,
+    JobProgress, PAUSE, PageState, Payload, RunState, START_CLOCK, Transfer, TransferKey, WAIT,
+    World, pages_to_octets,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
@@ -201,8 +201,8 @@ impl World {
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
             WAIT => self.time_to_next_deadline().is_some(),
-            // Only a replay can take it, by starting with another world.
-            START_CLOCK => false,
+            // Only a replay can take these, by starting with another world.
+            FIRST_START | START_CLOCK => false,
             Action::Elapse(id, timer) => {
                 self.site(id).station.volatile.timers.contains_key(&timer)
                     && !self.is_early(id, timer)

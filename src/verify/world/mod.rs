@@ -20,6 +20,7 @@ mod enabled;
 mod events;
 mod evidence;
 mod faults;
+mod first_start;
 mod job;
 mod job_spec;
 mod mid_step_crash;
@@ -33,7 +34,9 @@ mod transitions;
 
 pub(crate) use action::PAUSE;
 pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
-pub(crate) use deadlines::{START_CLOCK, WAIT};
+pub(crate) use deadlines::{START_CLOCK, TimerOrder, WAIT};
+pub(crate) use first_start::FIRST_START;
+pub(in crate::verify) use first_start::StartingWorld;
 
 #[doc(hidden)]
 #[deprecated]
@@ -97,6 +100,8 @@ pub struct World {
     budget: Budget,
     /// Describes an impossible request that a server made to its driver (here, the world), if any.
     invalid_request: Option<&'static str>,
+    /// The job that this request was about.
+    invalid_job: Option<JobId>,
     /// The panic or exception with which a node has failed in a step, if any.
     failed_step: Option<Arc<Crash>>,
     /// The server that crashes during the next action, and at which point. Always `None` in the
@@ -151,15 +156,11 @@ impl World {
     /// Creates a world with all servers of `setting` started and none of its jobs submitted yet.
     /// Panics if the protocol uses a central dispatcher.
     pub fn new(setting: &Setting) -> Self {
-        Self::start(setting, None)
+        StartingWorld::new(setting, TimerOrder::Any).finish(&mut |_| 0)
     }
 
-    /// Like [`Self::new`], but timers fire in the order of their deadlines.
-    pub(in crate::verify) fn timed(setting: &Setting) -> Self {
-        Self::start(setting, Some(deadlines::Deadlines::default()))
-    }
-
-    fn start(setting: &Setting, deadlines: Option<deadlines::Deadlines>) -> Self {
+    /// Creates a world in which the start of each server is pending.
+    fn before_start(setting: &Setting, timer_order: TimerOrder) -> Self {
         let servers = setting.servers as usize;
         let setups =
             (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
@@ -186,12 +187,13 @@ impl World {
             transfers: Vec::new(),
             budget: setting.budget,
             invalid_request: None,
+            invalid_job: None,
             failed_step: None,
             pending_crash: None,
             allows_mid_step_crashes: false,
             allows_pauses: false,
             paused: SmallVec::new(),
-            deadlines,
+            deadlines: (timer_order == TimerOrder::ByDeadline).then(deadlines::Deadlines::default),
             dials: dial_log::DialLog::new(setting),
             calls: CallLedger::new(&setting.rules, servers, true),
             resubmissions: SmallVec::new(),
@@ -205,8 +207,6 @@ impl World {
         for id in 0..world.sites.len() {
             world.enqueue_input(id.into(), Input::Restarted);
         }
-        world.step_until_idle(&mut |_, _, _| {}, &mut |_| 0);
-        world.tidy_deadlines();
         world
     }
 
@@ -317,6 +317,10 @@ impl World {
         self.invalid_request
     }
 
+    pub(in crate::verify) const fn invalid_job(&self) -> Option<JobId> {
+        self.invalid_job
+    }
+
     pub(in crate::verify) fn failed_step(&self) -> Option<&Crash> {
         self.failed_step.as_deref()
     }
@@ -408,35 +412,49 @@ impl World {
         let mut outputs = SmallVec::new();
         // An action can start with many inputs, such as one for each repaired line.
         for _ in 0..MAX_STEPS + self.pending_inputs.len() {
-            let Some((server, input)) = self.pending_inputs.pop_front() else {
-                if self.trigger_pending_crash() {
-                    continue;
-                }
+            if !self.step_once(&mut outputs, observer, choose) {
                 return;
-            };
-            // A server whose disk has failed cannot record a confirmation.
-            if let Input::CallEnded { job, end: CallEnd::Complete } = input
-                && self.site(server).station.storage.is_up()
-            {
-                self.calls.on_confirmation(job);
-            }
-            if let Err(crash) =
-                crash::catch(|| self.step_node(server, &input, &mut outputs, choose))
-            {
-                self.failed_step = Some(Arc::new(crash));
-                return self.pending_inputs.clear();
-            }
-            let crashes = self.truncate_outputs_for_crash(server, &mut outputs);
-            observer(server, &input, &outputs);
-            for output in outputs.drain(..) {
-                self.execute_output(server, output);
-            }
-            if crashes {
-                self.trigger_pending_crash();
             }
         }
         self.invalid_request = Some(ENDLESS_LOOP);
         self.pending_inputs.clear();
+    }
+
+    /// Handles the next pending input or crash. Returns false if there was none, or if a node has
+    /// failed. `outputs` is a scratch buffer.
+    fn step_once(
+        &mut self,
+        outputs: &mut SmallVec<[Output; 8]>,
+        observer: StepObserver<'_>,
+        choose: &mut dyn FnMut(u32) -> u32,
+    ) -> bool {
+        let Some((server, input)) = self.pending_inputs.pop_front() else {
+            return self.trigger_pending_crash();
+        };
+        // A server whose disk has failed cannot record a confirmation.
+        if let Input::CallEnded { job, end: CallEnd::Complete } = input
+            && self.site(server).station.storage.is_up()
+        {
+            self.calls.on_confirmation(job);
+        }
+        if let Err(crash) = crash::catch(|| self.step_node(server, &input, outputs, choose)) {
+            self.failed_step = Some(Arc::new(crash));
+            self.pending_inputs.clear();
+            return false;
+        }
+        let crashes = self.truncate_outputs_for_crash(server, outputs);
+        observer(server, &input, outputs);
+        for output in outputs.drain(..) {
+            let earlier_request = self.invalid_request;
+            self.execute_output(server, output);
+            if self.invalid_request != earlier_request {
+                self.invalid_job = output.job();
+            }
+        }
+        if crashes {
+            self.trigger_pending_crash();
+        }
+        true
     }
 
     fn step_node(

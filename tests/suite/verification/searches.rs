@@ -143,7 +143,7 @@ fn hardened_table(mid_step_crashes: bool) -> String {
         assert!(bytes_per_state <= 130.0, "{system:?}: {bytes_per_state} bytes per state");
         format!("| {} | {} | {bytes_per_state} |\n", format_system(system), format_size(report))
     });
-    format_table("bytes per state", &rows.collect::<Vec<_>>())
+    format_table("graph bytes per state", &rows.collect::<Vec<_>>())
 }
 
 #[test]

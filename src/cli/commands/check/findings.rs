@@ -16,12 +16,13 @@ use crate::report::page::violation::ViolationReport;
 use crate::report::{format, invariants};
 use crate::scenario::canonical_policy_name;
 use crate::trace::counterexample;
-use crate::verify::check::{Report, SearchSpace, System};
+use crate::verify::check::{Report, SearchSpace, SizeLimit, System};
 use crate::verify::own_marks::{MarkKind, OwnMarks};
 
 pub(super) struct Findings<'s> {
     policy_name: &'s str,
     space: &'s SearchSpace,
+    limit: SizeLimit,
     report: Report,
     marks: OwnMarks,
     /// These and their logs are in the order of `report.broken`.
@@ -33,12 +34,13 @@ impl<'s> Findings<'s> {
     pub(super) fn new(
         policy_name: &'s str,
         space: &'s SearchSpace,
+        limit: SizeLimit,
         (report, marks): (Report, OwnMarks),
     ) -> Result<Self, Failure> {
         let violations =
             report.broken.iter().map(|trace| counterexample::of_search(trace, policy_name));
         let violations = violations.collect::<Result<_, _>>()?;
-        Ok(Self { policy_name, space, report, marks, violations, log_paths: Vec::new() })
+        Ok(Self { policy_name, space, limit, report, marks, violations, log_paths: Vec::new() })
     }
 
     pub(super) const fn has_violation(&self) -> bool {
@@ -54,11 +56,9 @@ impl<'s> Findings<'s> {
 
     pub(super) fn verdict(&self) -> Result<(), Failure> {
         let Report { states, depth, is_exhausted, .. } = self.report;
-        let progress = format!(
-            "stopped after {states} states; the search is complete only below depth {depth}"
-        );
+        let extent = format!("the search is complete only below depth {depth}");
         if runner::is_interrupted() {
-            Err(Failure::interrupted_with(progress))
+            Err(Failure::interrupted_with(format!("stopped after {states} states; {extent}")))
         } else if self.has_violation() {
             Err(Failure::new(
                 Exit::CheckFailed,
@@ -68,7 +68,16 @@ impl<'s> Findings<'s> {
             let advice = "raise --faxes, --servers or --faults";
             checker_findings::require_situations(&self.space.system.rules, &self.marks, advice)
         } else {
-            let message = format_args!("inconclusive: {progress}; raise --max-states to continue");
+            let memory = self.limit.memory_note(states);
+            let counters = if self.space.system.rules.is_custom() {
+                ", and let no counter grow for ever"
+            } else {
+                ""
+            };
+            let message = format_args!(
+                "inconclusive: stopped after {states} states{memory}; {extent}; raise --max-states to \
+                 continue{counters}"
+            );
             Err(Failure::new(Exit::Undecided, message))
         }
     }
@@ -90,7 +99,7 @@ impl<'s> Findings<'s> {
         for index in 0..self.violations.len() {
             self.write_violation(&mut text, index, index == 0 || !is_brief);
         }
-        let Report { states, transitions, depth, octets, is_exhausted, .. } = self.report;
+        let Report { states, transitions, depth, is_exhausted, .. } = self.report;
         text += match (self.has_violation(), is_exhausted) {
             (true, _) => "In the steps, s0 is a server, t0 a client and f0 a remote fax machine.\n",
             (false, true) => "No invariant is violated.\n",
@@ -101,11 +110,10 @@ impl<'s> Findings<'s> {
         text += &self.report.reached.exemptions.describe("faxes, over all states");
         let status = if is_exhausted { "search complete" } else { "search incomplete" };
         let seconds = elapsed.as_secs_f64();
-        let bytes_per_state = octets as f64 / f64::from(states.max(1));
         let _ = writeln!(
             text,
             "{states} states ({status}), {transitions} transitions, depth {depth}\n\
-             {seconds:.1} s, {bytes_per_state:.0} bytes per state"
+             {seconds:.1} s elapsed"
         );
         text
     }
@@ -136,22 +144,28 @@ impl<'s> Findings<'s> {
         self.report.reached.missing(&self.space.system.rules).collect()
     }
 
-    /// Lists the built-in kinds of messages, timers and faults that the search never encountered.
+    /// Says what the search has left out.
     pub(super) fn describe_coverage(&self, is_brief: bool) -> String {
         let limit = if self.space.is_timed() {
             "A message that outlasts every running timer needs further --losses.\n"
         } else {
             ""
         };
-        self.describe_kinds(is_brief) + limit
+        let System { rules, servers, faxes, faults, .. } = self.space.system;
+        // A single fax always finds an idle line.
+        let takeover = if rules.is_custom() && servers > 1 && faxes == 1 && faults < 2 {
+            "If it takes a fault to start a takeover, a crash during one needs --faults 2.\n"
+        } else {
+            ""
+        };
+        self.describe_kinds(is_brief) + takeover + limit
     }
 
+    /// Lists the built-in kinds of messages, timers and faults that the search never encountered.
     fn describe_kinds(&self, is_brief: bool) -> String {
         let missing = self.uncovered();
         if missing.is_empty() {
-            let is_custom = self.space.system.rules.is_custom();
-            let tracked = if is_custom { "fault" } else { "message, timer and fault" };
-            format!("The search covered every kind of {tracked}.\n")
+            String::new()
         } else if is_brief {
             let kinds = pluralise(missing.len() as u64, "kind", "kinds");
             format!("Not covered by this search: {kinds} of event (`--all` lists them).\n")

@@ -29,7 +29,7 @@ use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Rules};
 use crate::verify::check::{
-    self, ExtraFaults, Limits, Reductions, SearchSpace, System, TimerOrder,
+    self, ExtraFaults, Reductions, SearchSpace, SizeLimit, System, TimerOrder,
 };
 use crate::verify::mutants::MutantSetup;
 
@@ -104,9 +104,9 @@ pub(in crate::cli) struct Check {
     /// exposes the bug. `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = mutants::name_parser(), hide_possible_values = true)]
     mutant: Option<AnyMutant>,
-    /// Stop after this many states
-    #[arg(long, value_name = "N", default_value_t = 20_000_000, value_parser = value_parser!(u32).range(1..=4_000_000_000))]
-    max_states: u32,
+    /// Stop after this many states, whatever memory they take [default: 20 million, or fewer at about 2 GB]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=4_000_000_000))]
+    max_states: Option<u32>,
     /// Write a log of each counterexample to this folder, for `faxsim replay`; existing logs are kept
     #[arg(long, value_name = "DIR", conflicts_with = "report")]
     out: Option<PathBuf>,
@@ -230,7 +230,7 @@ impl Check {
         let report_writer = self.report.start(&command)?;
         let started = Instant::now();
         let bar = ProgressBar::new_spinner();
-        let limits = Limits { states: self.max_states, threads: runner::thread_count(self.jobs) };
+        let limit = self.max_states.map_or(SizeLimit::DEFAULT, SizeLimit::of_states);
         let mut should_continue = |progress: check::Progress| {
             let check::Progress { states, depth, broken: violation_count, .. } = progress;
             let violation_note = if violation_count > 0 { ", violation found" } else { "" };
@@ -245,11 +245,12 @@ impl Check {
         if space.has_hidden_state() {
             return Err(checker_findings::hidden_state(self.policy_name()));
         }
-        let outcome = check::explore(&space, &limits, &mut should_continue);
+        let outcome =
+            check::explore(&space, limit, runner::thread_count(self.jobs), &mut should_continue);
         bar.finish_and_clear();
         let elapsed = started.elapsed();
         external::audit()?;
-        let mut findings = Findings::new(self.policy_name(), &space, outcome)?;
+        let mut findings = Findings::new(self.policy_name(), &space, limit, outcome)?;
         if runner::is_interrupted() && !findings.has_violation() {
             return findings.verdict();
         }
@@ -298,7 +299,7 @@ impl Check {
             .chain(option_args("--copies", self.copies))
             .chain(option_args("--delivery", delivery))
             .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
-            .chain(option_args("--max-states", Some(self.max_states)));
+            .chain(option_args("--max-states", self.max_states));
         Command::new(words, None)
     }
 }

@@ -25,7 +25,7 @@ use crate::verify::invariants::{
     COPIES_SPAN_DOMAINS, DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST,
     NO_RESOURCE_LEAKED, REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
 };
-use crate::verify::ledger::DOUBT_HAS_CAUSE;
+use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 
 #[doc(hidden)]
 #[deprecated]
@@ -40,6 +40,7 @@ fn check_job(
 ) -> Result<(), Violation> {
     to_result(NO_JOB_LOST, durability::find_violation(run, job, uses))?;
     to_result(REPORTED_ONCE, reported_once::find_violation(run, job, uses))?;
+    to_result(RESULTS_ARE_TRUE, reported_once::find_false_success(job))?;
     to_result(DELIVERED_ONCE, delivered_once::find_violation(run, job, uses))?;
     if run.server_in_call(job.id).is_some() {
         to_result(REQUESTS_ARE_VALID, valid_requests::find_violation(run, job))?;

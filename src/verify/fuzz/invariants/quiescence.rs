@@ -6,7 +6,7 @@ use super::{ObservedRun, durability};
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
-use crate::verify::plurals::format_jobs;
+use crate::verify::plurals::{format_job_ids, format_jobs};
 use crate::verify::world::TimerName;
 
 /// Returns whether nothing more is expected for the job: it has ended, and its client has the
@@ -73,6 +73,18 @@ fn running_timers(run: &ObservedRun<'_>, server: ServerId, id: JobId) -> Vec<Str
     timers.map(|(timer, _)| TimerName(timer).to_string()).collect()
 }
 
+/// Names the faxes that `server` may still have a record of.
+fn describe_faxes_of(run: &ObservedRun<'_>, server: ServerId) -> String {
+    let with_timer: Vec<_> = run.timers(server).map(|(_, job)| job).collect();
+    let mut jobs: Vec<_> = run.jobs().map(|job| job.id).collect();
+    jobs.retain(|job| with_timer.contains(job) || run.stores_any_of(server, *job));
+    if jobs.is_empty() {
+        run.observer().ledger.describe_faxes_of(server)
+    } else {
+        format!("it keeps pages or a timer for {}", format_job_ids(jobs, "and"))
+    }
+}
+
 /// Reports a live server that still holds a job, a reservation or data, other than for exempt jobs.
 pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
     // A server must keep its record of a fax that is stored only on permanently crashed peers,
@@ -89,7 +101,8 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) ->
         let (name, view) = (run.name_of(id), server.view);
         let tombstones = if has_dead_server { view.mirrored } else { 0 };
         if view.jobs > exempt.len() + tombstones {
-            return Some(format!("{name} still has {}", format_jobs(view.jobs)));
+            let faxes = describe_faxes_of(run, id);
+            return Some(format!("{name} still has {}; {faxes}", format_jobs(view.jobs)));
         }
         for (_, job) in run.timers(id).filter(|_| view.jobs > exempt.len()) {
             uses.excuse(job, Some(Exemption::Tombstone));
@@ -104,7 +117,8 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) ->
             return Some(format!("{name} still holds a reservation"));
         }
         if let stored @ 1.. = server.stored.get() {
-            return Some(format!("{name} still stores {stored} bytes that belong to no job"));
+            let faxes = describe_faxes_of(run, id);
+            return Some(format!("{name} still stores {stored} bytes; {faxes}"));
         }
     }
     None

@@ -23,6 +23,11 @@ pub(super) fn find_violation(
             job.id.0, job.reports
         ));
     }
+    None
+}
+
+#[inline]
+pub(super) fn find_false_success(job: &JobFacts<'_>) -> Option<String> {
     let is_false_success = job.deliveries == 0 && job.reports.contains(&CallResult::Sent);
     is_false_success.then(|| format!("job {} was reported as sent, but never delivered", job.id.0))
 }
