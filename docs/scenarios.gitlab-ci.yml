@@ -1,7 +1,7 @@
-# Tests the scenarios in `scenarios/` on every push and merge request, and searches the protocol for bugs.
+# Tests the scenarios in `scenarios/` on every push and merge request.
 # Copy this file to .gitlab-ci.yml in your repository.
 variables:
-  # Set faxsim's repository and commit. If you modify the protocol, use your own fork.
+  # Set faxsim's repository and commit.
   FAXSIM_REPOSITORY: https://gitlab.com/OWNER/faxsim.git
   FAXSIM_COMMIT: "0000000000000000000000000000000000000000"
 
@@ -20,11 +20,6 @@ scenarios:
     - bin/faxsim test scenarios --junit results.xml --report report
     # To keep a design passing in every failure, name its file here.
     # - bin/faxsim failover scenarios/site.toml
-    # Bugs that need one fax and two servers: every ordering of messages and timers, with one fault and one loss.
-    - bin/faxsim check --out found
-    - bin/faxsim check --copies 2 --delivery at-most-once --out found
-    # Bugs that need many faxes, more faults or full disks. Name the scenario whose network you want to fuzz.
-    - bin/faxsim fuzz scenarios/office.toml --policy hardened --for "2 min" --out found
   artifacts:
     when: always
     reports:

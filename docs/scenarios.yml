@@ -1,4 +1,4 @@
-# Tests the scenarios in `scenarios/` on every push and pull request, and searches the protocol for bugs.
+# Tests the scenarios in `scenarios/` on every push and pull request.
 # Copy this file to .github/workflows/ in your repository.
 name: scenarios
 
@@ -12,7 +12,6 @@ jobs:
     runs-on: ubuntu-latest
     env:
       # Set faxsim's repository and commit. (Repository variables would be empty in pull requests from forks.)
-      # If you modify the protocol, use your own fork.
       FAXSIM_REPOSITORY: https://github.com/OWNER/faxsim
       FAXSIM_COMMIT: 0000000000000000000000000000000000000000
     steps:
@@ -43,20 +42,6 @@ jobs:
       # To keep a design passing in every failure, name its file here.
       # - name: Fail each part of the site
       #   run: faxsim failover scenarios/site.toml
-
-      # Bugs that need one fax and two servers: every ordering of messages and timers, with one fault and one loss.
-      - name: Search small systems
-        if: ${{ !cancelled() }}
-        timeout-minutes: 1
-        run: |
-          faxsim check --out found
-          faxsim check --copies 2 --delivery at-most-once --out found
-
-      # Bugs that need many faxes, more faults or full disks. Name the scenario whose network you want to fuzz.
-      - name: Fuzz
-        if: ${{ !cancelled() }}
-        timeout-minutes: 3
-        run: faxsim fuzz scenarios/office.toml --policy hardened --for "2 min" --out found
 
       - name: Upload the results
         if: ${{ !cancelled() }}

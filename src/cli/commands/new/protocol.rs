@@ -67,6 +67,8 @@ struct Project {
     setup_steps: String,
     ignored_folder: &'static str,
     guide: &'static str,
+    /// The part of the README on comparing two versions, which only nodes can do.
+    versions: &'static str,
     /// The instruction for completing the workflow, if the repository is unknown.
     unfinished: Option<&'static str>,
 }
@@ -110,6 +112,7 @@ impl ProtocolArguments {
             setup_steps: include_str!("templates/setup-rust.yml").to_owned(),
             ignored_folder: "/target",
             guide: "writing-protocols.md",
+            versions: "",
             unfinished: dependency.starts_with("{ path").then_some(
                 "\nBefore you push it, replace `path` in Cargo.toml with `git = \"URL\"`.\n",
             ),
@@ -138,6 +141,7 @@ impl ProtocolArguments {
             setup_steps,
             ignored_folder: "__pycache__/",
             guide: "node-format.md",
+            versions: include_str!("templates/versions-python.md"),
             unfinished: (repository == REPOSITORY_PLACEHOLDER).then_some(
                 "\nBefore you push it, put faxsim's Git URL into .github/workflows/protocol.yml.\n",
             ),
@@ -178,6 +182,9 @@ impl Project {
             (".github/workflows/protocol.yml", include_str!("templates/workflow.yml")),
         ];
         let values = [
+            // This comes first, because its text has other placeholders.
+            ("{versions}", self.versions),
+            ("{python}", PYTHON),
             ("{name}", name),
             ("{faxsim}", self.program),
             ("{node}", &self.node_option),

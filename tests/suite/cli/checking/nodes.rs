@@ -569,19 +569,26 @@ fn commands_of_a_new_python_project_work() {
     let text = created + &read("README.md") + &read(".github/workflows/protocol.yml");
     let lines = text.lines().map(|line| line.trim().trim_start_matches("run: "));
     let commands: Vec<_> = lines.filter_map(|line| line.strip_prefix("faxsim ")).collect();
-    assert_eq!(commands.len(), 7, "{commands:?}");
+    assert_eq!(commands.len(), 8, "{commands:?}");
     let scenario = read("office.toml").replace("runs = 50", quick_or_full("runs = 3", "runs = 50"));
     fs::write(dir.path("mine/office.toml"), scenario).unwrap();
     let exit_code = |command: &str| {
         let command = command.replace("--runs 100", "--runs 5");
-        let (before, rest) = command.split_once('"').unwrap();
-        let (node, after) = rest.split_once('"').unwrap();
-        let words = before.split_whitespace().chain([node]).chain(after.split_whitespace());
+        let mut words = Vec::new();
+        for (index, part) in command.split('"').enumerate() {
+            let is_quoted = index % 2 == 1;
+            if is_quoted {
+                words.push(part);
+            } else {
+                words.extend(part.split_whitespace());
+            }
+        }
         dir.command(words).current_dir(dir.path("mine")).output().unwrap().status.code()
     };
     assert_eq!(exit_code(commands[0]), Some(1), "the first command finds the bug");
     fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node-format.md"))
         .unwrap();
+    fs::write(dir.path("mine/baseline.py"), read("node.py")).unwrap();
     for command in commands {
         assert_eq!(exit_code(command), Some(0), "{command}");
     }

@@ -37,7 +37,7 @@ impl TestDir {
 }
 
 #[track_caller]
-fn assert_result(output: &CommandOutput, code: i32, text: &str) {
+pub(super) fn assert_result(output: &CommandOutput, code: i32, text: &str) {
     let CommandOutput { stdout, stderr, .. } = output;
     let has_text = stdout.contains(text) || stderr.contains(text);
     assert!(output.code == code && has_text, "{text}: exit {}\n{stdout}{stderr}", output.code);

@@ -518,7 +518,7 @@ fn the_sample_workflows_work() {
     fs::write(dir.path("scenarios/office.toml"), office).unwrap();
     let mut commands = Vec::new();
     for (workflow_path, command_count) in
-        [("docs/scenarios.yml", 4), ("docs/scenarios.gitlab-ci.yml", 4)]
+        [("docs/scenarios.yml", 1), ("docs/scenarios.gitlab-ci.yml", 1)]
     {
         let workflow = fs::read_to_string(repository().join(workflow_path)).unwrap();
         // A workflow must not rely on repository variables, because they are empty in builds of a
@@ -536,8 +536,6 @@ fn the_sample_workflows_work() {
     let mut seen = std::collections::BTreeSet::new();
     commands.retain(|command| seen.insert(command.clone()));
     for command in commands {
-        // Run a cheaper version of the command.
-        let command = command.replace("\"2 min\"", "1s").replace("check", "check --losses 0");
         let output = dir.faxsim(&command);
         assert_eq!(output.code, 0, "{command}: {}{}", output.stdout, output.stderr);
     }
