@@ -40,7 +40,7 @@ Phase = Literal[
     "handing-over",
 ]
 PageStatus = Literal["diagnosing", "waiting-for-space"]
-DiagnosisPurpose = Literal["send", "store-page", "reply"]
+DiagnosisPurpose = Literal["send", "store-page", "reply", "not-dialled", "unconfirmed"]
 
 DECLARATION: Json = {
     "version": 1,
@@ -229,6 +229,8 @@ class Server:
             return
         if diagnosis.purpose == "send":
             self.send_or_poll(fax, event["unusable"])
+        elif diagnosis.purpose != "store-page":
+            self.try_again(fax, "modem-failed" if event["unusable"] else diagnosis.purpose)
         elif fax.unconfirmed_page is not None:
             self.store_page_or_poll(fax, event)
 
@@ -420,13 +422,22 @@ class Server:
             self.emit("render", fax.job)
 
     def on_outgoing_call_ended(self, fax: Fax, outcome: str) -> None:
-        """Reports a sent fax, or decides how to try again."""
+        """Reports a sent fax, or tries again. Two outcomes can hide a failure of the modem."""
         if outcome == "complete":
             self.report_result(fax, "sent")
-        elif outcome in ("not-dialled", "modem-failed"):
-            self.poll_or_queue(fax, outcome)
         elif outcome == "unconfirmed":
             self.emit("record-in-doubt", fax.job)
+            self.diagnose(Diagnosis(fax.job, "unconfirmed"), ("modem",))
+        elif outcome == "not-dialled" and fax.owner is None and not fax.peers_polled:
+            self.diagnose(Diagnosis(fax.job, "not-dialled"), ("modem",))
+        else:
+            self.try_again(fax, outcome)
+
+    def try_again(self, fax: Fax, outcome: str) -> None:
+        """Decides how to go on after a call that has not sent the fax."""
+        if outcome in ("not-dialled", "modem-failed"):
+            self.poll_or_queue(fax, outcome)
+        elif outcome == "unconfirmed":
             self.retry_or_fail(fax, "dropped")
         else:
             self.retry_or_fail(fax, outcome)

@@ -12,13 +12,6 @@ the server that sends it and its calls. A node's messages have other sizes, so t
 simultaneous can change places. The order between faxes, and among the peers' replies to one
 request, is therefore not compared there. Times are never compared.
 
-examples/patent.py is known to differ on a few sites, where a modem fails at one of these moments:
-
-- During rendering (seed 215). The built-in policy asks for a modem (n). The node learns only that
-  its call was not dialled, and asks for a line (i).
-- After a call's last page (seed 270). The built-in policy asks its peers at once. The node learns
-  only that the call is unconfirmed, and waits for the retry interval.
-
 The exit code is 1 if any message differs, and 2 if the comparison could not be made.
 """
 
