@@ -218,6 +218,12 @@ pub(crate) fn is_delivery_time(name: &str) -> bool {
     matches!(measured_time(name), Some("delivery_time" | "stored_time"))
 }
 
+/// Returns the name of a percentile without its last part, such as `delivery_time` for `delivery_time.p95`.
+pub(crate) fn percentile_family(name: &str) -> Option<&str> {
+    let (family, statistic) = name.rsplit_once('.')?;
+    matches!(statistic, "p50" | "p95" | "p99").then_some(family)
+}
+
 /// Returns whether the metric is a time that faxes take to reach some stage. It leaves out those that
 /// have not got there.
 pub(crate) fn is_time_of_faxes(name: &str) -> bool {
@@ -233,7 +239,10 @@ fn measured_time(name: &str) -> Option<&'static str> {
 /// Returns whether a limit on the metric covers the faxes that are unfinished at the end of a run, which
 /// are then followed beyond it.
 pub(crate) fn is_followed(name: &str) -> bool {
-    is_time_of_faxes(name) || span(name).is_some() || template(name).ends_with("undelivered")
+    is_time_of_faxes(name)
+        || span(name).is_some()
+        || template(name).ends_with("undelivered")
+        || name == DELIVERED_SHARE
 }
 
 /// Returns whether `count` exceeds half of `total` by two binomial standard deviations.

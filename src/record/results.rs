@@ -46,6 +46,8 @@ pub struct ExtendedMetrics {
     pub always_busy: u64,
     /// Runs only: unfinished faxes that are not due yet, or still within the deadline of their source.
     pub(crate) on_schedule: u64,
+    /// In the window of an outage, the faxes that were offered before it, and that it made fail.
+    pub(crate) earlier_failures: u64,
     /// Runs only: faxes that were accepted without a second copy (a replica on a peer).
     pub(crate) with_one_copy: u64,
     /// Runs only: faxes that got through with errors in a page.

@@ -417,5 +417,5 @@ fn fairness(
 
 /// Returns the number of faxes that a run should have delivered by its end.
 fn expected_faxes(run: &MetricSource<'_, Record>) -> u64 {
-    run.jobs().offered.saturating_sub(run.extended.on_schedule)
+    run.jobs().offered.saturating_sub(run.extended.on_schedule) + run.extended.earlier_failures
 }

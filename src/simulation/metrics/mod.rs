@@ -116,6 +116,8 @@ pub struct MetricsCollector {
     delivered_or_stored: u64,
     /// Faxes that are unfinished at the end, but [on schedule](Self::is_on_schedule).
     on_schedule: u64,
+    /// Faxes that were offered before the measured outage, and that it made fail.
+    earlier_failures: u64,
     /// For each terminal, the only server that answers its number, if there is just one.
     sole_answerers: Vec<Option<ServerId>>,
 }
@@ -183,6 +185,7 @@ impl MetricsCollector {
             harm: HarmCounts::default(),
             delivered_or_stored: 0,
             on_schedule: 0,
+            earlier_failures: 0,
             sole_answerers: sole_answerers(scenario),
         }
     }
@@ -204,12 +207,21 @@ impl MetricsCollector {
         self.on_time.add(now, settlement);
     }
 
-    /// Counts `waited` as the delivery time of a fax that does not arrive.
-    fn record_time_without_delivery(&mut self, job: &Settlement, waited: Span) {
+    /// Counts a fax that does not arrive in the time of each stage that it has not reached, as if it got
+    /// there when it is `given_up_at`.
+    fn record_time_without_delivery(&mut self, job: &Settlement, given_up_at: Time) {
+        let waited = given_up_at.since(job.arrived);
         self.outcomes.announce_duration(job.flow, Span::ZERO);
         self.outcomes.add_delivery(job.direction, waited);
         if job.direction == Direction::Incoming && job.stored.is_none() {
             self.stored_time.record(waited);
+        }
+        if job.direction == Direction::Outgoing && job.dials == 0 {
+            self.record_first_dial(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
+        }
+        // The client of a fax that has failed is told so, which has its own time.
+        if job.outcome.is_none() && !job.has_result {
+            self.outcomes.add_missing_result(job, waited);
         }
     }
 
@@ -658,6 +670,7 @@ impl MetricsCollector {
         run_metrics.service = resources.service;
         run_metrics.arrived = self.delivered_or_stored;
         run_metrics.on_schedule = self.on_schedule;
+        run_metrics.earlier_failures = self.earlier_failures;
         run_metrics.damaged = self.damaged;
         run_metrics.taken_over = self.taken_over.results();
         (run_metrics.with_one_copy, run_metrics.referred) =

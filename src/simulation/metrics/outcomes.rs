@@ -118,6 +118,11 @@ impl OutcomeCounter {
         self.add_wait_for_result(duration);
     }
 
+    /// Counts `waited` as the result time of a fax that is stuck.
+    pub(super) fn add_missing_result(&mut self, job: &Settlement, waited: Span) {
+        self.update(job.direction, Some(job.flow), |totals| totals.result_time.record(waited));
+    }
+
     pub(super) fn add_wait_for_result(&mut self, waited: Span) {
         let Some((flow, deferral)) = self.timed_fax.take() else {
             self.late += u64::from(waited > self.limits.late_after);

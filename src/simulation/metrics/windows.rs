@@ -314,6 +314,7 @@ impl ScopedCollector {
                 age.max(duration.saturating_sub(spent.on(Cause::Down)))..duration
             }
         };
+        self.metrics.earlier_failures += u64::from(missed_limits.end == Span::MAX);
         self.metrics.on_time.add_missed(job, missed_limits);
         if job.outcome == Some(Outcome::Delivered) && breakdown.spent.on(Cause::Down) > Span::ZERO {
             self.metrics.outcomes.announce_duration(job.flow, Span::ZERO);
@@ -413,7 +414,7 @@ impl ScopedCollectors {
             let scope = scoped.scope;
             let is_held_up = scope.opens_outage && job.arrived < scope.window.from;
             if scope.includes_arrival(job.arrived) || is_held_up {
-                scoped.metrics.record_time_without_delivery(job, given_up_at.since(job.arrived));
+                scoped.metrics.record_time_without_delivery(job, given_up_at);
             }
         }
     }
