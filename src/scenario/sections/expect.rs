@@ -27,7 +27,7 @@ section! {
     /// An expectation that `faxsim test` checks against the scenario's runs.
     pub struct Expectation => Self, check_expectation {
         /// One or more conditions: a metric from `faxsim metrics`, an operator (`<`, `<=`, `>`,
-        /// `>=`, `==` or `!=`) and a limit in the metric's unit, as in `delivery_time.p95 < 120 s`.
+        /// `>=`, `==` or `!=`) and a limit in the metric's unit, as in `outgoing.delivery_time.p95 < 120 s`.
         /// `~` requires an exact value to lie in the 99 % confidence interval of the mean.
         that: Vec<MetricClaim> = one_or_many(ClaimParser).at_least(0), default "[]";
         /// Messages that some fax must have in this order, with any others in between. Write each
@@ -78,7 +78,7 @@ fn check_expectation(
         return error_at(
             "that",
             "this expectation is empty; add `that = ...` with a condition such as \
-             \"delivery_time.p95 < 120 s\", or `messages = ...`, `invariants = true`, `check = {}`, \
+             \"outgoing.delivery_time.p95 < 120 s\", or `messages = ...`, `invariants = true`, `check = {}`, \
              `fuzz = {}` or `counterexamples = ...`",
         );
     }
@@ -261,7 +261,8 @@ impl ValueParser for ClaimParser {
     }
 
     fn expected(&self) -> String {
-        "a metric, an operator and a limit, such as \"delivery_time.p95 < 120 s\"".to_owned()
+        "a metric, an operator and a limit, such as \"outgoing.delivery_time.p95 < 120 s\""
+            .to_owned()
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<MetricClaim, ScenarioError> {
