@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use super::backlog::BacklogSeries;
 use super::cases;
 use super::error::StudyError;
 use super::source::Source;
@@ -11,7 +12,9 @@ use super::warm_up::{WarmUp, warm_up};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
+use crate::record::alternatives::Alternative;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
+use crate::record::run_details::FirstRun;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
@@ -257,6 +260,25 @@ impl Design {
         let by_batch =
             batch_indices.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
         Some(by_batch.map(|results| metric_values(results, metrics)).collect())
+    }
+
+    /// Makes the first run of `alternative`. Returns its course, and the values of the plan's metrics.
+    pub(crate) fn first_run(
+        &self,
+        alternative: Alternative,
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Result<(FirstRun, Vec<Option<f64>>), simulation::RunStopped> {
+        let scenario = Scenario {
+            seed: 1,
+            ..self.scenario(alternative.variation, alternative.policy).clone()
+        };
+        let measured = scenario.measured_window();
+        let mut backlog = BacklogSeries::new(measured);
+        let run = simulation::try_run(&scenario, &mut backlog, &mut |_| should_continue())?;
+        let values =
+            metric_values(&run.results(&scenario), &self.metric_names[..self.plan.metrics.len()]);
+        let start = scenario.start.since_monday();
+        Ok((FirstRun { alternative, start, measured, backlog: backlog.finish() }, values))
     }
 
     /// Runs `scenario` and returns one set of results for each batch. The batches are the

@@ -3,6 +3,7 @@
 //! (common random numbers), so all see the same arrivals, pages and faults. This module does no
 //! I/O.
 
+mod backlog;
 pub mod busy_hour;
 pub(crate) mod capacity;
 pub(crate) mod cases;

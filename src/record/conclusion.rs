@@ -32,7 +32,7 @@ pub(crate) const DEFAULT_METRICS: [&str; 10] = [
 ];
 
 /// The harms that rank a study of the [`DEFAULT_METRICS`], from most to least severe.
-const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "doubled", "late"];
+pub(crate) const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "doubled", "late"];
 
 /// The measure of load balance that ranks such a study.
 pub(crate) const DEFAULT_BALANCE: &str = "jain.line_utilisation";
@@ -114,8 +114,13 @@ impl<'a> FindingsTable<'a> {
         Some(self.partial[position].1)
     }
 
-    fn position(&self, name: &str) -> Option<usize> {
+    pub(crate) fn position(&self, name: &str) -> Option<usize> {
         self.plan.metrics.iter().position(|metric| metric.name == name)
+    }
+
+    /// Returns the last metric that is a delivery time. Of the default metrics, that one ranks.
+    pub(crate) fn delivery_time(&self) -> Option<usize> {
+        self.plan.metrics.iter().rposition(|metric| metrics::is_delivery_time(&metric.name))
     }
 
     /// Returns whether any mean could be different with other seeds.
@@ -323,9 +328,8 @@ impl<'a> FindingsTable<'a> {
         {
             return Some(worst);
         }
-        let time =
-            self.plan.metrics.iter().rposition(|metric| metrics::is_delivery_time(&metric.name))?;
-        self.worst_finding(time, &|_| true).filter(|finding| self.varies(finding.at[2]))
+        self.worst_finding(self.delivery_time()?, &|_| true)
+            .filter(|finding| self.varies(finding.at[2]))
     }
 
     /// Returns the findings of the policies that could be chosen instead of the baseline. The ideal

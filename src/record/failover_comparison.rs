@@ -9,7 +9,7 @@ use super::failure_changes::{
 use super::file_changes::FileChanges;
 use super::sizing::TargetVerdict;
 use super::window::Window;
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 
 /// One failure at one time, or the runs without a failure.
 #[derive(Debug)]
@@ -20,6 +20,8 @@ pub(crate) struct ComparedFailure<'a> {
     pub(crate) time: Option<Window>,
     /// For each alternative. `None` if it has no such part.
     pub(crate) impacts: Vec<Option<&'a Impact>>,
+    /// Like `impacts`, but at each alternative's worst time.
+    worst_impacts: Vec<Option<&'a Impact>>,
     /// For each of the [pairs](FailoverComparison::pairs). `None` if neither side has such a part.
     pub(crate) changes: Vec<Option<FailureChange<'a>>>,
 }
@@ -50,6 +52,36 @@ impl ComparedFailure<'_> {
             changes.map(FailureChange::size).fold(0.0, f64::max)
         };
         (!self.names.is_empty(), size, harm)
+    }
+}
+
+/// One failure at all of its times, or the runs without a failure.
+pub(crate) struct FailureSummary<'a> {
+    /// As in [`ComparedFailure`].
+    pub(crate) names: &'a [String],
+    /// For each alternative, at its worst time. `None` if it has no such part.
+    pub(crate) impacts: &'a [Option<&'a Impact>],
+    /// For each alternative, whether it is clearly worse than its baseline at any time.
+    pub(crate) is_worse: Vec<bool>,
+}
+
+impl<'a> FailureSummary<'a> {
+    fn new(failure: &'a ComparedFailure<'_>) -> Self {
+        let is_worse = vec![false; failure.impacts.len()];
+        let mut summary = Self { names: &failure.names, impacts: &failure.worst_impacts, is_worse };
+        summary.include(failure);
+        summary
+    }
+
+    /// Adds the changes at one time of the failure.
+    fn include(&mut self, failure: &ComparedFailure<'_>) {
+        for (is_worse, change) in self.is_worse[1..].iter_mut().zip(&failure.changes) {
+            *is_worse |= change.as_ref().is_some_and(|change| change.balance() == Trend::Worse);
+        }
+    }
+
+    pub(crate) fn has_worsened(&self) -> bool {
+        self.is_worse.contains(&true)
     }
 }
 
@@ -88,12 +120,12 @@ impl<'a> FailoverComparison<'a> {
             let tried = tried_failure(&names, &designs).cloned();
             names.stable_sort_by_key(|name| Some(name) != tried.as_ref());
             if names.is_empty() || !has_several_times {
-                comparison.add_failure(names, None, impacts);
+                comparison.add_failure(names, None, impacts.clone(), impacts);
                 continue;
             }
             for (index, &time) in times.iter().enumerate() {
                 let at_time = impacts.iter().map(|&impact| Some(&impact?.by_time[index])).collect();
-                comparison.add_failure(names.clone(), Some(time), at_time);
+                comparison.add_failure(names.clone(), Some(time), at_time, impacts.clone());
             }
         }
         comparison.failures.stable_sort_by(|first, second| {
@@ -114,10 +146,30 @@ impl<'a> FailoverComparison<'a> {
         names: Vec<String>,
         time: Option<Window>,
         impacts: Vec<Option<&'a Impact>>,
+        worst_impacts: Vec<Option<&'a Impact>>,
     ) {
         let changes =
             self.pairs.iter().map(|pair| find_change(pair, names.first(), time).cloned()).collect();
-        self.failures.push(ComparedFailure { names, time, impacts, changes });
+        self.failures.push(ComparedFailure { names, time, impacts, worst_impacts, changes });
+    }
+
+    /// Returns each failure once, in the order of [`Self::failures`].
+    pub(crate) fn summaries(&self) -> Vec<FailureSummary<'_>> {
+        let mut summaries: Vec<FailureSummary<'_>> = Vec::new();
+        let mut positions = CompactMap::new();
+        for failure in &self.failures {
+            let Some(name) = failure.names.first() else { continue };
+            let position = *positions.entry(name).or_insert(summaries.len());
+            match summaries.get_mut(position) {
+                Some(summary) => summary.include(failure),
+                None => summaries.push(FailureSummary::new(failure)),
+            }
+        }
+        summaries
+    }
+
+    pub(crate) fn summary_without_failure(&self) -> FailureSummary<'_> {
+        FailureSummary::new(&self.failures[self.failures.len() - 1])
     }
 
     /// Returns the findings that decide the exit code.
@@ -202,21 +254,30 @@ impl<'a> FailoverComparison<'a> {
         faxes.map(|sum| sum.round() as u64)
     }
 
-    /// Compares the second alternative of the leading pair with the other policies of its file, and with the other
-    /// later files unless their conditions differ.
-    pub(crate) fn rival_pairs(&self) -> Vec<PairComparison<'a>> {
-        let (leader, mut rivals) = (self.leading_pair() + 1, Vec::new());
-        let policies = self.last_findings().policies.len();
-        for (index, other) in self.alternatives.iter().enumerate().skip(1) {
-            let is_same_file = index / policies == leader / policies;
-            let is_rival_file = index.min(leader) >= policies
-                && index % policies == leader % policies
-                && self.has_same_conditions();
-            if index != leader && (is_same_file || is_rival_file) {
-                rivals.push(PairComparison::new([other, &self.alternatives[leader]], None));
+    /// Returns the alternative whose worst failure leaves the fewest faxes undelivered, if every other
+    /// alternative has clearly more in some failure, and clearly fewer in none.
+    pub(crate) fn fewest_undelivered(&self) -> Option<usize> {
+        let all = 0..self.alternatives.len();
+        let best = all.clone().min_by(|&first, &second| {
+            self.most_undelivered(first).total_cmp(&self.most_undelivered(second))
+        })?;
+        for other in all.filter(|&other| other != best) {
+            let pair =
+                PairComparison::new([&self.alternatives[other], &self.alternatives[best]], None);
+            let gains =
+                pair.failures.iter().any(|change| change.better_in.contains(&Respect::UNDELIVERED));
+            let loses =
+                pair.failures.iter().any(|change| change.worse_in.contains(&Respect::UNDELIVERED));
+            if !gains || loses {
+                return None;
             }
         }
-        rivals
+        Some(best)
+    }
+
+    fn most_undelivered(&self, alternative: usize) -> f64 {
+        let impacts = self.failures.iter().filter_map(|failure| failure.impacts[alternative]);
+        impacts.map(|impact| impact.total(0)).fold(0.0, f64::max)
     }
 }
 

@@ -218,8 +218,13 @@ impl Impact {
 
     /// Returns the [`Self::total_estimate`] as `[mean, low, high]`.
     pub(crate) fn total_with_bounds(&self, count: usize) -> [f64; 3] {
-        let MeanEstimate { value, interval, .. } = self.total_estimate(count);
-        interval.map_or([value; 3], |interval| [value, interval.low.max(0.0), interval.high])
+        with_bounds(self.total_estimate(count))
+    }
+
+    /// Returns the total of undelivered and late faxes as `[mean, low, high]`.
+    pub(crate) fn total_harm_with_bounds(&self) -> [f64; 3] {
+        let sums = self.totals.iter().map(|[undelivered, late, ..]| f64::from(undelivered + late));
+        with_bounds(mean_from_moments(&sums.collect(), DEFAULT_CONFIDENCE).expect("there are runs"))
     }
 
     /// Returns the [`Self::total`] with its confidence interval.
@@ -229,6 +234,10 @@ impl Impact {
         // Another order of summation could round the other way.
         MeanEstimate { value: self.total(count), ..estimate }
     }
+}
+
+fn with_bounds(MeanEstimate { value, interval, .. }: MeanEstimate) -> [f64; 3] {
+    interval.map_or([value; 3], |interval| [value, interval.low.max(0.0), interval.high])
 }
 
 /// The names of some failures, with their impact on each design.

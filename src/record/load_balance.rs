@@ -9,6 +9,8 @@ pub(crate) struct ServerLoad {
     pub(crate) line_utilisation: f64,
     /// The faxes that the server sent and received in a run.
     pub(crate) faxes: f64,
+    /// An estimate of the faxes among these that it sent for its peers, if the takeovers show that.
+    pub(crate) for_peers: Option<f64>,
 }
 
 /// The means over the runs of one alternative.

@@ -28,6 +28,7 @@ pub(crate) mod regressions;
 pub(crate) mod reruns;
 mod results;
 pub mod revision;
+pub(crate) mod run_details;
 pub(crate) mod service;
 pub mod sizing;
 pub(crate) mod spans;

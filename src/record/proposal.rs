@@ -34,7 +34,12 @@ impl Proposal {
 
     /// Returns whether anything is bought for which the user has given no price.
     pub(crate) fn has_assumed_prices(&self) -> bool {
-        let mut items = self.changes.iter().flat_map(|change| match &change.kind {
+        self.bought_items().iter().any(|item| !self.prices.given.contains(item))
+    }
+
+    /// Returns the items whose prices make up the cost, in the order of [`Item::WEIGHTS`].
+    pub(crate) fn bought_items(&self) -> Vec<Item> {
+        let bought = self.changes.iter().flat_map(|change| match &change.kind {
             ChangeKind::NewPart(NewPart { item: Item::Server, .. }) => {
                 vec![Item::Server, Item::Line]
             }
@@ -48,7 +53,12 @@ impl Proposal {
             ChangeKind::PairedBalancer { .. } => vec![Item::Balancer],
             _ => Vec::new(),
         });
-        items.any(|item| !self.prices.given.contains(&item))
+        let bought: Vec<_> = bought.collect();
+        Item::WEIGHTS
+            .into_iter()
+            .map(|(item, _)| item)
+            .filter(|item| bought.contains(item))
+            .collect()
     }
 
     /// Returns the outcome if anything has changed.
@@ -304,15 +314,12 @@ pub(crate) struct PriceList {
 
 impl PriceList {
     /// An item without a price gets its weight, in proportion to the first price above zero.
-    /// A load balancer follows the last instead, since it is more like a server than like a line.
     pub(crate) fn new(given_price: &dyn Fn(Item) -> Option<f64>) -> Self {
-        let scales =
+        let mut scales =
             Item::WEIGHTS.iter().filter_map(|&(item, weight)| Some(given_price(item)? / weight));
-        let scales: Vec<_> = scales.filter(|scale| *scale > 0.0).collect();
+        let scale = scales.find(|scale| *scale > 0.0).unwrap_or(1.0);
         let mut list = Self { prices: [0.0; 7], given: Vec::new() };
         for (item, weight) in Item::WEIGHTS {
-            let scale =
-                if item == Item::Balancer { scales.last() } else { scales.first() }.unwrap_or(&1.0);
             list.prices[item as usize] = given_price(item).unwrap_or(weight * scale);
             list.given.extend(given_price(item).and(Some(item)));
         }

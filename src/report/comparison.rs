@@ -76,10 +76,32 @@ pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
 
 /// Like [`tables`], with the paired differences between variations if `pairs_variations` is set.
 pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> String {
+    render_metrics(
+        study,
+        &(0..study.table.plan.metrics.len()).collect::<Vec<_>>(),
+        pairs_variations,
+    )
+}
+
+/// Like [`render_tables`], for the ranked metrics in which an alternative clearly differs from its
+/// baseline, or else for the delivery time.
+pub(crate) fn render_clear_differences(study: &RankedStudy<'_>) -> String {
+    let rankings = [Dimension::Policy, study.subject].map(|dimension| study.rankings(dimension));
+    let gaps: Vec<_> =
+        rankings.into_iter().flatten().flat_map(|ranking| ranking.from_baseline.values()).collect();
+    let mut metrics = study.table.directed_metrics();
+    metrics.retain(|&metric| gaps.iter().any(|gap| gap.metric == metric && gap.is_clear()));
+    if metrics.is_empty() {
+        metrics.extend(study.table.delivery_time());
+    }
+    render_metrics(study, &metrics, true)
+}
+
+fn render_metrics(study: &RankedStudy<'_>, metrics: &[usize], pairs_variations: bool) -> String {
     let FindingsTable { plan, findings, .. } = study.table;
     let pairs_variations = pairs_variations && study.subject == Dimension::Variation;
     let mut text = String::new();
-    for metric in 0..plan.metrics.len() {
+    for &metric in metrics {
         text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }

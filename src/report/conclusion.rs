@@ -12,6 +12,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
 use crate::record::ranking::{Gap, OpenContest, RankedStudy, Ranking, Shortfall};
 use crate::record::study::FILE_PREFIX;
+use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
 /// The number of items that a sentence lists before it shortens a long list.
@@ -56,15 +57,20 @@ impl RankedStudy<'_> {
         setting.map(|setting| format!(" with {setting}")).into_iter().chain(policy).collect()
     }
 
-    fn names(&self, group: &Group, members: &[Alternative]) -> String {
+    pub(super) fn names(&self, group: &Group, members: &[Alternative]) -> String {
         join_truncated(members.iter().map(|&member| self.name(group, member)).collect())
     }
 
     /// Formats a mean with its unit, to the precision that its confidence interval supports.
     pub(super) fn format_mean(&self, at: FindingIndex) -> String {
+        self.format_mean_like(at, self.table.get(at).mean.and_then(|mean| mean.interval))
+    }
+
+    /// Like [`Self::format_mean`], to the precision of another `interval`.
+    pub(super) fn format_mean_like(&self, at: FindingIndex, interval: Option<Interval>) -> String {
         let Some(mean) = self.table.get(at).mean else { return "no value".to_owned() };
         let mark = if self.table.left_out(at).is_some() { "*" } else { "" };
-        self.display_unit(at[2]).format_with_suffix(mean.value, mean.interval) + mark
+        self.display_unit(at[2]).format_with_suffix(mean.value, interval) + mark
     }
 
     /// Chooses a unit that suits the magnitude of the metric's means.
@@ -133,6 +139,13 @@ impl RankedStudy<'_> {
 impl RankedStudy<'_> {
     /// Returns the headline and the supporting details. `changes` are those between the study's files.
     pub(crate) fn sentences(&self, changes: &[FileChanges]) -> [String; 2] {
+        let mut sentences = self.describe_result();
+        let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
+        [conditions_prefix(&conditions) + &sentences.remove(0), sentences.join(" ")]
+    }
+
+    /// Returns the verdict, and then its details.
+    pub(super) fn describe_result(&self) -> Vec<String> {
         let ranking = self.main(self.subject);
         let mut worst = self.conclusion.worst_findings.clone();
         worst.retain(|at| !self.table.is_breakdown(at[2]));
@@ -181,8 +194,7 @@ impl RankedStudy<'_> {
             worst.retain(|at| has_ranked_variations || self.table.harm_rank(at[2]).is_some());
         }
         sentences.extend(worst.into_iter().map(|at| self.describe_worst_case(at)));
-        let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
-        [conditions_prefix(&conditions) + &sentences.remove(0), sentences.join(" ")]
+        sentences
     }
 
     /// Returns a clause such as "hardened is best with load=2".
@@ -297,7 +309,7 @@ impl RankedStudy<'_> {
     }
 
     /// Names the winners wherever that of the `main` ranking is behind.
-    fn describe_other_conditions(&self, main: &Ranking) -> Option<String> {
+    pub(super) fn describe_other_conditions(&self, main: &Ranking) -> Option<String> {
         let (best, mut clauses) = (self.name(&main.group, main.leaders[0]), Vec::new());
         for ranking in self.rankings(self.subject) {
             let mut behind = ranking.behind.iter();
@@ -330,6 +342,15 @@ impl RankedStudy<'_> {
             return vec![format!(
                 "The {plural} cannot be compared, because no metric has a value in two of them."
             )];
+        }
+        if let Some(metric) = self.unfinished_service_level() {
+            return vec![
+                format!("The runs end too early to rank the {plural}."),
+                format!(
+                    "Too many faxes are still under way to count the {}; raise `length`.",
+                    self.title(metric)
+                ),
+            ];
         }
         if gaps.iter().all(|(_, gap)| gap.difference.verdict == PairedVerdict::Same) {
             return vec![
@@ -389,6 +410,16 @@ impl RankedStudy<'_> {
             None => "Any differences in these runs are negligible.".to_owned(),
         };
         vec![headline, advice]
+    }
+
+    /// Returns a metric of the ranking that counts faxes within a time, but has no value for an alternative
+    /// because that time outlasts its runs.
+    fn unfinished_service_level(&self) -> Option<usize> {
+        let ranked = self.ranking_metrics();
+        let mut partial = self.table.partial.iter().map(|(at, _)| *at);
+        let [.., metric] =
+            partial.find(|&at| ranked.contains(&at[2]) && self.table.get(at).mean.is_none())?;
+        Some(metric)
     }
 
     /// Returns the clear gap to quote: in the `main` group, of the most severe metric, and the largest.
@@ -478,6 +509,17 @@ impl RankedStudy<'_> {
 pub(super) fn decisive_gap(ranking: &Ranking) -> Option<&Gap> {
     let pair = [ranking.group.baseline, ranking.leaders[0]];
     ranking.behind.iter().find(|gap| [gap.own, gap.other] == pair).or(ranking.behind.first())
+}
+
+/// Joins the `names` of alternatives, or counts them if they are too long for a headline.
+pub(super) fn name_or_count(names: &[String]) -> String {
+    const MAX_LENGTH: usize = 45;
+    let joined = format::join_with_and(names);
+    if names.len() > 1 && joined.len() > MAX_LENGTH {
+        format!("{} alternatives", names.len())
+    } else {
+        joined
+    }
 }
 
 pub(super) fn without_file_key(name: &str) -> &str {

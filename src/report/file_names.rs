@@ -7,6 +7,10 @@ pub(crate) const RUNS_FILE: &str = "runs.csv";
 pub(crate) const SUMMARY_FILE: &str = "summary.csv";
 pub(crate) const DIFFERENCES_FILE: &str = "differences.csv";
 pub(crate) const LOAD_FILE: &str = "load-balance.csv";
+pub(crate) const PERCENTILES_NAME: &str = "delivery-percentiles";
+pub(crate) const PERCENTILES_FILE: &str = "delivery-percentiles.csv";
+pub(crate) const FIRST_RUN_NAME: &str = "first-run-backlog";
+pub(crate) const FIRST_RUN_FILE: &str = "first-run-backlog.csv";
 /// Follows a chart's name, with a number, in the file names of its further parts.
 pub(crate) const PART_SUFFIX: &str = "-part";
 

@@ -344,7 +344,7 @@ pub fn escape_xml(text: &str) -> String {
 }
 
 /// Returns the number of decimals that shows `number` with three digits: 1.23, 12.3 or 123.
-fn decimals_for_three_digits(number: f64) -> usize {
+pub(super) fn decimals_for_three_digits(number: f64) -> usize {
     match number {
         ..9.995 => 2,
         ..99.95 => 1,
@@ -361,8 +361,9 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
         } else {
             rest[..end].rfind(' ').filter(|at| *at > 0)
         };
-        let break_at =
-            space_at.or_else(|| rest[..end].rfind(['/', '=', '.']).map(|at| at + 1)).unwrap_or(end);
+        let break_at = space_at
+            .or_else(|| rest[..end].rfind(['/', '=', '.', '-']).map(|at| at + 1))
+            .unwrap_or(end);
         lines.push(rest[..break_at].to_owned());
         rest = rest[break_at..].trim_start();
     }

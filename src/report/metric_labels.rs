@@ -73,6 +73,23 @@ impl DisplayUnit {
         Self { name, size }
     }
 
+    fn is_time(&self) -> bool {
+        ["s", "min", "h", "d"].contains(&self.name)
+    }
+
+    /// Returns the unit's name as the title of an axis.
+    pub(crate) fn title(&self) -> &'static str {
+        match self.name {
+            "s" => "Seconds",
+            "min" => "Minutes",
+            "h" => "Hours",
+            "d" => "Days",
+            "%" => "Percentage",
+            "B" => "Bytes",
+            name => name,
+        }
+    }
+
     /// Returns the unit's name with a leading space, or an empty string if it has no name.
     pub(crate) fn suffix(&self) -> String {
         if self.name.is_empty() { String::new() } else { format!(" {}", self.name) }
@@ -97,6 +114,12 @@ impl DisplayUnit {
     /// Formats a mean in this unit, without the unit's name.
     pub(crate) fn format_value(&self, value: f64, interval: Option<Interval>) -> String {
         let (value, decimals) = (value / self.size, self.decimals(value, interval));
+        // Three digits show every difference in time that is not negligible.
+        let decimals = if self.is_time() && value >= 1.0 {
+            decimals.min(format::decimals_for_three_digits(value))
+        } else {
+            decimals
+        };
         // Add a decimal if a non-zero value would print as zero.
         let rounds_to_zero = value.abs() <= 0.5 * libm::pow(10.0, -(decimals as f64));
         let decimals = if rounds_to_zero && value.abs() > 0.0 { decimals + 1 } else { decimals };
@@ -104,7 +127,7 @@ impl DisplayUnit {
     }
 
     pub(crate) fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
-        if is_unrecovered(value) && ["s", "min", "h", "d"].contains(&self.name) {
+        if is_unrecovered(value) && self.is_time() {
             return format::span(value);
         }
         self.format_value(value, interval) + &self.suffix()

@@ -1,38 +1,41 @@
 //! Reads the load of each server from a study's journal, which holds every metric of every run.
 
 use std::io::Write;
-use std::path::Path;
 
+use super::chart_data::key_cells;
 use super::journal::Journal;
 use crate::experiment::design::WorkUnit;
 use crate::record::alternatives::Alternative;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
-use crate::record::study::{StudyMetric, StudyPlan};
-use crate::report::csv::text_cell;
+use crate::record::study::StudyPlan;
 
-const HEADER: &str = "variation,rules,server,line_utilisation,faxes";
+const HEADER: &str = "variation,rules,server,line_utilisation,faxes,for_peers";
 
-const METRICS: [&str; 4] = [".lines_busy.share", ".sent", ".received", ".carried_share"];
+const CARRIED_SHARE: &str = ".carried_share";
+const SERVER_METRICS: [&str; 6] =
+    [".lines_busy.share", ".sent", ".received", ".helped", ".waiting.mean", CARRIED_SHARE];
+
+/// All takeovers, and then those after which the helper sends the fax.
+const TAKEOVER_METRICS: [&str; 4] =
+    ["takeovers", "takeovers.line", "takeovers.unit", "takeovers.cost"];
+
+/// The load is not split if less than this fraction of the takeovers can have led to a call: the others
+/// were for disk space, or their helper refused them or could not send.
+const MIN_SENT_FRACTION: f64 = 0.9;
 
 /// Returns the means in `variations`, or else in the first one. A journal has only the servers of each file's
 /// first variation. Returns `None` for a single server, and for a journal without their metrics.
 pub(super) fn read(
-    folder: &Path,
     plan: &StudyPlan,
-    journal: &Journal,
+    journal: &mut Journal,
     replications: &[u32],
     variations: &[usize],
 ) -> Option<Vec<AlternativeLoad>> {
-    let recorded = &journal.files().first()?.2.metrics;
-    let names: Vec<_> = recorded.iter().filter_map(|it| it.strip_suffix(METRICS[3])).collect();
-    let mut metrics = Vec::new();
-    for name in names.iter().flat_map(|server| METRICS.map(|metric| format!("{server}{metric}"))) {
-        metrics.push(StudyMetric { name, unit: "1", better: None, exact: None });
-    }
-    let mut journal = Journal::read(folder, &StudyPlan { metrics, ..plan.clone() }, &[]).ok()?;
-    let mut means = |variation: usize| {
-        mean_loads(&mut journal, plan, &names, variation, replications[variation])
-    };
+    let recorded = journal.files().first()?.2.metrics.clone();
+    let names: Vec<_> =
+        recorded.iter().filter_map(|name| name.strip_suffix(CARRIED_SHARE)).collect();
+    let mut means =
+        |variation: usize| mean_loads(journal, plan, &names, variation, replications[variation]);
     let loads: Vec<_> = variations.iter().copied().filter_map(&mut means).flatten().collect();
     let loads = if loads.is_empty() { means(0)? } else { loads };
     loads.iter().any(|load| load.servers.len() > 1).then_some(loads)
@@ -46,33 +49,70 @@ fn mean_loads(
     variation: usize,
     replications: u32,
 ) -> Option<Vec<AlternativeLoad>> {
-    let mut by_policy = vec![vec![None; names.len()]; plan.rules.len()];
+    let mut columns = TAKEOVER_METRICS.map(|metric| Some(metric.to_owned())).to_vec();
+    for server in names {
+        columns.extend(SERVER_METRICS.map(|metric| Some(format!("{server}{metric}"))));
+    }
+    let mut means = vec![vec![None; columns.len()]; plan.rules.len()];
     let runs = f64::from(replications) * f64::from(plan.batches);
     for replication in 1..=replications {
-        let rows = journal.outcome(WorkUnit { variation: variation as u32, replication }).ok()?;
+        let unit = WorkUnit { variation: variation as u32, replication };
+        let rows = journal.named_values(unit, &columns).ok()?;
         for (policy, row) in (0..plan.rules.len()).cycle().zip(rows) {
-            let shares = row.chunks(METRICS.len()).filter_map(|values| values[3]);
+            let shares = by_server(&row).iter().filter_map(|[.., share]| *share);
             if shares.reduce(|sum, share| sum + share).is_some_and(|sum| sum < 1.0 - 1e-6) {
                 return None;
             }
-            for ((server, &name), values) in
-                by_policy[policy].iter_mut().zip(names).zip(row.chunks(METRICS.len()))
-            {
-                let [Some(utilisation), Some(sent), Some(received), _] = *values else { continue };
-                let server = server.get_or_insert_with(|| ServerLoad {
-                    name: name.to_owned(),
-                    ..ServerLoad::default()
-                });
-                server.line_utilisation += utilisation / runs;
-                server.faxes += (sent + received) / runs;
+            for (mean, value) in means[policy].iter_mut().zip(row) {
+                if let Some(value) = value {
+                    *mean.get_or_insert(0.0) += value / runs;
+                }
             }
         }
     }
-    let loads = by_policy.into_iter().enumerate().map(|(policy, servers)| AlternativeLoad {
+    let loads = means.iter().enumerate().map(|(policy, means)| AlternativeLoad {
         alternative: Alternative { variation, policy },
-        servers: servers.into_iter().flatten().collect(),
+        servers: server_loads(names, means),
     });
     Some(loads.collect())
+}
+
+/// Returns the values of the [`SERVER_METRICS`] for each server.
+fn by_server(row: &[Option<f64>]) -> &[[Option<f64>; SERVER_METRICS.len()]] {
+    row[TAKEOVER_METRICS.len()..].as_chunks().0
+}
+
+/// Returns whether the takeovers in these `means` stand for the faxes that servers sent for their peers.
+fn are_takeovers_sent(means: &[Option<f64>]) -> bool {
+    let for_sending: f64 = means[1..TAKEOVER_METRICS.len()].iter().flatten().sum();
+    let is_most_of =
+        |part: f64, all: Option<f64>| all.is_some_and(|all| part >= MIN_SENT_FRACTION * all);
+    let mut servers = by_server(means).iter();
+    is_most_of(for_sending, means[0])
+        && servers.all(|&[_, sent, _, helped, ..]| sent.is_none_or(|sent| is_most_of(sent, helped)))
+}
+
+fn server_loads(names: &[&str], means: &[Option<f64>]) -> Vec<ServerLoad> {
+    let is_split = are_takeovers_sent(means);
+    let mut loads = Vec::new();
+    for (&name, values) in names.iter().zip(by_server(means)) {
+        let [Some(line_utilisation), Some(sent), Some(received), helped, own_queue, _] = *values
+        else {
+            continue;
+        };
+        // Servers that share a queue have no faxes of their own.
+        let for_peers = match helped {
+            Some(helped) if is_split && own_queue.is_some() => Some(helped.min(sent)),
+            _ => None,
+        };
+        loads.push(ServerLoad {
+            name: name.to_owned(),
+            line_utilisation,
+            faxes: sent + received,
+            for_peers,
+        });
+    }
+    loads
 }
 
 pub(super) fn write_csv(
@@ -83,11 +123,11 @@ pub(super) fn write_csv(
     let mut out = csv::Writer::from_writer(out);
     out.write_record(HEADER.split(','))?;
     for AlternativeLoad { alternative, servers } in loads {
-        let variation = text_cell(&plan.variations[alternative.variation].name);
-        let rules = &plan.policy(alternative.variation, alternative.policy).to_owned();
-        for ServerLoad { name, line_utilisation, faxes } in servers {
-            let values = [format!("{line_utilisation:.6}"), format!("{faxes:.3}")];
-            out.write_record([&variation, rules, name].into_iter().chain(&values))?;
+        let keys = key_cells(plan, *alternative);
+        for ServerLoad { name, line_utilisation, faxes, for_peers } in servers {
+            let for_peers = for_peers.map(|faxes| format!("{faxes:.3}")).unwrap_or_default();
+            let values = [format!("{line_utilisation:.6}"), format!("{faxes:.3}"), for_peers];
+            out.write_record(keys.iter().chain([name]).chain(&values))?;
         }
     }
     Ok(out.flush()?)

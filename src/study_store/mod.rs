@@ -10,6 +10,7 @@
 //! - `result_files` replaces results, and records their hashes.
 
 pub(crate) mod answers;
+mod chart_data;
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;

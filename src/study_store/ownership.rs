@@ -12,8 +12,9 @@ use super::result_files::{ResultFiles, remove_if_present};
 use super::{StoreError, answers, proposed_file, run_log};
 use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
-    chart_names, failover_chart_names,
+    DIFFERENCES_FILE, FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PART_SUFFIX, PERCENTILES_FILE,
+    PERCENTILES_NAME, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, chart_names,
+    failover_chart_names,
 };
 use crate::report::{diagram, json, page};
 use crate::user_files::{self, hashes, staging};
@@ -106,8 +107,10 @@ pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<()
     if manifest.failover.is_some() {
         names.push(proposed_file::name_in_report(&manifest.scenario).to_owned());
     } else {
-        names.extend([LOAD_FILE, DIFFERENCES_FILE].map(str::to_owned));
-        charts.push(diagram::NAME.to_owned());
+        names.extend(
+            [LOAD_FILE, DIFFERENCES_FILE, PERCENTILES_FILE, FIRST_RUN_FILE].map(str::to_owned),
+        );
+        charts.extend([diagram::NAME, PERCENTILES_NAME, FIRST_RUN_NAME].map(str::to_owned));
     }
     names.extend(file_names(&charts, &FIGURE_EXTENSIONS));
     names.extend(files.recorded_names().cloned());

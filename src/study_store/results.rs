@@ -6,18 +6,21 @@ use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
-use super::load_balance;
 use super::ownership::remove_further_parts;
 use super::result_files::ResultFiles;
+use super::{chart_data, load_balance};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
+use crate::record::run_details::{FirstRun, RunDetails};
+use crate::record::study::StudyPlan;
 use crate::report::diagram::{self, Diagram};
 use crate::report::figure::Size;
-use crate::report::figure::study::{RunDetails, StudyCharts, shown_members};
+use crate::report::figure::study::{Placement, StudyCharts, shown_members};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, LOAD_FILE, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    DIFFERENCES_FILE, FIRST_RUN_FILE, LOAD_FILE, PERCENTILES_FILE, RUNS_FILE, SUMMARY_FILE,
+    SUMMARY_JSON_FILE,
 };
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
@@ -91,6 +94,7 @@ pub(crate) struct ReportContext<'a> {
     pub(crate) changes: &'a [FileChanges],
     /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
     pub(crate) design: Option<&'a Design>,
+    pub(crate) first_runs: Vec<FirstRun>,
 }
 
 /// Returns whether the files `names` of an optional `figure` may be written, and adds a warning if
@@ -127,6 +131,69 @@ fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
     variations
 }
 
+/// Reads the data for the charts that need more than the study's findings.
+fn read_details(
+    study: &RankedStudy<'_>,
+    journal: &mut Journal,
+    replications: &[u32],
+) -> Result<RunDetails, StoreError> {
+    let plan = study.table.plan;
+    let members = shown_members(study, study.main(study.series()));
+    let mut details = RunDetails::default();
+    for &member in &members {
+        let mut runs = Vec::new();
+        for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
+            let rows =
+                journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
+            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.rules.len()));
+        }
+        details.runs.push((member, runs));
+    }
+    let variations = if study.series() == Dimension::Variation && study.x_axis.is_none() {
+        members.iter().map(|member| member.variation).collect()
+    } else {
+        shown_variations(study)
+    };
+    details.loads =
+        load_balance::read(plan, journal, replications, &variations).unwrap_or_default();
+    details.percentiles = chart_data::read_percentiles(study, journal, replications)?;
+    Ok(details)
+}
+
+/// Stages the data file of each optional chart. Drops its `details` if a user's file is in its way.
+fn stage_details(
+    files: &mut ResultFiles<'_>,
+    plan: &StudyPlan,
+    details: &mut RunDetails,
+    warnings: &mut Vec<String>,
+) -> Result<(), StoreError> {
+    let mut is_free = |files: &ResultFiles<'_>, data_file: &str, figure: &str| {
+        has_free_names(files, &[data_file, &data_file.replace(".csv", ".svg")], figure, warnings)
+    };
+    let RunDetails { loads, percentiles, first_runs, .. } = details;
+    if !loads.is_empty() && is_free(files, LOAD_FILE, "chart of load balance") {
+        files.stage(LOAD_FILE, &mut |out| load_balance::write_csv(plan, loads, out))?;
+    } else {
+        loads.clear();
+    }
+    match percentiles {
+        Some(times) if is_free(files, PERCENTILES_FILE, "chart of percentiles") => {
+            files.stage(PERCENTILES_FILE, &mut |out| {
+                chart_data::write_percentiles(plan, times, out)
+            })?;
+        }
+        _ => *percentiles = None,
+    }
+    if !first_runs.is_empty() && is_free(files, FIRST_RUN_FILE, "chart of the first run") {
+        files.stage(FIRST_RUN_FILE, &mut |out| {
+            chart_data::write_first_runs(plan, first_runs, out)
+        })?;
+    } else {
+        first_runs.clear();
+    }
+    Ok(())
+}
+
 /// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
 /// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
 pub(crate) fn write_report<E: From<StoreError>>(
@@ -140,34 +207,24 @@ pub(crate) fn write_report<E: From<StoreError>>(
     if folder.join(FILE).exists() && is_read_only(folder) {
         return Ok(());
     }
-    let (plan, mut details) = (study.table.plan, RunDetails::default());
-    for member in shown_members(study, study.main(study.series())) {
-        let mut runs = Vec::new();
-        for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
-            let rows =
-                journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
-            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.rules.len()));
-        }
-        details.runs.push((member, runs));
-    }
-    let (variations, mut warnings) = (shown_variations(study), context.warnings.to_vec());
+    let mut details = read_details(study, journal, replications)?;
+    details.first_runs.clone_from(&context.first_runs);
+    let mut warnings = context.warnings.to_vec();
     let mut files = ResultFiles::open(folder)?;
-    let load_files = [LOAD_FILE, &format!("{}.svg", crate::report::page::load_balance::NAME)];
-    details.loads = load_balance::read(folder, plan, journal, replications, &variations)
-        .filter(|_| has_free_names(&files, &load_files, "chart of load balance", &mut warnings))
-        .unwrap_or_default();
+    stage_details(&mut files, study.table.plan, &mut details, &mut warnings)?;
     let mut sites = Vec::new();
     if let Some(design) = context.design
         && has_free_names(&files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
     {
-        for variation in variations {
+        for variation in shown_variations(study) {
             sites.push((
                 study.variation_name(variation).to_owned(),
                 Diagram::of_site(design.scenario(variation, study.main_policy)),
             ));
         }
     }
-    let figures = StudyCharts { study, details: &details, size }.figures();
+    let figures =
+        StudyCharts { study, details: &details, size, placement: Placement::File }.figures();
     let page = page::StudyPage {
         study,
         details: &details,
@@ -177,9 +234,6 @@ pub(crate) fn write_report<E: From<StoreError>>(
         warnings: &warnings,
         provenance: &context.provenance,
     };
-    if !details.loads.is_empty() {
-        files.stage(LOAD_FILE, &mut |out| load_balance::write_csv(plan, &details.loads, out))?;
-    }
     for figure in &figures {
         stage_conversion(&mut files, &figure.name, &figure.svg)?;
         files.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;

@@ -90,7 +90,15 @@ impl Signature {
                 "variation,rules,metric,unit,baseline_variation,difference,difference_low,\
                  difference_high,verdict",
             ),
-            ("load-balance", "csv") => Self::table("variation,rules,server,line_utilisation,faxes"),
+            ("load-balance", "csv") => Self::Table {
+                header: "variation,rules,server,line_utilisation,faxes",
+                added: "for_peers",
+                last: None,
+            },
+            ("delivery-percentiles", "csv") => {
+                Self::table("variation,rules,percentile,mean_s,mean_low_s,mean_high_s")
+            }
+            ("first-run-backlog", "csv") => Self::table("variation,rules,from_s,backlog"),
             ("failures", "csv") => Self::table(
                 "rules,part,single_point,missed,missed_low,missed_high,late,late_low,late_high,lost,\
                  lost_low,lost_high,duplicated,duplicated_low,duplicated_high,unfinished,\

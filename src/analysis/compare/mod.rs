@@ -3,6 +3,7 @@
 
 mod default_metrics;
 mod definition;
+pub(crate) mod first_runs;
 pub(crate) mod results;
 
 use self::results::StudyResults;

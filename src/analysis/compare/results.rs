@@ -57,6 +57,20 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
+        self.opening(ranked) + &comparison::render_tables(ranked, true)
+    }
+
+    /// Like [`Self::to_text`], but leaves the default metrics that make no difference to the page.
+    pub(crate) fn to_text_beside_page(&self, ranked: &RankedStudy<'_>) -> String {
+        if !ranked.table.has_default_metrics() {
+            return self.to_text(ranked);
+        }
+        self.opening(ranked)
+            + &comparison::render_clear_differences(ranked)
+            + "The report has the other metrics.\n"
+    }
+
+    fn opening(&self, ranked: &RankedStudy<'_>) -> String {
         let (note, runs) = if self.stored.findings.exact_variations.contains(&false) {
             ("", manifest::format_replications(ranked.table.plan, &self.replications))
         } else {
@@ -65,7 +79,6 @@ impl<'m> StudyResults<'m> {
         comparison::headline(ranked, &self.manifest.file_changes)
             + note
             + &describe_study(&self.manifest.title, ranked.table.plan, &runs)
-            + &comparison::render_tables(ranked, true)
     }
 }
 

@@ -48,7 +48,7 @@ pub(crate) fn check_replications(total: u64) -> Result<(), AnalysisError> {
 }
 
 pub(crate) struct StudyRuns<'s> {
-    store: &'s RunStore,
+    pub(in crate::analysis) store: &'s RunStore,
     pub(crate) plan: StudyPlan,
     pub(crate) journal: Journal,
     pub(crate) dir: StudyDir,

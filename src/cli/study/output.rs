@@ -7,6 +7,7 @@ use std::path::Path;
 use super::answers::AnswerFile;
 use super::figure_format::FigureFormat;
 use super::figure_options::FigureOptions;
+use crate::analysis::compare::first_runs;
 use crate::analysis::compare::results::StudyResults;
 use crate::analysis::store::study::StudyRuns;
 use crate::cli::exit::Failure;
@@ -14,6 +15,7 @@ use crate::cli::interrupts;
 use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
 use crate::report::failover::render_warnings;
+use crate::report::figure::study::shown_members;
 use crate::report::file_names::DIFFERENCES_FILE;
 use crate::study_store::ownership::Outputs;
 use crate::study_store::results::{self, ReportContext, WriteStatus};
@@ -61,7 +63,7 @@ pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
 }
 
 /// Writes the report, and each figure in the requested format next to its SVG. `design` is for the
-/// diagram.
+/// diagram and the first runs.
 pub(in crate::cli) fn write_report(
     runs: &mut StudyRuns<'_>,
     results: &StudyResults<'_>,
@@ -71,7 +73,14 @@ pub(in crate::cli) fn write_report(
 ) -> Result<(), Failure> {
     let StudyResults { manifest, replications, warnings, revision, .. } = results;
     let provenance = manifest.provenance(&runs.plan, replications, *revision);
-    let context = ReportContext { provenance, warnings, changes: &manifest.file_changes, design };
+    let first_runs = match design {
+        Some(design) if ranked.x_axis.is_none() => {
+            first_runs::repeat(runs, design, &shown_members(ranked, ranked.main(ranked.subject)))?
+        }
+        _ => Vec::new(),
+    };
+    let context =
+        ReportContext { provenance, warnings, changes: &manifest.file_changes, design, first_runs };
     let (folder, runs) = (runs.dir.path(), (&mut runs.journal, &replications[..]));
     let _deferral = interrupts::defer_exit();
     results::write_report(folder, ranked, runs, &context, options.size, |files, name, svg| {

@@ -7,7 +7,7 @@ use super::contention;
 use super::frontier::{self, CostFn};
 use super::trial::PlanRuns;
 use crate::experiment::evaluation::RunLimit;
-use crate::record::designs::{Design, DesignPlan, Equipment, EquipmentPrices, SearchedRange};
+use crate::record::designs::{Design, DesignPlan, EquipmentPrices, SearchedRange};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, Scenario, unquote};
 
@@ -107,7 +107,7 @@ impl DesignRequest<'_> {
             tried,
             candidates: self.candidates.count(),
             situations,
-            current_cost: self.prices.map(|prices| prices.cost(equipment(scenario))),
+            current_cost: self.prices.map(|prices| prices.cost(scenario.equipment())),
             start: scenario.start.since_monday(),
             end: scenario.measured_window().until,
             days_differ: scenario.has_day_variation(),
@@ -158,7 +158,7 @@ impl DesignRequest<'_> {
             self.candidates.situations(end)?;
         }
         let Some(prices) = self.prices else { return Ok(()) };
-        let items = |end| self.candidates.load(end).map(|it| prices.items(equipment(&it.scenario)));
+        let items = |end| self.candidates.load(end).map(|it| prices.items(it.scenario.equipment()));
         let mut pairs = items(&ends[0])?.into_iter().zip(items(&ends[1])?);
         let unpriced =
             pairs.find(|((_, least, price), (_, most, _))| least != most && price.is_none());
@@ -166,7 +166,7 @@ impl DesignRequest<'_> {
     }
 
     fn describe(&self, point: &[usize], verdict: TargetVerdict) -> Result<Design, CandidateError> {
-        let equipment = equipment(&self.candidates.load(point)?.scenario);
+        let equipment = self.candidates.load(point)?.scenario.equipment();
         let value = |(axis, index): (&Axis, &usize)| unquote(&axis.values[*index]).to_owned();
         let values = self.candidates.axes.iter().zip(point).map(value).collect();
         Ok(Design { values, equipment, cost: self.prices.map(|it| it.cost(equipment)), verdict })
@@ -176,12 +176,4 @@ impl DesignRequest<'_> {
 fn has_gaps(values: &[String]) -> bool {
     let numbers: Vec<i64> = values.iter().filter_map(|it| unquote(it).parse().ok()).collect();
     numbers.windows(2).any(|pair| pair[0].abs_diff(pair[1]) > 1)
-}
-
-fn equipment(scenario: &Scenario) -> Equipment {
-    Equipment {
-        servers: scenario.servers.len() as u32,
-        lines: scenario.servers.iter().map(|server| server.lines).sum(),
-        channels: scenario.trunks.iter().map(|trunk| trunk.channels).sum(),
-    }
 }

@@ -2,7 +2,8 @@
 //! of many runs.
 
 use super::failures::Failure;
-use super::harm::{BACKLOG_INTERVALS, FURTHER_COUNTS, HarmTally};
+use super::harm::{FURTHER_COUNTS, HarmTally};
+use crate::experiment::backlog::BACKLOG_INTERVALS;
 use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;

@@ -11,8 +11,9 @@
 use std::cell::RefCell;
 use std::ops::ControlFlow;
 
-use super::harm::{BacklogSeries, HarmCounts, HarmTally};
+use super::harm::{HarmCounts, HarmTally};
 use super::measurement::{Measurement, RunValues};
+use crate::experiment::backlog::BacklogSeries;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Checkpoints, RunStopped, StateSummary};

@@ -22,7 +22,7 @@ const fn clock(plan: &DesignPlan) -> RunClock {
     RunClock { start: plan.start, end: plan.end }
 }
 
-fn format_cost(cost: f64) -> String {
+pub(crate) fn format_cost(cost: f64) -> String {
     let cents = (cost * 100.0).round();
     let whole = with_commas((cents / 100.0).floor());
     if cents % 100.0 == 0.0 { whole } else { format!("{whole}.{:02.0}", cents % 100.0) }
@@ -91,7 +91,7 @@ fn describe_answer(plan: &DesignPlan) -> Vec<String> {
     let doubt = (!plan.undecided.is_empty()).then(|| {
         let noun = if plan.prices.is_some() { "cheaper design" } else { "other design" };
         format!(
-            "{} could not be ruled out; more --replications may decide.",
+            "{} could not be ruled out; more replications may decide.",
             count_of(plan.undecided.len(), noun)
         )
     });

@@ -1,11 +1,13 @@
 //! Building blocks shared by HTML pages, standalone figures, sequence charts and animations.
 //!
 //! - `palette` defines the colours.
-//! - `svg` writes responsive SVG with the `maud` crate; `plotting` wraps the `plotters` crate.
+//! - `svg` writes responsive SVG with the `maud` crate, and `lines` a line chart in it.
+//! - `plotting` wraps the `plotters` crate.
 //! - `axis` chooses ranges, ticks and labels; `size` defines figure sizes for screen and print.
 //! - `series` draws the line and marker of each series.
 
 pub(super) mod axis;
+pub(super) mod lines;
 pub(super) mod palette;
 #[cfg(feature = "figures")]
 pub(super) mod plotting;

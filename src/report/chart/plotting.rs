@@ -5,6 +5,7 @@
 //! in canvas units, which are `SCALE` times finer.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use plotters::coord::Shift;
 use plotters::prelude::*;
@@ -106,6 +107,69 @@ pub(in crate::report) const fn scaled(length: i32) -> i32 {
     length * SCALE as i32
 }
 
+/// A rectangle in canvas units.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::report) struct Bounds {
+    pub(in crate::report) left: i32,
+    pub(in crate::report) top: i32,
+    pub(in crate::report) right: i32,
+    pub(in crate::report) bottom: i32,
+}
+
+impl Bounds {
+    /// Creates a rectangle from its top left corner and its size, both in drawing units.
+    pub(in crate::report) const fn at([x, y]: [i32; 2], [width, height]: [i32; 2]) -> Self {
+        Self {
+            left: scaled(x),
+            top: scaled(y),
+            right: scaled(x + width),
+            bottom: scaled(y + height),
+        }
+    }
+
+    pub(in crate::report) const fn width(self) -> i32 {
+        self.right - self.left
+    }
+
+    pub(in crate::report) const fn height(self) -> i32 {
+        self.bottom - self.top
+    }
+
+    /// Returns the y coordinate of the centre.
+    pub(in crate::report) const fn middle(self) -> i32 {
+        self.top.midpoint(self.bottom)
+    }
+}
+
+/// Returns the chunk size that divides `count` items most evenly into the fewest chunks of at most
+/// `limit` items. It is at least 1.
+pub(in crate::report) fn even_chunk_size(count: usize, limit: usize) -> usize {
+    let count = count.max(1);
+    count.div_ceil(count.div_ceil(limit.max(1)))
+}
+
+/// Divides items of these `heights` among the fewest figures of `size`, each of which also needs
+/// `margins`. Returns the indices of each figure's items.
+pub(in crate::report) fn pack_into_parts(
+    heights: &[i32],
+    margins: i32,
+    size: Size,
+) -> Vec<Range<usize>> {
+    let mut parts: Vec<Range<usize>> = Vec::new();
+    let mut used = 0;
+    for (index, height) in heights.iter().enumerate() {
+        used += height;
+        match parts.last_mut() {
+            Some(part) if size.allows(margins + used) => part.end += 1,
+            _ => {
+                parts.push(index..index + 1);
+                used = *height;
+            }
+        }
+    }
+    parts
+}
+
 /// Returns a text style with the font size `size` and the given alignment.
 pub(in crate::report) fn text_style<'a>(
     size: u32,
@@ -118,6 +182,12 @@ pub(in crate::report) fn text_style<'a>(
         .into_font()
         .color(&colour)
         .pos(Pos::new(horizontal, vertical))
+}
+
+/// Returns the style of bold text of the usual size, centred vertically.
+pub(in crate::report) fn bold_style<'a>(horizontal: HPos) -> TextStyle<'a> {
+    let plain = text_style(12, INK, horizontal, VPos::Center);
+    TextStyle { font: plain.font.style(FontStyle::Bold), ..plain }
 }
 
 /// Returns a stroke style of the given `colour` and `width`.
@@ -136,14 +206,48 @@ pub(in crate::report) fn text_width(label: &str, size: u32) -> i32 {
     (label.chars().count() as u32 * size * 6 / 10) as i32
 }
 
-/// Wraps `text` into lines that fit into `width` at font size `size`.
+/// Wraps `text` into lines that fit into `width` at font size `size`. An empty text has no lines.
 pub(in crate::report) fn wrap_to_width(text: &str, width: i32, size: u32) -> Vec<String> {
+    if text.is_empty() {
+        return Vec::new();
+    }
     // Invert the estimate of `text_width` to get the characters per line.
     format::wrap(text, ((width * 10 + 9) / (size as i32 * 6)).max(1) as usize)
 }
 
+/// Text in the [`bold_style`] is as wide as plain text of this size.
+const BOLD_EQUIVALENT_SIZE: u32 = 14;
+
+pub(in crate::report) fn bold_width(label: &str) -> i32 {
+    text_width(label, BOLD_EQUIVALENT_SIZE)
+}
+
+pub(in crate::report) fn wrap_bold(text: &str, width: i32) -> Vec<String> {
+    wrap_to_width(text, width, BOLD_EQUIVALENT_SIZE)
+}
+
 /// The distance between consecutive lines of text, in drawing units.
 pub(in crate::report) const LINE_HEIGHT: i32 = 14;
+
+pub(in crate::report) const fn lines_height(lines: &[String]) -> i32 {
+    lines.len() as i32 * LINE_HEIGHT
+}
+
+pub(in crate::report) fn lines_width(lines: &[String]) -> i32 {
+    lines.iter().map(|line| text_width(line, 12)).max().unwrap_or(0)
+}
+
+/// Draws `text`, unless it is empty, at a `position` in canvas units.
+pub(in crate::report) fn draw_text(
+    area: &Canvas<'_>,
+    text: &str,
+    position: (i32, i32),
+    style: &TextStyle<'_>,
+) {
+    if !text.is_empty() {
+        area.draw(&Text::new(text, position, style)).expect(DRAWING_CANNOT_FAIL);
+    }
+}
 
 /// Draws `lines` of text, the first at `(x, y)` in canvas units.
 pub(in crate::report) fn draw_text_lines(
@@ -153,8 +257,7 @@ pub(in crate::report) fn draw_text_lines(
     style: &TextStyle<'_>,
 ) {
     for (index, line) in (0..).zip(lines) {
-        area.draw(&Text::new(line.as_str(), (x, y + scaled(index * LINE_HEIGHT)), style))
-            .expect(DRAWING_CANNOT_FAIL);
+        draw_text(area, line, (x, y + scaled(index * LINE_HEIGHT)), style);
     }
 }
 
@@ -167,26 +270,63 @@ pub(in crate::report) fn draw_line(
     area.draw(&PathElement::new(points, line_style(colour, width))).expect(DRAWING_CANNOT_FAIL);
 }
 
-/// Draws an x axis from `left` to `right` at height `y`, with `ticks` as positions and labels. A label
-/// that would overlap the previous one, or leave the figure, is omitted.
+pub(in crate::report) fn fill_rectangle(
+    area: &Canvas<'_>,
+    bounds: Bounds,
+    colour: RGBColor,
+    opacity: f64,
+) {
+    if bounds.width() > 0 {
+        let corners = [(bounds.left, bounds.top), (bounds.right, bounds.bottom)];
+        area.draw(&Rectangle::new(corners, fill_style(colour, opacity)))
+            .expect(DRAWING_CANNOT_FAIL);
+    }
+}
+
+/// Draws a horizontal confidence interval, unless it is too short to read. Positions are in canvas units.
+pub(in crate::report) fn draw_whisker(area: &Canvas<'_>, [from, to]: [i32; 2], y: i32) {
+    if to - from >= scaled(2) {
+        draw_line(area, &[(from, y), (to, y)], INK, 1.0);
+        for x in [from, to] {
+            draw_line(area, &[(x, y - scaled(3)), (x, y + scaled(3))], INK, 1.0);
+        }
+    }
+}
+
+/// Draws a legend entry at a position in canvas units, and returns the x of the next entry.
+pub(in crate::report) fn draw_swatch(
+    area: &Canvas<'_>,
+    colour: RGBColor,
+    label: &str,
+    (x, y): (i32, i32),
+) -> i32 {
+    let square =
+        Bounds { left: x, right: x + scaled(8), top: y - scaled(4), bottom: y + scaled(4) };
+    fill_rectangle(area, square, colour, 1.0);
+    draw_text(area, label, (x + scaled(12), y), &text_style(12, PALE, HPos::Left, VPos::Center));
+    x + scaled(18 + text_width(label, 12))
+}
+
+/// Draws an x axis below `plot`, with `ticks` as positions and labels. Labels extend at most `overhang`
+/// beyond its ends. A label that would overlap the previous one is omitted.
 pub(in crate::report) fn draw_x_axis(
     area: &Canvas<'_>,
-    [left, right, y]: [i32; 3],
+    plot: Bounds,
+    overhang: i32,
     ticks: Vec<(i32, String)>,
 ) {
-    draw_line(area, &[(left, y), (right, y)], PALE, 1.0);
-    let (mut occupied_until, width) = (0, area.dim_in_pixel().0 as i32);
+    let y = plot.bottom;
+    draw_line(area, &[(plot.left, y), (plot.right, y)], PALE, 1.0);
+    let mut occupied_until = i32::MIN;
     for (x, label) in ticks {
         draw_line(area, &[(x, y), (x, y + scaled(4))], PALE, 1.0);
         let half_width = scaled(text_width(&label, 12)) / 2;
-        if x - half_width >= occupied_until && x + half_width <= width {
-            draw_text_lines(
-                area,
-                &[label],
-                (x, y + scaled(7)),
-                &text_style(12, PALE, HPos::Center, VPos::Top),
-            );
-            occupied_until = x + half_width + scaled(4);
+        let inset = half_width - scaled(overhang - 1);
+        let centre = x.max(plot.left + inset).min(plot.right - inset);
+        if centre - half_width >= occupied_until {
+            let style = text_style(12, PALE, HPos::Center, VPos::Top);
+            draw_text(area, &label, (centre, y + scaled(7)), &style);
+            occupied_until = centre + half_width + scaled(4);
         }
     }
 }

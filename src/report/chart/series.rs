@@ -8,8 +8,16 @@ use super::plotting::{
     Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, line_style, scaled,
 };
 
-/// The last style, which is reserved for the idealised reference policy.
+/// The style that is reserved for the idealised reference policy.
 pub(in crate::report) const REFERENCE_STYLE: usize = SERIES_COLOURS.len() - 1;
+
+// The styles whose colours also have a meaning of their own.
+pub(in crate::report) const BASELINE_STYLE: usize = 0;
+pub(in crate::report) const PEER_STYLE: usize = 1;
+pub(in crate::report) const OWN_STYLE: usize = 2;
+pub(in crate::report) const HARM_STYLE: usize = 4;
+pub(in crate::report) const NEUTRAL_STYLE: usize = 5;
+pub(in crate::report) const SUCCESS_STYLE: usize = 6;
 
 /// The lengths of dashes and gaps. A curve shows through the gaps of one that coincides with it.
 const DASHES: [Option<[i32; 2]>; SERIES_COLOURS.len()] =
@@ -26,9 +34,24 @@ const MARKERS: [&[(i32, i32)]; SERIES_COLOURS.len()] = [
     &[(0, -5), (5, 0), (0, 5), (-5, 0)],
 ];
 
+/// Returns the style of the series at this `position` among those that are no reference.
+pub(in crate::report) const fn nth_style(position: usize) -> usize {
+    if position < REFERENCE_STYLE { position } else { position + 1 }
+}
+
+pub(in crate::report) const fn colour_of(style: usize) -> RGBColor {
+    SERIES_COLOURS[style % SERIES_COLOURS.len()]
+}
+
+/// Returns the index of a style's dashes or marker. Each time that the colours repeat, it moves on by
+/// `shift`, so that the combination is new.
+const fn pattern_index(style: usize, shift: usize) -> usize {
+    (style + style / SERIES_COLOURS.len() * shift) % SERIES_COLOURS.len()
+}
+
 pub(in crate::report) fn draw_curve(area: &Canvas<'_>, style: usize, points: Vec<(i32, i32)>) {
-    let line = line_style(SERIES_COLOURS[style], 1.5);
-    match DASHES[style] {
+    let line = line_style(colour_of(style), 1.5);
+    match DASHES[pattern_index(style, 2)] {
         None => area.draw(&PathElement::new(points, line)),
         Some([dash, gap]) => {
             area.draw(&DashedPathElement::new(points, scaled(dash), scaled(gap), line))
@@ -39,7 +62,8 @@ pub(in crate::report) fn draw_curve(area: &Canvas<'_>, style: usize, points: Vec
 
 /// Draws a hollow marker, through which one at the same point stays visible.
 pub(in crate::report) fn draw_marker(area: &Canvas<'_>, style: usize, (x, y): (i32, i32)) {
-    let (corners, colour) = (MARKERS[style], SERIES_COLOURS[style]);
+    let corners = MARKERS[pattern_index(style, 1)];
+    let colour = colour_of(style);
     if corners.is_empty() {
         return area
             .draw(&Circle::new((x, y), scaled(3), line_style(colour, 1.4)))

@@ -21,8 +21,14 @@ impl Size {
     /// The size used in HTML reports.
     pub const SCREEN: Self = Self { units: [760, 320], mm_per_unit: None };
 
-    /// The size of a chart within a page. It fits a phone.
-    pub(in crate::report) const INLINE: Self = Self { units: [360, 290], mm_per_unit: None };
+    /// The size of a chart within a page, on a phone.
+    pub(in crate::report) const PHONE: Self = Self { units: [360, 270], mm_per_unit: None };
+
+    /// The size of a chart that shares the width of a page with another.
+    pub(in crate::report) const HALF_PAGE: Self = Self { units: [470, 240], mm_per_unit: None };
+
+    /// The size of a chart that spans a page.
+    pub(in crate::report) const FULL_PAGE: Self = Self { units: [980, 350], mm_per_unit: None };
 
     /// Returns the size of a printed figure of `width` by `height` millimetres, with text of
     /// `font_size` points.
@@ -45,14 +51,22 @@ impl Size {
         Ok(Self { units: units.map(|units| units as u32), mm_per_unit: Some(mm_per_unit) })
     }
 
-    /// Whether the figure is too narrow for a legend beside the plot.
+    pub(in crate::report) const fn width(self) -> i32 {
+        self.units[0] as i32
+    }
+
+    pub(in crate::report) const fn height(self) -> i32 {
+        self.units[1] as i32
+    }
+
+    /// Whether the figure is too narrow for much text beside the plot.
     pub(in crate::report) const fn is_narrow(self) -> bool {
         self.units[0] < 560
     }
 
     /// Returns whether a figure may be this high. On a screen, it can grow.
     pub(in crate::report) const fn allows(self, height: i32) -> bool {
-        self.mm_per_unit.is_none() || height <= self.units[1] as i32
+        self.mm_per_unit.is_none() || height <= self.height()
     }
 
     /// Returns a size with the same width and the given `height`.

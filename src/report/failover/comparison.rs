@@ -13,8 +13,11 @@ use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
 use crate::record::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
 };
-use crate::record::file_changes::FileChanges;
+use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
+use crate::report::capacity::TargetLabels;
+use crate::report::conclusion::name_or_count;
+use crate::report::file_changes::conditions_prefix;
 use crate::report::format::{join_with_and, policy_name};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
@@ -46,28 +49,129 @@ impl<'a> FailoverComparison<'a> {
         (alternatives.len() > 1).then(|| Self::new(alternatives, changes))
     }
 
+    /// Returns the result in one short sentence.
     pub(in crate::report) fn headline(&self) -> String {
-        let pair = &self.pairs[self.leading_pair()];
-        let Some(best) = self.best() else { return pair.headline() };
-        let plain_trend = if best == 0 { Trend::Worse } else { Trend::Better };
-        if self.pairs.len() == 1 && pair.balances() == [plain_trend] {
-            return pair.headline();
-        }
-        let reason = match self.contenders().len() {
-            1 if self.could_change_with_more_runs(best) => {
-                " It misses a target in the fewest failures, but more runs could change that."
+        let Some(best) = self.best() else { return self.describe_tie() };
+        let FailoverAlternative { name, design, .. } = &self.alternatives[best];
+        let [met, missed] =
+            [TargetVerdict::Yes, TargetVerdict::No].map(|verdict| design.count(verdict));
+        let total = design.failure_count();
+        // An alternative with more parts can both meet and miss the targets more often.
+        let as_often =
+            self.alternatives.iter().filter(|other| other.design.count(TargetVerdict::Yes) >= met);
+        match self.contenders().len() {
+            1 if as_often.count() == 1 => {
+                format!("{name} withstands the most failures: {met} of {total}.")
             }
-            1 => " It misses a target in the fewest failures.",
-            _ => "",
-        };
-        format!("{} is best.{reason} {}", self.alternatives[best].name, pair.headline())
+            1 => format!("{name} misses a target in the fewest failures: {missed} of {total}."),
+            _ => format!("{name} is best."),
+        }
     }
 
-    /// Returns the verdicts on the pairs that the headline leaves out, and on the targets.
+    /// Returns the headline if no alternative is best.
+    fn describe_tie(&self) -> String {
+        let contenders = self.contenders();
+        if contenders.len() == self.alternatives.len() {
+            return self.pairs[self.leading_pair()].short_verdict();
+        }
+        let names: Vec<_> =
+            contenders.iter().map(|&index| self.alternatives[index].name.clone()).collect();
+        let missed = self.alternatives[contenders[0]].design.count(TargetVerdict::No);
+        format!("{} miss a target in the fewest failures: {missed} each.", name_or_count(&names))
+    }
+
+    /// Returns the sentences that qualify the headline.
     pub(in crate::report) fn lead(&self) -> Vec<String> {
-        let mut sentences: Vec<_> = self.pairs.iter().map(PairComparison::verdict).collect();
-        sentences.remove(self.leading_pair());
-        sentences.splice(0..0, self.rival_pairs().iter().map(PairComparison::verdict));
+        let mut sentences = Vec::new();
+        let mut conditions: CompactSet<_> =
+            self.file_changes.iter().flat_map(FileChanges::conditions).collect();
+        // The faults of the files are switched off.
+        conditions.retain(|condition| *condition != Condition::Faults);
+        if !conditions.is_empty() {
+            sentences.push(conditions_prefix(&conditions).trim_end().to_owned());
+        }
+        sentences.extend(self.describe_doubt());
+        let mut misses =
+            self.alternatives.iter().map(|alternative| alternative.design.count(TargetVerdict::No));
+        if let Some(first @ 1..) = misses.next()
+            && misses.all(|count| count == first)
+        {
+            sentences.push(format!(
+                "Every alternative misses a target in {}.",
+                pluralise(first as u64, "failure", "failures")
+            ));
+        }
+        let mut overloaded = Vec::new();
+        for FailoverAlternative { name, design, .. } in &self.alternatives {
+            if design.baseline.verdict() == Some(TargetVerdict::No) {
+                overloaded.push(name.clone());
+            }
+        }
+        if !overloaded.is_empty() {
+            sentences.push(format!(
+                "Even without a failure, a target is missed with {}.",
+                name_or_count(&overloaded)
+            ));
+        }
+        if let Some(index) = self.fewest_undelivered() {
+            sentences.push(format!(
+                "{} has the fewest undelivered faxes.",
+                self.alternatives[index].name
+            ));
+        }
+        let worse: Vec<_> =
+            self.pairs.iter().filter(|pair| pair.balances().contains(&Trend::Worse)).collect();
+        if worse.len() > 1 {
+            let names: Vec<_> = worse.iter().map(|pair| pair.names[1].clone()).collect();
+            sentences.push(format!(
+                "{} are sometimes worse than {}.",
+                name_or_count(&names),
+                self.baseline_name()
+            ));
+        } else {
+            sentences.extend(worse.into_iter().filter_map(PairComparison::describe_regressions));
+        }
+        sentences
+    }
+
+    fn describe_doubt(&self) -> Option<String> {
+        let [best] = self.contenders()[..] else { return None };
+        self.could_change_with_more_runs(best)
+            .then(|| "More runs could change the order.".to_owned())
+    }
+
+    /// Names what the later alternatives are compared with.
+    pub(in crate::report) fn baseline_name(&self) -> &str {
+        let first = &self.alternatives[0].name;
+        if self.pairs.iter().all(|pair| pair.names[0] == *first) {
+            first
+        } else {
+            "the first file or policy"
+        }
+    }
+
+    /// Returns the sentences that say what the chart of outcomes shows, and what it cannot show.
+    pub(in crate::report) fn chart_notes(&self) -> Vec<String> {
+        let findings = self.last_findings();
+        let mut sentences = Vec::new();
+        if self.pairs.iter().all(|pair| !pair.redefined_respects().contains(&Respect::Targets)) {
+            let results = findings.main().baseline.targets.iter();
+            let targets: Vec<_> =
+                results.map(|result| TargetLabels::new(&result.target).requirement()).collect();
+            sentences.push(format!("Required: {}.", join_with_and(&targets)));
+        }
+        sentences.push(self.method());
+        if findings.outages.len() > 1 {
+            sentences.push("The charts show each alternative at its worst time.".to_owned());
+        }
+        sentences.extend(self.reservations());
+        sentences.extend(super::describe_assumptions(findings));
+        sentences
+    }
+
+    /// Returns a line for each alternative, with the number of failures in which it misses a target.
+    fn tallies(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
         for FailoverAlternative { name, design, .. } in &self.alternatives {
             let open = match design.count(TargetVerdict::Undecided) {
                 0 => String::new(),
@@ -95,17 +199,17 @@ impl<'a> FailoverComparison<'a> {
         sentences
     }
 
-    pub(in crate::report) fn details(&self) -> Vec<String> {
+    fn reservations(&self) -> Vec<String> {
         let mut seen = CompactSet::new();
         self.pairs
             .iter()
-            .flat_map(PairComparison::details)
+            .flat_map(PairComparison::reservations)
             .filter(|sentence| seen.insert(sentence.clone()))
             .collect()
     }
 
     /// Says what the figures in the table and the charts are.
-    pub(in crate::report) fn method(&self) -> String {
+    fn method(&self) -> String {
         let findings = self.last_findings();
         let windows = super::outage_times(findings);
         let is_uniform = self.alternatives.iter().all(|other| {
@@ -138,7 +242,7 @@ impl<'a> FailoverComparison<'a> {
     }
 
     /// Returns the first `limit` failures, and the runs without a failure.
-    pub(in crate::report) fn first_failures(&self, limit: usize) -> Vec<&ComparedFailure<'a>> {
+    fn first_failures(&self, limit: usize) -> Vec<&ComparedFailure<'a>> {
         let (failures, normal) = self.failures.split_at(self.failures.len() - 1);
         failures.iter().take(limit).chain(normal).collect()
     }
@@ -189,7 +293,11 @@ impl<'a> FailoverComparison<'a> {
     }
 
     pub(crate) fn to_text(&self) -> String {
-        let mut text = self.render_sentences(&[self.lead(), self.details()].concat());
+        let details = match &self.pairs[..] {
+            [pair] => pair.details(),
+            _ => self.reservations(),
+        };
+        let mut text = self.render_sentences(details);
         text.extend(self.file_changes.iter().map(FileChanges::to_text));
         text + &format!("{}\n{}\n", self.method(), terminal::render(self.table(usize::MAX)))
     }
@@ -198,7 +306,7 @@ impl<'a> FailoverComparison<'a> {
     pub(super) fn to_brief_text(&self) -> String {
         const COLUMNS: [&str; 5] = ["failure", "alternative", "undelivered", "late", "change"];
         let limit = BRIEF_LINES.div_ceil(self.alternatives.len());
-        let mut text = self.render_sentences(&self.lead());
+        let mut text = self.render_sentences(Vec::new());
         let _ = write!(
             text,
             "{}\n{}",
@@ -208,8 +316,23 @@ impl<'a> FailoverComparison<'a> {
         text
     }
 
-    fn render_sentences(&self, sentences: &[String]) -> String {
-        format!("{BOLD}{}{BOLD:#}\n{}\n\n", self.headline(), sentences.join("\n"))
+    /// Renders the headline and the lines below it, which end with `details`. Text has no chart, so two
+    /// alternatives get their largest differences in words.
+    fn render_sentences(&self, details: Vec<String>) -> String {
+        let mut lines = vec![self.headline()];
+        if let [pair] = &self.pairs[..] {
+            let plain_trend = if self.best() == Some(0) { Trend::Worse } else { Trend::Better };
+            if self.best().is_none() || pair.balances() == [plain_trend] {
+                lines.clear();
+            } else {
+                lines.extend(self.describe_doubt());
+            }
+            lines.push(pair.headline());
+        } else {
+            lines.extend(self.lead());
+        }
+        lines.extend(self.tallies().into_iter().chain(details));
+        format!("{BOLD}{}{BOLD:#}\n{}\n\n", lines[0], lines[1..].join("\n"))
     }
 }
 

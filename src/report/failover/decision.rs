@@ -16,11 +16,21 @@ use crate::units::Span;
 pub(in crate::report) fn opening(findings: &FailoverFindings) -> [String; 2] {
     let verdict =
         super::target_sentence(findings.main(), &super::policy_clause(findings, findings.main()));
-    let batch = findings
-        .batch_advice
-        .as_ref()
-        .map(|_| "A batch decides the size, because it counts as urgent; see the findings. ");
-    [verdict, batch.unwrap_or_default().to_owned() + &super::single_point_sentence(findings)]
+    let mut sentences = Vec::new();
+    if let Some(TargetResult { target, mean: Some(mean), verdict: TargetVerdict::No, .. }) =
+        findings.main().baseline.worst_target()
+    {
+        let labels = TargetLabels::new(target);
+        let value = labels.format_value(target, mean.value);
+        sentences.push(format!("{}: {value} with nothing down.", labels.heading));
+    }
+    if findings.batch_advice.is_some() {
+        sentences.push(
+            "A batch decides the size, because it counts as urgent; see the findings.".to_owned(),
+        );
+    }
+    sentences.extend(super::single_point_sentence(findings));
+    [verdict, sentences.join(" ")]
 }
 
 /// Says whether the site has enough lines or channels while nothing fails.

@@ -6,6 +6,7 @@
 //! - `comparison` sets several policies or files side by side, and `pair` judges two of them.
 //! - `csv` writes the data behind the page.
 
+mod added_harm;
 pub(super) mod changes;
 mod comparison;
 pub(crate) mod csv;
@@ -46,8 +47,9 @@ pub(super) fn list(mut names: Vec<String>, limit: usize) -> String {
     join_with_and(&names.iter().map(|name| failure_title(name)).collect::<Vec<_>>())
 }
 
-/// Returns the sentence that names the single points of failure.
-fn single_point_sentence(findings: &FailoverFindings) -> String {
+/// Returns the sentence that names the single points of failure. It says that there is none only if the
+/// targets hold, since readers take that for a verdict.
+fn single_point_sentence(findings: &FailoverFindings) -> Option<String> {
     let names_under = |policy: &PolicyFindings| {
         let mut names: Vec<_> =
             policy.single_points().flat_map(FailureFinding::all_names).collect();
@@ -65,15 +67,16 @@ fn single_point_sentence(findings: &FailoverFindings) -> String {
             format!("{names} under {}", format::policy_name(policy.policy))
         };
         let clauses: Vec<_> = findings.policies.iter().map(clause).collect();
-        return format!("Single points of failure: {}.", clauses.join("; "));
+        return Some(format!("Single points of failure: {}.", clauses.join("; ")));
     }
     let skips_parts = findings.has_chosen_parts || !findings.assumed_redundant.is_empty();
     let scope = if skips_parts { " among the parts tried" } else { "" };
-    match &names[..] {
+    Some(match &names[..] {
+        [] if findings.verdict() != Some(TargetVerdict::Yes) => return None,
         [] => format!("There is no single point of failure{scope}."),
         [name] => format!("{} is a single point of failure.", failure_title(name)),
         _ => format!("{} are single points of failure.", list(names, MAX_LISTED)),
-    }
+    })
 }
 
 /// Returns the headline, and the sentences that follow it. The headline is about missed targets if
@@ -87,13 +90,8 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
         let worst = findings.policies.iter().filter(|it| it.verdict() == findings.verdict());
         sentences.extend(worst.map(|it| target_sentence(it, &policy_clause(findings, it))));
     }
-    let missed = main.baseline.worst_target().filter(|result| result.verdict == TargetVerdict::No);
-    if let Some((value, window)) =
-        missed.and_then(TargetResult::value_and_limit).zip(baseline_window(findings))
-    {
-        sentences.push(format!("With nothing down, the result {window} is: {value}."));
-    }
-    sentences.push(single_point_sentence(findings));
+    sentences.extend(describe_baseline_miss(findings));
+    sentences.extend(single_point_sentence(findings));
     if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
         sentences.rotate_right(1);
     }
@@ -130,6 +128,20 @@ pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
     sentences.extend(describe_assumptions(findings));
     sentences.splice(0..0, batch_advice::sentences(findings.batch_advice.as_ref()));
     (sentences.remove(0), sentences)
+}
+
+/// Gives the worst result of the site without a failure, if it misses its target.
+fn describe_baseline_miss(findings: &FailoverFindings) -> Option<String> {
+    let missed = findings
+        .main()
+        .baseline
+        .worst_target()
+        .filter(|result| result.verdict == TargetVerdict::No)?;
+    Some(format!(
+        "With nothing down, the result {} is: {}.",
+        baseline_window(findings)?,
+        missed.value_and_limit()?
+    ))
 }
 
 /// Explains a target that is missed only after the repair, or worst then.

@@ -142,7 +142,7 @@ impl<'a> PairComparison<'a> {
     }
 
     /// Says which alternative is better, and in which failures.
-    pub(super) fn verdict(&self) -> String {
+    fn verdict(&self) -> String {
         let ([baseline, own], mut clauses) = (&self.names, Vec::new());
         for (balance, changes) in self.differences() {
             let adjective = if balance == Trend::Mixed {
@@ -174,6 +174,26 @@ impl<'a> PairComparison<'a> {
                 [clause] => format!("{own} is {clause}."),
                 [first, others @ ..] => format!("{own} is {first}, but {}.", others.join(", and ")),
             }
+    }
+
+    /// Says in a few words which alternative is better.
+    pub(super) fn short_verdict(&self) -> String {
+        let [baseline, own] = &self.names;
+        match self.balances()[..] {
+            [] => format!("No alternative clearly differs from {baseline}."),
+            [balance @ (Trend::Better | Trend::Worse)] => {
+                format!("{own} is {} than {baseline}.", balance.name())
+            }
+            _ => format!("{own} is partly better and partly worse than {baseline}."),
+        }
+    }
+
+    /// Names the failures in which the second alternative is worse, if there are any.
+    pub(super) fn describe_regressions(&self) -> Option<String> {
+        let [baseline, own] = &self.names;
+        let changes = self.changes_with(Trend::Worse);
+        (!changes.is_empty())
+            .then(|| format!("{own} is worse than {baseline} {}.", self.describe_scope(&changes)))
     }
 
     /// Returns the largest change that the undelivered faxes decide against another respect.
@@ -267,7 +287,7 @@ impl<'a> PairComparison<'a> {
     }
 
     /// Returns the sentences on what the comparison cannot show.
-    fn reservations(&self) -> Vec<String> {
+    pub(super) fn reservations(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         for respect in self.redefined_respects() {
             let key = if respect == Respect::Targets { "targets" } else { "late-after" };

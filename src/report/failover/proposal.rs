@@ -1,11 +1,13 @@
 //! Phrases a proposal as a whole: what it achieves, what it leaves open, and what it costs.
 
+use super::added_harm::{self, Harm};
 use super::changes::names;
-use super::tables::{self, TextTable};
+use super::tables::TextTable;
 use super::{clock, describe_count, policy_clause};
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::decision::Decision;
+use crate::record::designs::EquipmentPrices;
 use crate::record::events::Direction;
 use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
@@ -16,8 +18,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format::{self, join_with_and, shell_quote};
 use crate::report::headline::pluralise;
-use crate::scenario::LoadedScenario;
-use crate::statistics::interval::MeanEstimate;
+use crate::scenario::{LoadedScenario, Scenario};
 
 const ABOUT_HARDENED: &str =
     "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";
@@ -70,7 +71,7 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
         _ if undecided == 0 => "the result is inconclusive".to_owned(),
         _ => format!("the result is inconclusive in {undecided} of {total} failures"),
     };
-    let harm = match harmed_by_changes(findings.main(), outcome).len() {
+    let harm = match Harm::Undelivered.rises(findings.main(), outcome).len() {
         0 => "",
         1 => ", but one failure does more harm",
         _ => ", but some failures do more harm",
@@ -120,31 +121,37 @@ fn has_pairs(findings: &FailoverFindings) -> bool {
     findings.main().failures.iter().any(FailureFinding::is_pair)
 }
 
-/// Returns sentences on what the changes leave open.
 pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
+    [added_harms(findings, proposal), open_risks(findings, proposal)].concat()
+}
+
+/// Returns sentences on what the changes make worse.
+pub(in crate::report) fn added_harms(
+    findings: &FailoverFindings,
+    proposal: &Proposal,
+) -> Vec<String> {
+    let Some(outcome) = proposal.changed_outcome() else { return Vec::new() };
+    added_harm::sentences(findings.main(), outcome)
+}
+
+/// Returns sentences on what the changes leave open.
+pub(in crate::report) fn open_risks(
+    findings: &FailoverFindings,
+    proposal: &Proposal,
+) -> Vec<String> {
     let Some(outcome) = &proposal.outcome else {
         return vec!["The search was interrupted. Any changes so far may be too few, or more than the site needs.".to_owned()];
     };
     let mut sentences = describe_open_failures(outcome, proposal);
-    let [before, after] = [findings.main(), outcome].map(|design| design.baseline.faxes.missed);
-    if clear_rise(before, after) > 0.0 {
-        let [before, after] = [before, after].map(|faxes| tables::number(faxes.value));
-        sentences.push(format!("While nothing fails, the changes raise the undelivered faxes of a run from {before} to {after}."));
-    }
-    let mut add = |start: &str, failures: Vec<String>| {
-        if !failures.is_empty() && !proposal.changes.is_empty() {
-            sentences.push(format!("{start} in the failure of {}.", names(&failures)));
-        }
-    };
-    add(
-        "The changes leave significantly more faxes undelivered",
-        harmed_by_changes(findings.main(), outcome),
-    );
-    add(
-        "With these changes, service stops",
-        outcome.single_points().flat_map(FailureFinding::all_names).collect(),
-    );
     if !proposal.changes.is_empty() {
+        let single_points: Vec<_> =
+            outcome.single_points().flat_map(FailureFinding::all_names).collect();
+        if !single_points.is_empty() {
+            sentences.push(format!(
+                "With these changes, service stops in the failure of {}.",
+                names(&single_points)
+            ));
+        }
         let state = "faxes are still lost for good";
         sentences.extend(describe_count(outcome, state, |impact| impact.faxes.lost.value));
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
@@ -168,31 +175,6 @@ pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposa
         sentences.push("No changes were sought for pairs.".to_owned());
     }
     sentences
-}
-
-/// Returns the failures in which the changes significantly raise the undelivered faxes. Faxes that
-/// the site no longer misses on an ordinary day count in its favour.
-fn harmed_by_changes(before: &PolicyFindings, after: &PolicyFindings) -> Vec<String> {
-    let saved = (before.baseline.faxes.missed.value - after.baseline.faxes.missed.value).max(0.0);
-    let mut names = Vec::new();
-    for failure in &after.failures {
-        for name in failure.all_names() {
-            if before.impact_of(&name).is_some_and(|old| {
-                clear_rise(old.faxes.missed, failure.impact.faxes.missed) > saved
-            }) {
-                names.push(name);
-            }
-        }
-    }
-    names
-}
-
-/// Returns the rise of a mean, less the sampling errors of both estimates together.
-fn clear_rise(before: MeanEstimate, after: MeanEstimate) -> f64 {
-    let (Some(first), Some(second)) = (before.interval, after.interval) else { return 0.0 };
-    after.value
-        - before.value.max(0.0)
-        - libm::hypot(first.high - before.value, second.high - after.value)
 }
 
 /// Returns whether `result` misses a time limit, and a server is down for longer than that.
@@ -311,7 +293,7 @@ pub(in crate::report) fn amount(value: f64) -> String {
 pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
     proposal.changes.first()?;
     let (prices, mut rates) = (&proposal.prices, Vec::new());
-    for (item, _) in Item::WEIGHTS {
+    for item in proposal.bought_items() {
         let is_assumed = !prices.given.is_empty() && !prices.given.contains(&item);
         rates.push(format!(
             "{} {}{}",
@@ -321,10 +303,14 @@ pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
         ));
     }
     let (cost, rates) = (amount(proposal.cost()), join_with_and(&rates));
-    let mut text = if prices.given.is_empty() {
-        format!("Relative cost: {cost}, with the weights {rates}; `[design]` takes your prices.")
+    let mut text = if rates.is_empty() {
+        format!("Additional cost: {cost}.")
+    } else if prices.given.is_empty() {
+        format!(
+            "Additional cost: {cost} in relative units, with the weights {rates}; `[design]` takes your prices."
+        )
     } else {
-        format!("Cost: {cost}, with the prices {rates}.")
+        format!("Additional cost: {cost}, with the prices {rates}.")
     };
     text += " Settings and wiring count as free.";
     if !proposal.assumed_redundant().is_empty() {
@@ -334,6 +320,28 @@ pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
         text += " Sizes have a margin, so one line or channel less may do.";
     }
     Some(text)
+}
+
+/// States what the present and the proposed site cost as `plan` counts it: by the user's prices of servers,
+/// lines and channels. Returns `None` if that does not change.
+pub(in crate::report) fn describe_site_costs(
+    proposal: &Proposal,
+    sites: [&Scenario; 2],
+) -> Option<String> {
+    let given = |item| proposal.prices.given.contains(&item).then_some(proposal.prices.of(item));
+    let prices = EquipmentPrices {
+        server: given(Item::Server),
+        line: given(Item::Line),
+        channel: given(Item::Channel),
+    };
+    let [now, after] = sites.map(|site| amount(prices.cost(site.equipment())));
+    let mut nouns = Vec::new();
+    for (noun, count, price) in prices.items(sites[1].equipment()) {
+        if count > 0 && price.is_some() {
+            nouns.push(format!("{noun}s"));
+        }
+    }
+    (now != after).then(|| format!("All {}: {now} now → {after} after.", join_with_and(&nouns)))
 }
 
 /// Returns the value of each target in its worst single failure, before and after any changes.
@@ -358,9 +366,7 @@ pub(in crate::report) fn target_table(
     TextTable { headings, rows }
 }
 
-pub(in crate::report) fn describe_result(
-    (failure, result): (Option<String>, &TargetResult),
-) -> String {
+fn describe_result((failure, result): (Option<String>, &TargetResult)) -> String {
     let value = result.mean.map(|mean| {
         TargetLabels::new(&result.target).format_value(&result.target, mean.value) + ", "
     });

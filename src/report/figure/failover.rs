@@ -1,20 +1,22 @@
-//! The charts that compare alternatives in each failure: their harmed faxes, and their backlogs.
+//! The charts that compare alternatives in each failure: their harmed faxes, and their backlogs. Both
+//! have a row for each failure and a column for each alternative.
 
-use super::curves::{Axes, CurvePlot, Series};
-use super::grouped_bars::{BarGroup, GroupedBars, style_of};
+use super::backlog_cells::{Backlog, BacklogCells};
+use super::grid::{ColumnHeading, Grid};
+use super::outcome_cells::{OutcomeCells, WORSE_SIGN};
+use super::over_time::{TimeAxis, time_ticks};
 use super::study::Chart;
 use super::{Figure, Size};
-use crate::record::failover::Impact;
-use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
-use crate::report::chart::axis::{ValueAxis, time_unit_for};
+use crate::record::failover::{Impact, failure_title};
+use crate::record::failover_comparison::{FailoverComparison, FailureSummary};
+use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::report::failover::csv;
 use crate::report::file_names::{BACKLOG_NAME, OUTCOMES_NAME};
 
-/// The most failures that each chart shows. There can be thousands of pairs.
+/// The most rows in the file of each chart. There can be thousands of pairs.
 const MAX_OUTCOMES: usize = 60;
-const MAX_BACKLOGS: usize = 6;
-/// The height at which a page continues a chart in its next column, so that it fits the first screen.
-const MAX_INLINE_HEIGHT: i32 = 430;
+const MAX_BACKLOGS: usize = 4;
 
 pub(crate) struct FailoverCharts<'a> {
     pub(crate) comparison: &'a FailoverComparison<'a>,
@@ -23,117 +25,162 @@ pub(crate) struct FailoverCharts<'a> {
 
 impl FailoverCharts<'_> {
     pub(crate) fn figures(&self) -> Vec<Figure> {
-        [self.outcomes(), self.backlogs()].into_iter().flat_map(Chart::into_figures).collect()
+        [self.outcomes(MAX_OUTCOMES), self.backlogs()]
+            .into_iter()
+            .flat_map(Chart::into_figures)
+            .collect()
     }
 
-    /// Completes a title for a chart of at most `limit` failures.
-    fn scope(&self, limit: usize) -> String {
-        if self.comparison.failures.len() - 1 > limit {
-            format!("in the first {limit} failures of the table")
+    /// Returns the chart of at most `limit` failures, and of the runs without one if faxes suffer in them.
+    pub(in crate::report) fn outcomes(&self, limit: usize) -> Chart {
+        let all = self.comparison.summaries();
+        let title = if all.len() > limit {
+            "Late and undelivered faxes in the main failures"
         } else {
-            "in each failure".to_owned()
-        }
-    }
-
-    pub(in crate::report) fn outcomes(&self) -> Chart {
-        let mut groups = Vec::new();
-        for failure in self.comparison.first_failures(MAX_OUTCOMES) {
-            let values = failure
-                .impacts
-                .iter()
-                .map(|&impact| Some([impact?.total_with_bounds(0), impact?.total_with_bounds(1)]));
-            groups
-                .push(BarGroup { name: self.comparison.label(failure), values: values.collect() });
-        }
-        let series: Vec<_> = self
-            .comparison
-            .alternatives
-            .iter()
-            .map(|alternative| alternative.name.as_str())
-            .collect();
-        let max_height = match self.size.mm_per_unit {
-            Some(_) => self.size.units[1] as i32,
-            None if self.size == Size::INLINE => MAX_INLINE_HEIGHT,
-            None => i32::MAX,
+            "Late and undelivered faxes in each failure"
         };
-        let title = format!("Undelivered and late faxes {}", self.scope(MAX_OUTCOMES));
-        let plot = GroupedBars {
+        let mut failures = main_failures(all, limit);
+        let normal = self.comparison.summary_without_failure();
+        if failures.is_empty() || normal.impacts.iter().flatten().any(|impact| has_harm(impact)) {
+            failures.push(normal);
+        }
+        let mut columns = self.columns();
+        for (column, alternative) in columns.iter_mut().zip(&self.comparison.alternatives) {
+            let design = alternative.design;
+            let sign = if self.size.is_narrow() { "✓" } else { "met in" };
+            column.detail = format!(
+                "{sign} {} of {}",
+                design.count(TargetVerdict::Yes),
+                design.failure_count()
+            );
+            if let open @ 1.. = design.count(TargetVerdict::Undecided) {
+                column.detail = format!("{}, {open} open", column.detail);
+            }
+        }
+        let grid = Grid {
             size: self.size,
-            alt_text: &title,
-            panel_titles: ["Undelivered faxes", "Late faxes"],
-            series: &series,
-            placeholder: "no such part",
-            groups: &groups,
+            alt_text: title,
+            columns: &columns,
+            row_names: &row_names(&failures),
+            note: &self.explain_outcomes(&failures),
+            cells: &OutcomeCells::new(&failures),
         };
         Chart {
             name: OUTCOMES_NAME.to_owned(),
-            parts: plot.draw_parts(max_height),
-            title,
-            caption: "Fewer are better. An undelivered fax is not counted as late.",
+            title: title.to_owned(),
+            caption: "",
             data_file: csv::COMPARISON_FILE,
+            parts: grid.draw_parts(),
         }
     }
 
-    /// Returns a chart with a part for each failure.
+    fn columns(&self) -> Vec<ColumnHeading> {
+        let names = self.comparison.alternatives.iter().map(|alternative| alternative.name.clone());
+        names.map(|name| ColumnHeading { name, detail: String::new() }).collect()
+    }
+
+    /// Explains the numbers in the cells, and the signs that occur.
+    fn explain_outcomes(&self, failures: &[FailureSummary<'_>]) -> String {
+        let mut signs = vec!["✓ targets met".to_owned(), "✗ missed".to_owned()];
+        for (verdict, text) in
+            [(Some(TargetVerdict::Undecided), "? inconclusive"), (None, "– no traffic")]
+        {
+            let mut impacts = failures.iter().flat_map(|failure| failure.impacts).flatten();
+            if impacts.any(|impact| impact.verdict() == verdict) {
+                signs.push(text.to_owned());
+            }
+        }
+        if failures.iter().any(FailureSummary::has_worsened) {
+            signs.push(format!("{WORSE_SIGN} worse than {}", self.comparison.baseline_name()));
+        }
+        format!("Faxes per run: late, then undelivered. {}.", signs.join(", "))
+    }
+
     pub(in crate::report) fn backlogs(&self) -> Chart {
-        let mut failures = self.comparison.first_failures(MAX_BACKLOGS);
-        failures.retain(|failure| !failure.names.is_empty());
+        const TITLE: &str = "Waiting faxes, during and after the outage";
+        let failures = main_failures(self.comparison.summaries(), MAX_BACKLOGS);
+        let mut backlogs = Vec::new();
+        let mut period = [0.0_f64, 1.0];
+        for failure in &failures {
+            let mut row = Vec::new();
+            for (&impact, alternative) in failure.impacts.iter().zip(&self.comparison.alternatives)
+            {
+                let backlog =
+                    impact.map(|impact| since_failure(impact, alternative.findings.measured));
+                if let Some((impact, backlog)) = impact.zip(backlog.as_ref()) {
+                    let [from, until] = period_of_interest(impact, backlog);
+                    period = [period[0].min(from), period[1].max(until)];
+                }
+                row.push(backlog);
+            }
+            backlogs.push(row);
+        }
+        let cells = BacklogCells {
+            backlogs,
+            period,
+            ticks: time_ticks(TimeAxis { from: 0.0, until: period[1], start: None }, 5.0),
+            cell_height: if self.size.mm_per_unit.is_some() { 42 } else { 70 },
+        };
+        let grid = Grid {
+            size: self.size,
+            alt_text: TITLE,
+            columns: &self.columns(),
+            row_names: &row_names(&failures),
+            note: &format!("Waiting faxes (0 to {}) by time since the failure", cells.scale()),
+            cells: &cells,
+        };
         Chart {
             name: BACKLOG_NAME.to_owned(),
-            title: format!("Backlog over time, {}", self.scope(MAX_BACKLOGS)),
-            caption: "The mean number of faxes that wait. The outage is shaded. A fax that is rejected or lost does not wait, \
-                so a short backlog alone is not better.",
+            title: TITLE.to_owned(),
+            caption: "Means of all runs; the outage is shaded. Rejected and lost faxes do not wait, so a short backlog alone is not better.",
             data_file: csv::COMPARED_BACKLOG_FILE,
-            parts: failures.into_iter().flat_map(|failure| self.backlog(failure)).collect(),
+            parts: grid.draw_parts(),
         }
-    }
-
-    fn backlog(&self, failure: &ComparedFailure<'_>) -> Vec<String> {
-        let impacts = failure.impacts.iter().flatten();
-        let outage =
-            impacts.clone().map(|impact| impact.outage.length().as_secs_f64()).fold(0.0, f64::max);
-        let recovery = impacts.map(|impact| recovery_time(impact)).fold(0.0, f64::max);
-        let (unit, unit_seconds) = time_unit_for(outage);
-        let mut series = Vec::new();
-        for (index, alternative) in self.comparison.alternatives.iter().enumerate() {
-            let Some(impact) = failure.impacts[index] else { continue };
-            let measured = alternative.findings.measured;
-            let step = measured.length().as_secs_f64() / impact.backlog.len() as f64;
-            let margin = (outage / 2.0).max(4.0 * step);
-            let mut curve = Series {
-                name: alternative.name.clone(),
-                style: style_of(index),
-                ..Series::default()
-            };
-            for (from, mean) in impact.backlog_over(measured) {
-                let elapsed = from + step / 2.0 - impact.outage.from.as_secs_f64();
-                if (-margin..outage + 1.5 * recovery + 2.0 * margin).contains(&elapsed) {
-                    curve.points.push((elapsed / unit_seconds, [mean; 3]));
-                }
-            }
-            series.push(curve);
-        }
-        let (mut range, mut peak) = ([0.0_f64; 2], 1.0_f64);
-        for &(x, [mean, ..]) in series.iter().flat_map(|curve| &curve.points) {
-            (range, peak) = ([range[0].min(x), range[1].max(x)], peak.max(mean));
-        }
-        let title = format!("Waiting faxes, in the failure of {}", self.comparison.label(failure));
-        CurvePlot {
-            size: self.size,
-            alt_text: &title,
-            axes: &Axes {
-                across: format!("Time since the failure ({unit})"),
-                values: &range,
-                up: title.clone(),
-            },
-            y_axis: ValueAxis::new(&[[0.0, 0.0, peak]], false),
-            formula: "",
-            outage: Some([0.0, outage / unit_seconds]),
-        }
-        .draw_parts(&series)
     }
 }
 
-fn recovery_time(impact: &Impact) -> f64 {
-    impact.recovery.map_or(f64::INFINITY, |recovery| recovery.value)
+/// Keeps the first `limit` failures. If an alternative makes any failure worse, one such is among them.
+fn main_failures(mut failures: Vec<FailureSummary<'_>>, limit: usize) -> Vec<FailureSummary<'_>> {
+    if let Some(worsened) = failures.iter().position(FailureSummary::has_worsened) {
+        failures.swap(worsened.min(limit - 1), worsened);
+    }
+    failures.truncate(limit);
+    failures
+}
+
+fn has_harm(impact: &Impact) -> bool {
+    let [harmed, ..] = impact.total_harm_with_bounds();
+    harmed > 0.0 || impact.verdict().is_some_and(|verdict| verdict != TargetVerdict::Yes)
+}
+
+fn row_names(failures: &[FailureSummary<'_>]) -> Vec<String> {
+    let mut names = Vec::new();
+    for failure in failures {
+        names.push(match failure.names {
+            [] => "no failure".to_owned(),
+            [only] => failure_title(only),
+            [tried, others @ ..] => format!("{} (+{} alike)", failure_title(tried), others.len()),
+        });
+    }
+    names
+}
+
+/// Returns the backlog of `impact`, with times that count from its failure.
+fn since_failure(impact: &Impact, measured: Window) -> Backlog<'_> {
+    let failure_time = impact.outage.from.as_secs_f64();
+    Backlog {
+        from: measured.from.as_secs_f64() - failure_time,
+        until: measured.until.as_secs_f64() - failure_time,
+        means: &impact.backlog,
+        outage: Some([0.0, impact.outage.length().as_secs_f64()]),
+    }
+}
+
+/// Returns the times from shortly before the failure until well after the `backlog` has cleared.
+fn period_of_interest(impact: &Impact, backlog: &Backlog<'_>) -> [f64; 2] {
+    let outage = impact.outage.length().as_secs_f64();
+    let step = (backlog.until - backlog.from) / backlog.means.len() as f64;
+    let margin = (outage / 3.0).max(4.0 * step);
+    let recovery = impact.recovery.map_or(f64::INFINITY, |recovery| recovery.value);
+    [backlog.from.max(-margin), backlog.until.min(outage + 1.5 * recovery + margin)]
 }

@@ -3,7 +3,13 @@
 //!
 //! The figures of studies, which are also meant for print, are drawn with the `plotters` crate.
 
+#[cfg(feature = "figures")]
+mod backlog_cells;
 pub mod bars;
+#[cfg(feature = "figures")]
+mod curve_labels;
+#[cfg(feature = "figures")]
+mod curve_plot;
 #[cfg(feature = "figures")]
 pub mod curves;
 pub mod deviations;
@@ -11,11 +17,15 @@ pub mod distributions;
 #[cfg(feature = "figures")]
 pub(crate) mod failover;
 #[cfg(feature = "figures")]
-mod grouped_bars;
+mod grid;
 #[cfg(feature = "figures")]
 pub mod intervals;
 pub mod outages;
+#[cfg(feature = "figures")]
+mod outcome_cells;
 pub mod over_time;
+#[cfg(feature = "figures")]
+mod row_plot;
 #[cfg(feature = "figures")]
 pub(crate) mod study;
 pub mod topology;

@@ -7,8 +7,9 @@ use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::RunFindings;
 use crate::record::timeline::LatencyHistogram;
+use crate::report::chart::lines::HEIGHT;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
-use crate::report::figure::distributions::{HEIGHT, TIME_TICKS, render_cdfs};
+use crate::report::figure::distributions::{TIME_TICKS, render_cdfs};
 use crate::report::format::{self, span};
 use crate::report::headline;
 

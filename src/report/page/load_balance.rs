@@ -23,7 +23,7 @@ pub(in crate::report) const ALT_TEXT: &str = "Line utilisation and faxes of each
 
 pub(in crate::report) fn title(servers: &[ServerLoad]) -> String {
     match servers.len() {
-        ..=MAX_SERVERS => "Load balance between servers".to_owned(),
+        ..=MAX_SERVERS => "Load of each server".to_owned(),
         count => format!("The busiest and least busy of {count} servers"),
     }
 }

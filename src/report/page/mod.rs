@@ -10,7 +10,10 @@
 pub(crate) mod animation;
 pub mod campaign;
 pub(crate) mod capacity;
+mod capacity_charts;
 pub(crate) mod causes;
+#[cfg(feature = "figures")]
+mod charts;
 pub mod checks;
 mod delivery_times;
 pub(crate) mod designs;
@@ -35,6 +38,7 @@ use super::capacity::verdict::warning;
 use super::chart::svg::{self, LegendEntry, SvgChart};
 use super::diagram::{self, Diagram};
 use super::figure::Figure;
+use super::headline::pluralise;
 use super::origin::Command;
 use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
@@ -140,6 +144,11 @@ fn prose(text: &str) -> Markup {
 
 fn render_warning(caveat: &str) -> Markup {
     html! { p.harm { (prose(&warning(caveat))) } }
+}
+
+/// Renders a link from the top of a page to its warnings, which stand below the first charts.
+fn warnings_link(count: usize) -> Markup {
+    html! { @if count > 0 { span { a href="#warnings" { (pluralise(count as u64, "warning", "warnings")) } } } }
 }
 
 /// Renders the `diagram` of the site under a heading.

@@ -10,13 +10,20 @@ for (const link of document.querySelectorAll('a.png')) link.onclick = () => {
     text = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="-10 ${-above - 10} ${width} ${height}" width="${width}" height="${height}">` +
       `<style>${plain(looks)}</style>${signs}${text}</svg>`;
   }
+  // The axis of a study's chart leaves the name of the metric to its heading.
+  const headings = drawn.matches('.figure') ? [...link.closest('figure').querySelectorAll('h2, h2+p')] : [];
+  const headingHeight = headings.length * 20;
   const image = new Image(), canvas = document.createElement('canvas');
   image.onload = () => {
-    Object.assign(canvas, { width: width * 3, height: height * 3 });
+    Object.assign(canvas, { width: width * 3, height: (headingHeight + height) * 3 });
     const pen = canvas.getContext('2d');
     pen.fillStyle = '#fff';
     pen.fillRect(0, 0, canvas.width, canvas.height);
-    pen.drawImage(image, 0, 0, canvas.width, canvas.height);
+    pen.drawImage(image, 0, headingHeight * 3, canvas.width, height * 3);
+    headings.forEach((heading, line) => {
+      Object.assign(pen, { fillStyle: '#000', font: line ? '36px sans-serif' : 'bold 42px sans-serif' });
+      pen.fillText(heading.textContent, 12, 48 + line * 56, canvas.width - 24);
+    });
     const save = document.createElement('a');
     save.href = canvas.toDataURL('image/png');
     save.download = link.getAttribute('href').replace('.svg', '.png');

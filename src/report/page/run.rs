@@ -290,6 +290,7 @@ impl RunReport<'_> {
         for server in record.servers.iter().filter(|it| it.lines > 0) {
             let line_utilisation = server.lines_busy_mean / f64::from(server.lines);
             let load = ServerLoad {
+                for_peers: None,
                 name: server.name.clone(),
                 line_utilisation,
                 faxes: (server.sent + server.received) as f64,

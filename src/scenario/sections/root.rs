@@ -31,6 +31,7 @@ use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::trunks::TrunkSpec;
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use crate::protocol::OfferRanking;
+use crate::record::designs::Equipment;
 use crate::scenario::calendar::Clock;
 use crate::scenario::checks::caveats::FitWarnings;
 use crate::scenario::checks::validation;
@@ -147,6 +148,15 @@ section! {
 }
 
 impl Scenario {
+    /// Counts the priced items of the site.
+    pub(crate) fn equipment(&self) -> Equipment {
+        Equipment {
+            servers: self.servers.len() as u32,
+            lines: self.servers.iter().map(|server| server.lines).sum(),
+            channels: self.trunks.iter().map(|trunk| trunk.channels).sum(),
+        }
+    }
+
     /// Returns the start of the run as a duration since Monday 00:00. Returns `None` if the start
     /// is only the default, because the file neither sets it nor replays a log.
     pub(crate) fn known_start(&self) -> Option<Span> {

@@ -44,14 +44,25 @@ const HOST_PAGE: &str = "<!doctype html><body><script>addEventListener('message'
 /// messages. The script `browser/looks.js`, which is injected into each page, finds the problems
 /// and posts them to the host page.
 fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> {
+    inspect(browser, pages, dark, &Inspection { script: include_str!("looks.js"), widths: &WIDTHS })
+}
+
+/// A script that posts the problems of a page, and the widths at which to run it.
+struct Inspection {
+    script: &'static str,
+    widths: &'static [u32],
+}
+
+fn inspect(browser: &str, pages: &[PathBuf], dark: bool, inspection: &Inspection) -> Vec<String> {
+    let Inspection { script, widths } = inspection;
     let folder = TempDir::new().unwrap();
-    let script = format!("<script>{}</script></head>", include_str!("looks.js"));
+    let script = format!("<script>{script}</script></head>");
     let mut host_html = HOST_PAGE.to_owned();
     for (index, page) in pages.iter().enumerate() {
         let name = format!("{index}.html");
         let html = fs::read_to_string(page).unwrap().replacen("</head>", &script, 1);
         fs::write(folder.path().join(&name), html).unwrap();
-        host_html.extend(WIDTHS.map(|width| {
+        host_html.extend(widths.iter().map(|width| {
             format!(
                 "<iframe src=\"{name}\" name=\"{index}\" style=\"border:0\" height=\"1000\" \
                  width=\"{width}\"></iframe>"
@@ -74,7 +85,8 @@ fn layout_problems(browser: &str, pages: &[PathBuf], dark: bool) -> Vec<String> 
         let page_path = pages[page_index].display();
         problems.extend(lines.map(|line| format!("{page_path}, {width} px: {line}")));
     }
-    let expected = (0..pages.len()).flat_map(|page_index| WIDTHS.map(|width| (page_index, width)));
+    let expected = (0..pages.len())
+        .flat_map(|page_index| widths.iter().map(move |&width| (page_index, width)));
     assert_eq!(rendered, expected.collect(), "not all of {pages:?} were rendered: {dom}");
     problems.extend(console_messages);
     problems
@@ -181,6 +193,13 @@ pub(super) fn assert_page_is_readable(page: &Path) {
     if let Some(browser) = find_browser() {
         check_pages(browser, &[page.to_owned()]);
     }
+}
+
+/// Returns what `pages` lack in their first 800 pixels, on a phone and on a desktop. Returns `None` if no
+/// browser is installed.
+pub(super) fn first_screen_problems(pages: &[PathBuf]) -> Option<Vec<String>> {
+    let inspection = Inspection { script: include_str!("first-screen.js"), widths: &[390, 1_200] };
+    Some(inspect(find_browser()?, pages, false, &inspection))
 }
 
 /// Asserts that the main page of `report` prints on `expected` sheets of paper.

@@ -133,18 +133,22 @@ impl Shell {
     }
 }
 
-/// Runs the README's first command, writing the report to `folder`, and returns its standard
-/// output.
+/// Runs the README's first command on a pseudo-terminal, writing the report to `folder`, and returns its
+/// standard output.
+#[cfg(target_os = "linux")]
 fn run_first_command(folder: &Path) -> String {
     let readme =
         fs::read_to_string(repository().join("README.md")).expect("the README is readable");
     let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
     let (command, _) =
         first.and_then(|it| it.split_once("--report ")).expect("the first command writes a report");
-    Shell::in_clone().run(&format!("faxsim {command} --report '{}'", folder.display()))
+    let command = format!("'$0' {command} --report '{}' 2> /dev/null", folder.display());
+    Shell::in_clone()
+        .run(&format!("NO_COLOR=1 script --quiet --return --command \"{command}\" /dev/null"))
 }
 
 #[test]
+#[cfg(target_os = "linux")]
 fn first_command_fits_one_screen_and_prints_report_path() {
     let folder = TempDir::new().expect("a temporary folder can be created");
     let printed = run_first_command(folder.path());
@@ -155,6 +159,7 @@ fn first_command_fits_one_screen_and_prints_report_path() {
 }
 
 /// The file name of a chart in the report of the README's first command.
+#[cfg(target_os = "linux")]
 const FIRST_CHART: &str = "load-balance.svg";
 
 #[test]

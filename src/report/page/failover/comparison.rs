@@ -6,15 +6,20 @@ use super::{STYLE, table};
 use crate::record::failover_comparison::FailoverComparison;
 use crate::report::diagram::Diagram;
 use crate::report::figure::failover::FailoverCharts;
-use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
 use crate::report::json;
 use crate::report::origin::Command;
-use crate::report::page::study::chart_links;
+use crate::report::page::charts::{Width, render_responsive};
 use crate::report::page::{
     PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render_page_with_head,
-    render_warning, site_figures,
+    render_warning, site_figures, warnings_link,
 };
+
+/// The failures that fit the first screen of a desktop.
+const MAX_ROWS: usize = 14;
+/// The rows and columns that fit the first screen of a phone. Further columns take further rows.
+const MAX_PHONE_ROWS: usize = 11;
+const PHONE_COLUMNS: usize = 4;
 
 pub(crate) struct ComparisonView<'a> {
     pub(crate) comparison: &'a FailoverComparison<'a>,
@@ -28,36 +33,40 @@ impl<'a> ComparisonView<'a> {
         Self { comparison, figures: FailoverCharts { comparison, size }.figures() }
     }
 
-    /// Renders the headline, the charts and the table.
-    pub(super) fn render(&self, title: &str) -> Markup {
+    /// Renders the headline, the charts and the warnings, and then the folded table and the `further` folds.
+    pub(super) fn render(&self, title: &str, further: &Markup) -> Markup {
         let comparison = self.comparison;
-        let charts = FailoverCharts { comparison, size: Size::INLINE };
-        let context = html! { b { (title) } span { (comparison.alternatives.len()) " alternatives in each failure" } };
-        html! { div #alternatives {
-            (page_header(&context, &comparison.headline(), "", &[]))
-            div.opening {
-                (self.chart(&charts.outcomes()))
-                div.remarks {
-                    @for sentence in comparison.lead() { p.statement { (sentence) } }
-                    p.pale { (comparison.method()) }
+        let findings = comparison.last_findings();
+        let context = html! {
+            b { (title) }
+            span { "outages of " (findings.outages[0].length()) }
+            (warnings_link(findings.caveats.len()))
+        };
+        let outcomes = |size: Size| {
+            let limit = if size.is_narrow() {
+                (MAX_PHONE_ROWS / comparison.alternatives.len().div_ceil(PHONE_COLUMNS)).max(1)
+            } else {
+                MAX_ROWS
+            };
+            Some(FailoverCharts { comparison, size }.outcomes(limit))
+        };
+        let backlogs = |size| Some(FailoverCharts { comparison, size }.backlogs());
+        let figures = html! { div #alternatives {
+            p.pale { "Unless a row says otherwise, the change is against " (comparison.alternatives[0].name) "." }
+            (table(&comparison.table(usize::MAX), &|_, name| html! { (name) }))
+        } };
+        html! {
+            (page_header(&context, &comparison.headline(), &comparison.lead().join(" "), &[]))
+            div.overview {
+                (render_responsive(&outcomes, Width::Full, &self.figures))
+                div.full-width #warnings {
+                    p.pale { (prose(&comparison.chart_notes().join(" "))) }
+                    @for caveat in &findings.caveats { (render_warning(caveat)) }
                 }
+                (render_responsive(&backlogs, Width::Full, &self.figures))
             }
-            section { (self.chart(&charts.backlogs())) }
-            section {
-                h2 { "Each failure" }
-                p { "Unless a row says otherwise, the change is against " (comparison.alternatives[0].name) ". " (prose(&comparison.details().join(" "))) }
-                (table(&comparison.table(usize::MAX), &|_, name| html! { (name) }))
-            }
-        } }
-    }
-
-    fn chart(&self, chart: &Chart) -> Markup {
-        html! { figure id=(chart.name) style={ "--parts:" (chart.parts.len()) } {
-            h2 { (chart.title) }
-            p { (chart.caption) }
-            div.parts { @for part in &chart.parts { (PreEscaped(part)) } }
-            (chart_links(chart, &self.figures))
-        } }
+            section { (collapsible("Each failure", "with all figures and verdicts", &figures)) (further) }
+        }
     }
 
     /// Renders the page of several files, whose diagrams are `sites`.
@@ -65,14 +74,16 @@ impl<'a> ComparisonView<'a> {
         const TITLE: &str = "Failures before and after";
         let mut data_files = vec![json::failover::FILE];
         data_files.extend(sites.last().map(|(name, _)| name.as_str()));
-        let body = html! {
-            (self.render(TITLE))
+        let differences = html! {
             @for changes in self.comparison.file_changes { (changes.to_html()) }
-            @for caveat in &self.comparison.last_findings().caveats { (render_warning(caveat)) }
             (site_figures(sites))
-            section { (collapsible("How this page was made", "", &provenance(command, &data_files, &html! {}))) }
-            script { (PreEscaped(PNG_EXPORT_SCRIPT)) }
         };
+        let further = html! {
+            (collapsible("How the files differ", "", &differences))
+            (collapsible("How this page was made", "", &provenance(command, &data_files, &html! {})))
+        };
+        let body =
+            html! { (self.render(TITLE, &further)) script { (PreEscaped(PNG_EXPORT_SCRIPT)) } };
         render_page_with_head(TITLE, &html! { style { (PreEscaped(STYLE)) } }, &body)
     }
 }

@@ -80,12 +80,20 @@ impl HarmByPart<'_> {
         let [undelivered, late] =
             [impact.faxes.missed, impact.faxes.late].map(|it| tables::number(it.value));
         let sign = if impact.stops_service() { "✕ " } else { "" };
+        let mut tooltip = format!("{}: {}", failure_title(name), describe_harm(impact));
+        let has_unreadable = impact.unreadable >= 1.0;
+        if has_unreadable {
+            tooltip = format!(
+                "{tooltip}; {} received faxes unreadable",
+                tables::number(impact.unreadable)
+            );
+        }
         Some(Mark {
             label,
             figure: format!("{sign}{undelivered} / {late}"),
-            shade: impact.is_harmful().then_some((colour, opacity)),
+            shade: (impact.is_harmful() || has_unreadable).then_some((colour, opacity)),
             is_outlined: impact.stops_service(),
-            tooltip: Some(format!("{}: {}", failure_title(name), describe_harm(impact))),
+            tooltip: Some(tooltip),
             anchor: self.has_charts.then(|| anchor(rank)),
         })
     }

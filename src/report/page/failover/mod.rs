@@ -50,7 +50,7 @@ pub(crate) fn files(
     let has_remedies =
         main.failures.iter().any(|failure| failure.remedies.iter().flatten().next().is_some());
     let details = html! {
-        @if !findings.caveats.is_empty() {
+        @if !findings.caveats.is_empty() && policies.is_none() {
             (collapsible("Warnings", "", &html! { @for caveat in &findings.caveats { (render_warning(caveat)) } }))
         }
         (collapsible("Findings", "", &html! {
@@ -72,18 +72,12 @@ pub(crate) fn files(
             (svg::render_legend(&backlog::legend()))
             div.grid { @for (rank, (failure, chart)) in main.failures.iter().zip(&charts).enumerate() { (failure_card(rank, failure, chart, file)) } }
         }))
-        (collapsible("How this page was made", "", &provenance(command, &data_files, &html! { " " (findings.runs) " runs." })))
     };
-    let body = html! {
-        @if let Some(policies) = policies {
-            (policies.render(title))
-            section.first-policy {
-                h2 { "The rest of this page is about " (format::policy_name(main.policy)) ", the first policy" }
-                p.statement { (verdict) " " (lead) }
-            }
-        } @else { (page_header(&context, &verdict, &lead, &[])) }
-        @if decision.is_none() { (render_warning(OTHER_MODEL)) }
-        (summary::changes(findings, decision))
+    let origin = provenance(command, &data_files, &html! { " " (findings.runs) " runs." });
+    let origin = collapsible("How this page was made", "", &origin);
+    let model_warning = html! { @if decision.is_none() { (render_warning(OTHER_MODEL)) } };
+    let proposal = html! {
+        (summary::changes(findings, decision, [scenario, proposed]))
         section.maps {
             h2 { "Where a failure hurts" }
             p { "Each part shows the undelivered and the late faxes that its failure adds. A group shows its worst member." }
@@ -95,7 +89,22 @@ pub(crate) fn files(
             }
         }
         (summary::assumptions(findings, outcome, scenario))
-        div.further { (details) }
+    };
+    let under = format!("under {}", format::policy_name(main.policy));
+    let body = html! {
+        @if let Some(policies) = policies {
+            (policies.render(title, &html! {
+                (collapsible("The site and its proposed changes", &under, &html! { p.statement { (verdict) " " (lead) } (proposal) }))
+                (collapsible("Further findings", &under, &details))
+                (origin)
+                (model_warning)
+            }))
+        } @else {
+            (page_header(&context, &verdict, &lead, &[]))
+            (model_warning)
+            (proposal)
+            div.further { (details) (origin) }
+        }
         script { (PreEscaped(super::PNG_EXPORT_SCRIPT)) }
     };
     let head = html! { style { (PreEscaped(STYLE)) } };

@@ -23,11 +23,16 @@ pub(super) fn capacity(findings: &FailoverFindings, decision: Option<&Decision>)
     html! { section { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } } }
 }
 
-pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
+/// `sites` are the present site and the proposed one.
+pub(super) fn changes(
+    findings: &FailoverFindings,
+    decision: Option<&Decision>,
+    sites: [&Scenario; 2],
+) -> Markup {
     let Some(decision @ Decision { proposal, file, .. }) = decision else {
-        return html! { section { (targets::picture(findings.main(), None)) } };
+        return html! { section { (targets::table(findings.main(), None)) } };
     };
-    let remarks = proposal::remarks(findings, proposal);
+    let remarks = proposal::open_risks(findings, proposal);
     let details = html! {
         @if !proposal.changes.is_empty() { ol { @for change in &proposal.changes { li {
             @if let ChangeKind::NewPart(_) = change.kind { (changes::describe(change)) " " }
@@ -43,8 +48,12 @@ pub(super) fn changes(findings: &FailoverFindings, decision: Option<&Decision>) 
     html! { section #changes {
         h2 { (proposal::heading(findings, proposal)) }
         div.decision {
-            (targets::picture(findings.main(), proposal.changed_outcome()))
-            @if !proposal.changes.is_empty() { (price_list(proposal)) }
+            (targets::table(findings.main(), proposal.changed_outcome()))
+            @if !proposal.changes.is_empty() { div.order {
+                (price_list(proposal))
+                @if let Some(costs) = proposal::describe_site_costs(proposal, sites) { p.pale { (costs) } }
+                @for harm in proposal::added_harms(findings, proposal) { p.harm { (harm) } }
+            } }
         }
         @if !details.0.is_empty() { (collapsible("Details, reasons and remaining risks", "", &details)) }
     } }
@@ -56,14 +65,14 @@ fn price_list(proposal: &Proposal) -> Markup {
         _ => proposal::amount(change.cost),
     };
     let label = match (proposal.prices.given.is_empty(), proposal.has_assumed_prices()) {
-        (true, _) => "Total cost, in relative units",
-        (false, true) => "Total cost, with some prices assumed",
-        (false, false) => "Total cost",
+        (true, _) => "Additional cost, in relative units",
+        (false, true) => "Additional cost, with some prices assumed",
+        (false, false) => "Additional cost",
     };
-    html! { div.order {
+    html! {
         ol.changes { @for change in &proposal.changes { li { div { span { (changes::describe_order(change).unwrap_or_else(|| changes::describe(change))) } " " b { (price(change)) } } } } }
         p.total { span { (label) } " " b { (proposal::amount(proposal.cost())) } }
-    } }
+    }
 }
 
 /// Renders the failures that stop service or miss a target, and then the most harmful others.

@@ -13,9 +13,8 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::capacity::{
-    concat_paths, hourly_usage_chart, render_target_result, target_chart, waits_table,
-};
+use super::capacity::{concat_paths, render_target_result, waits_table};
+use super::capacity_charts::{hourly_usage_chart, target_chart};
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::{

@@ -47,6 +47,43 @@ fn stuck_faxes_fail_the_limits_on_service_and_leave_other_counts_alone() {
 }
 
 #[test]
+fn outage_without_a_repair_fails_the_times_that_a_short_one_fails() {
+    for part in ["'fax'", "'fax.modem'"] {
+        for repair in ["", ", repair-after = '20 min'"] {
+            let site = DEAD_MODEM
+                .replace("'fax.modem', at = '10 min'", &format!("{part}, at = '120 min'{repair}"));
+            for claim in ["wait.max < 1 min", "outgoing.result_time.p95 < 5 min"] {
+                assert_eq!(check(&site, claim).code, 1, "{claim}: {site}");
+            }
+        }
+    }
+}
+
+#[test]
+fn share_delivered_in_an_outage_counts_the_faxes_that_a_disk_loses() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 2\n\
+         targets = ['delivered.share >= 90 %']\ntraffic = [{ rate = '20 /h' }, { at = '59 min', batch = 20 }]\n",
+    );
+    let findings =
+        dir.faxsim("failover office.toml --part fax.disk --at 1h --replications 20 --json").json();
+    assert_eq!(findings["baseline"]["verdict"], "met");
+    assert_eq!(findings["failures"][0]["verdict"], "missed");
+}
+
+#[test]
+fn batch_that_outlasts_the_runs_is_no_tie() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '1 h'\nservers.fax = { lines = 8, disk = '20 GiB' }\n\
+         traffic = [{ at = '0 s', batch = 300, deadline = '3 h' }]\n",
+    );
+    let text = dir
+        .faxsim("compare office.toml --policy conventional --vary fax.lines=1,2 --replications 3")
+        .stdout;
+    assert!(text.starts_with("The runs end too early"), "{text}");
+}
+
+#[test]
 fn calls_in_progress_and_faxes_that_are_not_due_fail_nothing() {
     let site = "length = '61 min'\nservers.fax.lines = 9\n\
         documents.letter = { pages = ['itu1'], holding-time = '3 min' }\n\
@@ -57,6 +94,7 @@ fn calls_in_progress_and_faxes_that_are_not_due_fail_nothing() {
         "outgoing.delivery_time.max < 4 min",
         "incoming.stored_time.max < 4 min",
         "within(24 h) == 100 %",
+        "delivered.share == 100 %",
     ] {
         check(site, claim).expect_success();
     }

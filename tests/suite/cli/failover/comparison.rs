@@ -233,9 +233,46 @@ fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
 }
 
 #[test]
+fn chart_has_the_verdict_and_the_faxes_of_each_policy_alone() {
+    let dir = TestDir::new(DEPARTMENTS);
+    let study = format!("failover office.toml --part s1.modem,s2.disk --at 1h {OPTIONS}");
+    let policies = ["conventional", "patent", "hardened"];
+    dir.faxsim(&format!("{study} --policy {} --report page", policies.join(",")));
+    let svg = fs::read_to_string(dir.path("page/comparison.svg")).unwrap();
+    let texts: Vec<_> = svg.lines().filter(|line| !line.starts_with(['<', '▲'])).collect();
+    for (column, policy) in policies.into_iter().enumerate() {
+        let alone = dir.faxsim(&format!("{study} --policy {policy} --json")).json();
+        for failure in alone["failures"].as_array().unwrap() {
+            let name = failure["part"]
+                .as_str()
+                .unwrap()
+                .replace("unit", "modem")
+                .replace("storage", "disk");
+            let row = texts.iter().position(|text| *text == name).unwrap();
+            let [sign, late, undelivered] = texts[row + 1..].as_chunks().0[column];
+            let expected_sign = match failure["verdict"].as_str().unwrap() {
+                "met" => "✓",
+                "missed" => "✗",
+                _ => "?",
+            };
+            assert_eq!(sign, expected_sign, "{policy}: {name}");
+            for (text, field) in [(late, "late"), (undelivered, "missed")] {
+                let shown: f64 = text.parse().unwrap();
+                let total =
+                    failure[field].as_f64().unwrap() + alone["baseline"][field].as_f64().unwrap();
+                assert!((shown - total).abs() <= 0.5, "{policy}: {name}: {shown} against {total}");
+            }
+        }
+    }
+    assert!(file_names(&dir.path("page")).iter().all(|name| !name.contains("-part")));
+}
+
+#[test]
 fn charts_for_print_are_split_and_leave_no_stale_parts() {
     let dir = two_files(DEPARTMENTS, &DEPARTMENTS.replace("lines = 2", "lines = 3"));
-    dir.faxsim("failover old.toml new.toml --replications 2 --report page --figure-size 85x60");
+    dir.faxsim(
+        "failover old.toml new.toml --pairs --replications 2 --report page --figure-size 85x60",
+    );
     assert!(dir.path("page/comparison-part2.svg").exists());
     for name in file_names(&dir.path("page")).iter().filter(|name| name.contains(".svg")) {
         let chart = fs::read_to_string(dir.path(&format!("page/{name}"))).unwrap();
@@ -257,7 +294,11 @@ fn best_of_three_policies_is_named_in_any_order() {
         let text = dir
             .faxsim(&format!("failover office.toml --policy {policies} --part s1.disk {OPTIONS}"))
             .stdout;
-        assert_eq!(text.starts_with("hardened is best. "), has_best, "{text}");
+        assert_eq!(
+            text.starts_with("hardened withstands") || text.starts_with("hardened is best."),
+            has_best,
+            "{text}"
+        );
     }
 }
 
@@ -279,7 +320,8 @@ fn policy_that_misses_targets_in_the_fewest_failures_is_best() {
     }
     misses.sort_unstable();
     assert!(misses.len() == 3 && misses[0].0 < misses[1].0, "{text}");
-    assert!(text.starts_with(&format!("{} is best.", misses[0].1)), "{text}");
+    assert!(text.starts_with(&format!("{} ", misses[0].1)), "{text}");
+    assert!(text.lines().next().unwrap().split(' ').count() <= 12, "{text}");
 }
 
 /// Callers who get a busy signal redial, so the loss of a trunk harms no fax but misses the target.

@@ -345,7 +345,7 @@ fn pair_of_identical_servers_is_tried() {
     assert_eq!(failure(&findings, "fax1 + fax1.storage")["single_point"], false);
     assert_eq!(failure(&findings, "fax1 + fax2.storage")["identical"][0], "fax1.storage + fax2");
     let text = failover(&dir, options).stdout;
-    assert!(text.contains("\nThere is no single point") && text.contains("fax1 + fax2"), "{text}");
+    assert!(!text.contains("single point") && text.contains("fax1 + fax2"), "{text}");
 }
 
 #[test]

@@ -391,7 +391,49 @@ fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
     dir.faxsim(&format!("failover office.toml --target late<1 --part br {size} --report page"));
     let page = read_page(&dir);
     assert!(changes_heading(&page).ends_with("but one failure does more harm"));
-    assert_eq!(between(&page, "more faxes undelivered in the failure of ", "."), "br");
+    assert!(
+        between(&page, "<body>", "<details>")
+            .contains("If br fails, the changes raise the undelivered")
+    );
+}
+
+#[test]
+fn page_denies_a_single_point_of_failure_only_if_the_targets_hold() {
+    for (extra, code) in [("failover = true", 0), ("", 1)] {
+        let dir = TestDir::new(&site(2, 8, extra));
+        let output = dir.faxsim(
+            "failover office.toml --part fax1 --target late<5 --replications 10 --report page",
+        );
+        assert_eq!(output.code, code);
+        assert_eq!(read_page(&dir).contains("no single point of failure"), code == 0);
+    }
+}
+
+#[test]
+#[ignore = "searches for a design"]
+fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable() {
+    let dir = TestDir::new(include_str!("../../../fixtures/two-laboratories.toml"));
+    let findings = dir.faxsim("failover office.toml --for 4h --report page --json").json();
+    let proposal = &findings["proposal"];
+    let page = read_page(&dir);
+    let open_part = between(&page, "<body>", "<details>");
+
+    let [before, after] = [&findings, proposal].map(|design| {
+        let mut failures = design["failures"].as_array().unwrap().iter();
+        failures.find(|failure| failure["part"] == "wan").unwrap()["unreadable"].as_f64().unwrap()
+    });
+    let harm = between(open_part, "If wan fails, ", ".<");
+    assert!(
+        harm.ends_with(&format!("nobody can read for a time from {before:.0} to {after:.0}")),
+        "{harm}"
+    );
+
+    let present_cost = 2.0 * 150.0 + 12.0 * 28.0;
+    let total = present_cost + proposal["cost"].as_f64().unwrap();
+    assert!(open_part.contains("Additional cost"));
+    assert!(open_part.contains(&format!("{present_cost} now → {total} after")), "{open_part}");
+    assert_eq!(between(&page, "with the prices ", ". "), "line 28 and server 150");
+    assert_eq!(proposal["prices"]["bridge"], proposal["prices"]["load balancer"], "equal weights");
 }
 
 /// One more server would make up for the modem of `west`, but cheaper changes do that too.
@@ -567,7 +609,7 @@ fn missed_targets_lead_and_are_no_error() {
     let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
     let lines: Vec<_> = output.stdout.lines().collect();
     assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
-    assert!(lines[1].starts_with("There is no single point of failure"), "{}", lines[1]);
+    assert!(!output.stdout.contains("no single point of failure"), "{output:?}");
     assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
 }
 

@@ -257,7 +257,10 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
     let (_, after_average) = text.split_once(" in use on average, ").unwrap();
     let peak_label = format!("hourly peak, up to {}<", after_average.split(' ').next().unwrap());
     let (verdict, reason) = headline.split_once(": ").unwrap();
-    assert_contains_all(&page, &[&format!(">{verdict}.</h1>"), reason, &peak_label]);
+    assert_contains_all(
+        &page.replace('\u{a0}', " "),
+        &[&format!(">{verdict}.</h1>"), reason, &peak_label],
+    );
     crate::browser::assert_printed_sheets(&dir.path("out"), 1);
 }
 
@@ -419,7 +422,7 @@ fn plots_have_units_and_legends() {
         &["time (min, log", "hardened/round-robin", "hardened/least-loaded"],
     );
     assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["(%)"]);
-    assert_contains_all(&read("index.html"), &["time (min,", "(%)", "Load (1 ="]);
+    assert_contains_all(&read("index.html"), &["Minutes (log", "Percentage", "Load (1 ="]);
     crate::browser::assert_readable(&dir.path("out"));
 }
 

@@ -2,6 +2,7 @@
 
 mod causes;
 mod edited_files;
+mod first_screen;
 mod headings;
 mod info_commands;
 mod labels;

@@ -90,7 +90,9 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
             // Studies of earlier releases left these names to the user.
-            let is_optional = name == "site.svg" || name.starts_with("load-balance.");
+            let is_optional = ["site.", "load-balance.", "first-run-backlog."]
+                .iter()
+                .any(|stem| name.starts_with(stem));
             for attempt in attempts {
                 if is_optional && folder == "compared" {
                     finish(&dir, &attempt);

@@ -569,7 +569,7 @@ fn study_report_is_identical_with_and_without_shards() {
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
     assert!(page.contains("<figure id=\"01-outgoing.delivery_time.mean-differences\">"));
-    assert!(page.contains("<h2>Ranking with load=") && page.contains("<div>better: -"));
+    assert!(page.contains("<summary>Ranking <span>with load=") && page.contains("<div>better: -"));
     // Replacing the study removes the old report.
     dir.faxsim("compare office.toml --rules seed --metric late --replications 2 --out one --force")
         .expect_success();

@@ -84,13 +84,14 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
         .expect_success();
         let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
         let x_ticks = numbers(&svg, r#"<text x="(\d+)"[^>]*"middle"[^>]*>\n([\d.]+)\n"#);
-        let y_ticks = numbers(&svg, r#"<text x="\d+" y="(\d+)"[^>]*"end"[^>]*>\n([\d.]+)\n"#);
+        // The numbers further to the right are the curves' last values.
+        let y_ticks = numbers(&svg, r#"<text x="\d{3}" y="(\d+)"[^>]*"end"[^>]*>\n([\d.]+)\n"#);
         let x_axis = &numbers(&svg, r#"#5C656F" stroke-width="10" points="(\d+),(\d+) (\d+),"#)[0];
         let summary = csv::Reader::from_path(dir.path("f/summary.csv")).unwrap();
         let rows: Vec<BTreeMap<String, String>> =
             summary.into_deserialize().map(Result::unwrap).collect();
         let markers = marker_centres(&svg);
-        assert_eq!(markers.len(), rows.len() + ROUTINGS.len(), "the legend has the rest");
+        assert_eq!(markers.len(), rows.len() + ROUTINGS.len(), "the labels have the rest");
         for (row, [x, y]) in rows.iter().zip(markers) {
             assert!(
                 (x - position_on_axis(&x_ticks, row["load"].parse().unwrap())).abs() < TOLERANCE,
@@ -142,7 +143,9 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
             differences += &svg;
         }
     }
-    for name in ["01-wait.mean-means", "01-wait.mean-differences", "load-balance"] {
+    let means = fs::read_to_string(dir.path("f/01-wait.mean-means.svg")).unwrap();
+    assert!(policies.iter().all(|policy| means.contains(policy)), "all curves fit one figure");
+    for name in ["01-wait.mean-differences", "load-balance"] {
         assert!(
             charts.contains(&format!("{name}.svg"))
                 && charts.contains(&format!("{name}-part2.svg")),
@@ -152,6 +155,8 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
     for policy in &policies[1..] {
         assert_eq!(differences.matches(&format!("\n{policy}\n")).count(), 3, "one row per load");
     }
+    dir.faxsim(&format!("{study} --figure-size 60x45")).expect_success();
+    assert!(dir.path("f/01-wait.mean-means-part2.svg").exists());
     dir.faxsim(&format!("{study} --figure-size 170x400")).expect_success();
     assert!(!dir.path("f/load-balance-part2.svg").exists(), "parts of another size are removed");
 }
@@ -181,7 +186,8 @@ fn first_chart_of_varied_designs_has_them_all_under_the_policy_of_the_file() {
     dir.faxsim(&format!("compare office.toml {options} --x load --report f")).expect_success();
     let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
     assert!(
-        ["s.lines=1\n", "s.lines=2\n", "hardened: "].iter().all(|text| svg.contains(text)),
+        ["s.lines=1\n", "s.lines=2\n", "hardened\n"].iter().all(|text| svg.contains(text)),
         "{svg}"
     );
+    assert!(svg.find("\nhardened\n") < svg.find("\nconventional\n"), "its panel is the first");
 }

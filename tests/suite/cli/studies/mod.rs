@@ -4,6 +4,7 @@ pub(super) mod alternatives;
 mod cluster;
 mod compare;
 mod figures;
+mod page;
 mod ranking;
 mod regressions;
 mod study_records;

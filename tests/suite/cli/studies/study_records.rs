@@ -66,7 +66,7 @@ fn load_balance_is_the_mean_of_single_runs() {
             "{row:?}"
         );
         assert!((row["faxes"].parse::<f64>().unwrap() - faxes).abs() < 1e-2, "{row:?}");
-        assert!(page.contains(&format!("\n{faxes:.0} faxes\n")), "{row:?}");
+        assert!(page.contains(&format!("\n{faxes:.0} faxes")), "{row:?}");
     }
 }
 

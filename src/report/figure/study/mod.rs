@@ -1,27 +1,32 @@
-//! The charts of a study: means, paired differences, single runs and load balance. The page and the
+//! The charts of a study's metrics: their means, paired differences and single runs. The page and the
 //! files show the same charts in different sizes.
 
-use super::curves::{Axes, CurvePlot, Series};
-use super::intervals::{Row, RowPlot, linear_axis};
+mod details;
+mod sweep;
+
+pub(in crate::report) use self::sweep::curve_dimension;
+use super::row_plot::{Marks, Row, RowPlot};
 use super::{Figure, Size};
 use crate::ordering::StableSort as _;
-use crate::record::alternatives::{Alternative, Dimension, Group, LOAD_KEY, Sweep};
+use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
-use crate::record::load_balance::AlternativeLoad;
-use crate::record::metrics::{MAX_LEFT_OUT, MetricSpec, population_suffix};
+use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::ranking::{RankedStudy, Ranking};
+use crate::record::run_details::RunDetails;
 use crate::record::service::is_unrecovered;
 use crate::report::chart::axis::ValueAxis;
-use crate::report::chart::series::REFERENCE_STYLE;
-use crate::report::conclusion::{decisive_gap, without_file_key};
-use crate::report::failover::tables::number;
+use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
+use crate::report::conclusion::decisive_gap;
 use crate::report::file_names::{
-    DIFFERENCES_FILE, LOAD_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
+    DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
 };
-use crate::report::format::{capitalise, per_run_note, short_percentage};
-use crate::report::metric_labels::{DisplayUnit, direction_hint, metric_heading};
-use crate::report::page::load_balance;
+use crate::report::format::{capitalise, short_percentage};
+use crate::report::metric_labels::{DisplayUnit, metric_heading};
 use crate::statistics::interval::Interval;
+
+/// Bars would look alike if the shortest had this fraction of the longest. Such means are drawn as dots,
+/// whose axis need not start at zero.
+const SIMILAR_BARS: f64 = 0.9;
 
 /// The most conditions, and the most alternatives in each, that a chart shows.
 pub(in crate::report) const MAX_SHOWN: usize = 12;
@@ -60,28 +65,41 @@ pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<A
     members
 }
 
-/// The data that charts take from a study's journal.
-#[derive(Default)]
-pub(crate) struct RunDetails {
-    /// Some alternatives, each with the values of all metrics in each of its runs.
-    pub(crate) runs: Vec<(Alternative, Vec<Vec<Option<f64>>>)>,
-    pub(crate) loads: Vec<AlternativeLoad>,
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Placement {
+    /// The chart stands alone, so its axis names the metric.
+    File,
+    /// A heading names the metric.
+    Page,
 }
 
+#[derive(Clone, Copy)]
 pub(crate) struct StudyCharts<'a> {
     pub(crate) study: &'a RankedStudy<'a>,
     pub(crate) details: &'a RunDetails,
     pub(crate) size: Size,
+    pub(crate) placement: Placement,
 }
 
 impl StudyCharts<'_> {
     pub(crate) fn figures(&self) -> Vec<Figure> {
-        let mut charts = Vec::new();
+        let mut charts = Vec::from_iter(self.constant_metric().map(|metric| self.means(metric)));
         for metric in self.varying_metrics() {
             charts.push(self.means(metric));
             charts.extend(self.differences(metric));
         }
+        charts.extend(
+            [self.load_balance(), self.percentiles(), self.first_run()].into_iter().flatten(),
+        );
         charts.into_iter().chain(self.of_runs()).flat_map(Chart::into_figures).collect()
+    }
+
+    /// Returns the metric to chart although it is constant, if the runs of a study give no other chart.
+    pub(in crate::report) fn constant_metric(&self) -> Option<usize> {
+        let RunDetails { runs, loads, percentiles, .. } = self.details;
+        let has_chart =
+            !self.varying_metrics().is_empty() || !loads.is_empty() || percentiles.is_some();
+        (!runs.is_empty() && !has_chart).then(|| self.study.table.delivery_time().unwrap_or(0))
     }
 
     pub(in crate::report) fn varying_metrics(&self) -> Vec<usize> {
@@ -90,10 +108,13 @@ impl StudyCharts<'_> {
     }
 
     /// Returns whether a later metric of the same kind has the same means, as the measures of load balance
-    /// have with servers of one size, and the delivery times at a site that only sends.
+    /// have with servers of one size, the delivery times at a site that only sends, and the failed and
+    /// undelivered faxes if none is rejected or lost.
     pub(in crate::report) fn is_repeated(&self, metric: usize) -> bool {
         let table = self.study.table;
-        let is_replaceable = table.is_load_balance(metric) || table.is_superseded(metric);
+        let is_replaceable = table.is_load_balance(metric)
+            || table.is_superseded(metric)
+            || table.is_breakdown(metric);
         let mut later = (metric + 1..table.plan.metrics.len()).filter(|&other| {
             table.is_load_balance(other) == table.is_load_balance(metric)
                 && table.plan.metrics[other].unit == table.plan.metrics[metric].unit
@@ -133,7 +154,7 @@ impl StudyCharts<'_> {
             group.members.iter().filter(|other| **other != group.baseline && !is_ideal(other));
         let position =
             std::iter::once(&group.baseline).chain(others).position(|other| *other == member);
-        position.map_or(REFERENCE_STYLE, |position| position % REFERENCE_STYLE)
+        position.map_or(REFERENCE_STYLE, nth_style)
     }
 
     fn row(&self, group: &Group, member: Alternative) -> Row {
@@ -143,6 +164,15 @@ impl StudyCharts<'_> {
             style: self.style(group, member),
             ..Row::default()
         }
+    }
+
+    /// Returns the row of the first of `sides`, with an asterisk if `metric` leaves out many faxes for any.
+    fn marked_row(&self, group: &Group, sides: &[Alternative], metric: usize) -> Row {
+        let mut row = self.row(group, sides[0]);
+        if sides.iter().any(|side| self.study.table.left_out(side.at(metric)).is_some()) {
+            row.name.push('*');
+        }
+        row
     }
 
     /// Returns the rankings to show, which include the main one.
@@ -166,13 +196,19 @@ impl StudyCharts<'_> {
         Some(self.study.table.plan.metrics[metric].exact.as_ref()?.values[variation]? / unit.size)
     }
 
+    /// Returns the name of `metric` with a placeholder for its server, if it is about one.
+    fn server_template(&self, metric: usize) -> Option<&'static str> {
+        let template = MetricSpec::find(self.metric_name(metric))?.metric.name;
+        template.starts_with("SERVER.").then_some(template)
+    }
+
     /// Returns an axis for all means of `metric`, which the same metric of other servers shares.
-    fn value_axis(&self, metric: usize, unit: DisplayUnit) -> ValueAxis {
-        let template = |metric| Some(MetricSpec::find(self.metric_name(metric))?.metric.name);
-        let shared = template(metric).filter(|name| name.starts_with("SERVER."));
+    fn value_axis(&self, metric: usize) -> ValueAxis {
+        let unit = self.study.display_unit(metric);
+        let shared = self.server_template(metric);
         let mut points = Vec::new();
         for other in 0..self.study.table.plan.metrics.len() {
-            if other == metric || shared.is_some() && template(other) == shared {
+            if other == metric || shared.is_some() && self.server_template(other) == shared {
                 for finding in self.study.table.for_metric(other) {
                     points.extend(self.point(finding.at, unit));
                     points.extend(self.exact(finding.at, unit).map(|value| [value; 3]));
@@ -182,128 +218,92 @@ impl StudyCharts<'_> {
         ValueAxis::new(&points, true)
     }
 
-    pub(in crate::report) fn means(&self, metric: usize) -> Chart {
-        let (name, unit) = (self.metric_name(metric), self.study.display_unit(metric));
-        let (alt_text, axis) = (
-            &format!("{}: means of each alternative.", metric_heading(name)),
-            self.value_axis(metric, unit),
-        );
+    /// Returns the title of the axis of means.
+    fn means_title(&self, metric: usize) -> String {
+        let unit = self.study.display_unit(metric);
+        let quantity = match self.placement {
+            Placement::File => self.axis_title(metric, unit),
+            // The rows of such a chart state their units.
+            Placement::Page if self.study.x_axis.is_none() => String::new(),
+            Placement::Page => unit.title().to_owned(),
+        };
+        self.with_partial_note(&quantity, metric)
+    }
+
+    /// Appends the meaning of the asterisks to an axis `title`, if `metric` has any.
+    fn with_partial_note(&self, title: &str, metric: usize) -> String {
+        if self.study.table.partial.iter().all(|([.., partial], _)| *partial != metric) {
+            return title.to_owned();
+        }
+        let separator = if title.is_empty() { "" } else { "; " };
+        format!("{title}{separator}* leaves out over {} of faxes", short_percentage(MAX_LEFT_OUT))
+    }
+
+    fn means_caption(&self, metric: usize) -> &'static str {
         let spec = &self.study.table.plan.metrics[metric];
-        let mut title = self.axis_title(metric, unit);
-        if self.study.table.partial.iter().any(|([.., partial], _)| *partial == metric) {
-            title =
-                format!("{title}; * leaves out over {} of faxes", short_percentage(MAX_LEFT_OUT));
-        }
-        let mut parts = Vec::new();
-        if let Some(sweep) = &self.study.x_axis {
-            let mut values = sweep.axis.values.clone();
-            values.stable_sort_by(f64::total_cmp);
-            values.dedup();
-            let formula = spec.exact.as_ref().map_or("", |exact| &exact.formula);
-            for (panel, series) in self.panels(sweep, metric, unit) {
-                let up = if panel.is_empty() { title.clone() } else { format!("{panel}: {title}") };
-                let titles = &Axes { across: x_title(sweep), values: &values, up };
-                parts.extend(
-                    CurvePlot {
-                        size: self.size,
-                        alt_text,
-                        axes: titles,
-                        y_axis: axis,
-                        formula,
-                        outage: None,
-                    }
-                    .draw_parts(&series),
-                );
+        match spec.better {
+            _ if spec.exact.is_some() => {
+                "With 95\u{a0}% confidence intervals. Crosses are exact values from theory."
             }
-        } else {
-            let mut rows = Vec::new();
-            for ranking in self.shown_rankings(self.study.series()) {
-                for member in shown_members(self.study, ranking) {
-                    let at = member.at(metric);
-                    rows.push(Row {
-                        value: self.point(at, unit),
-                        exact: self.exact(at, unit),
-                        is_partial: self.study.table.left_out(at).is_some(),
-                        ..self.row(&ranking.group, member)
-                    });
-                }
+            _ if metrics::is_delivery_time(&spec.name) => {
+                "Delivered faxes only, with 95\u{a0}% confidence intervals."
             }
-            parts = RowPlot {
-                size: self.size,
-                alt_text,
-                x_title: &title,
-                axis,
-                has_zero_line: false,
-                rows: &rows,
+            _ if spec.name.starts_with("jain.") => {
+                "1 is an even load. With 95\u{a0}% confidence intervals."
             }
-            .draw_parts();
-        }
-        Chart {
-            name: chart_name(metric, name, "means"),
-            title: [
-                &metric_heading(name),
-                population_suffix(name),
-                per_run_note(name),
-                direction_hint(spec.better),
-            ]
-            .concat(),
-            caption: "Markers are means, with individual 95\u{a0}% confidence intervals. A paired difference can be \
-                significant even where intervals overlap. Crosses, if any, mark exact values from theory.",
-            data_file: SUMMARY_FILE,
-            parts,
+            Some(Better::Less) if metrics::is_count(&spec.name) => {
+                "Per run, with 95\u{a0}% confidence intervals."
+            }
+            Some(Better::Less) => "Lower is better. With 95\u{a0}% confidence intervals.",
+            Some(Better::More) => "Higher is better. With 95\u{a0}% confidence intervals.",
+            None => "With 95\u{a0}% confidence intervals.",
         }
     }
 
-    /// Returns the panels with their curves. The curves are what the user asks about: the policies, or
-    /// the values of the other varied keys.
-    fn panels(
-        &self,
-        sweep: &Sweep,
-        metric: usize,
-        unit: DisplayUnit,
-    ) -> Vec<(String, Vec<Series>)> {
-        let (mut remainders, mut panels) = (Vec::new(), Vec::new());
-        for remainder in &sweep.remainders {
-            if remainders.len() < MAX_SHOWN && !remainders.contains(&remainder) {
-                remainders.push(remainder);
+    pub(in crate::report) fn means(&self, metric: usize) -> Chart {
+        let name = self.metric_name(metric);
+        let alt_text = format!("{}: means of each alternative.", metric_heading(name));
+        Chart {
+            name: chart_name(metric, name, "means"),
+            title: metric_heading(name),
+            caption: self.means_caption(metric),
+            data_file: SUMMARY_FILE,
+            parts: match &self.study.x_axis {
+                Some(sweep) => self.draw_sweep(sweep, metric, &alt_text),
+                None => self.draw_mean_rows(metric, &alt_text),
+            },
+        }
+    }
+
+    fn draw_mean_rows(&self, metric: usize, alt_text: &str) -> Vec<String> {
+        let unit = self.study.display_unit(metric);
+        let mut rows = Vec::new();
+        for ranking in self.shown_rankings(self.study.series()) {
+            for member in shown_members(self.study, ranking) {
+                let at = member.at(metric);
+                rows.push(Row {
+                    value: self.point(at, unit),
+                    exact: self.exact(at, unit),
+                    annotation: self.study.format_mean(at),
+                    // Other colours have another meaning in the chart of load beside this one.
+                    style: BASELINE_STYLE,
+                    ..self.row(&ranking.group, member)
+                });
             }
         }
-        let policies = &self.study.rankings(Dimension::Policy)[0].group;
-        for remainder in remainders {
-            let mut variations: Vec<_> = (0..sweep.remainders.len())
-                .filter(|&variation| sweep.remainders[variation] == *remainder)
-                .collect();
-            variations.stable_sort_by(|&first, &second| {
-                sweep.axis.values[first].total_cmp(&sweep.axis.values[second])
-            });
-            let mut curves = Vec::new();
-            for &member in &policies.members {
-                let mut curve = Series {
-                    name: self.study.policy_name(member),
-                    style: self.style(policies, member),
-                    ..Series::default()
-                };
-                for &variation in &variations {
-                    let (x, at) =
-                        (sweep.axis.values[variation], [variation, member.policy, metric]);
-                    curve.points.extend(self.point(at, unit).map(|point| (x, point)));
-                    curve.partial.extend(self.study.table.left_out(at).and(Some(x)));
-                    curve.exact.extend(self.exact(at, unit).map(|value| (x, value)));
-                }
-                curves.push(curve);
-            }
-            panels.push((without_file_key(remainder).to_owned(), curves));
-        }
-        let compares_policies =
-            policies.members.len() > 1 && self.study.subject == Dimension::Policy;
-        if compares_policies || !sweep.has_other_keys() {
-            return panels;
-        }
-        let mut panels = panel_for_each_policy(panels);
-        let main =
-            policies.members.iter().position(|member| member.policy == self.study.main_policy);
-        panels[..=main.unwrap_or(0)].rotate_right(1);
-        panels
+        let means = rows.iter().filter_map(|row| row.value).map(|[mean, ..]| mean);
+        let lowest = means.clone().fold(f64::INFINITY, f64::min);
+        let highest = means.fold(0.0, f64::max);
+        // The charts of one metric for several servers need their common axis.
+        let marks = if (SIMILAR_BARS * highest..highest).contains(&lowest)
+            || self.server_template(metric).is_some()
+        {
+            Marks::Dots { axis: self.value_axis(metric), has_zero_line: false }
+        } else {
+            Marks::Bars { legend: &[] }
+        };
+        let x_title = &self.means_title(metric);
+        RowPlot { size: self.size, alt_text, x_title, marks, rows: &rows }.draw_parts()
     }
 
     /// Returns the differences between policies, and those between variations if they are the subject.
@@ -327,14 +327,14 @@ impl StudyCharts<'_> {
                     .into_iter()
                     .filter(|member| *member != group.baseline)
                 {
-                    let mut row = self.row(group, member);
+                    let mut row = self.marked_row(group, &[member, group.baseline], metric);
                     if own_baseline != baseline {
                         row.heading = format!("{}, from {own_baseline}", row.heading);
                     }
                     if let Some(gap) = from_baseline.get(&(member, metric)) {
                         row.value =
                             Some(with_bounds(gap.difference.value, gap.difference.interval, unit));
-                        row.is_hollow = !gap.is_significant();
+                        row.is_minor = !gap.is_significant();
                         row.annotation
                             .extend((!self.size.is_narrow()).then(|| RankedStudy::verdict(gap)));
                     }
@@ -346,9 +346,8 @@ impl StudyCharts<'_> {
             let parts = RowPlot {
                 size: self.size,
                 alt_text: &title,
-                x_title,
-                axis: linear_axis(&rows, true),
-                has_zero_line: true,
+                x_title: &self.with_partial_note(x_title, metric),
+                marks: Marks::linear_dots(&rows, true),
                 rows: &rows,
             }
             .draw_parts();
@@ -364,7 +363,7 @@ impl StudyCharts<'_> {
         charts
     }
 
-    /// Returns the load balance, and the single runs of the deciding metrics and of the delivery time.
+    /// Returns the single runs of the deciding metrics and of the delivery time.
     pub(in crate::report) fn of_runs(&self) -> Vec<Chart> {
         let study = self.study;
         let delivery_time = study
@@ -380,10 +379,7 @@ impl StudyCharts<'_> {
             .collect();
         metrics.stable_sort();
         metrics.dedup();
-        self.load_balance()
-            .into_iter()
-            .chain(metrics.into_iter().filter_map(|metric| self.single_runs(metric)))
-            .collect()
+        metrics.into_iter().filter_map(|metric| self.single_runs(metric)).collect()
     }
 
     fn single_runs(&self, metric: usize) -> Option<Chart> {
@@ -391,7 +387,7 @@ impl StudyCharts<'_> {
         let (group, mut rows) = (&self.study.main(self.study.series()).group, Vec::new());
         for (member, runs) in &self.details.runs {
             let runs = runs.iter().filter_map(|run| Some(run[metric]? / unit.size)).collect();
-            rows.push(Row { runs, ..self.row(group, *member) });
+            rows.push(Row { runs, ..self.marked_row(group, &[*member], metric) });
         }
         rows.iter().find(|row| row.runs.len() > 1)?;
         let points: Vec<_> =
@@ -401,9 +397,8 @@ impl StudyCharts<'_> {
         let parts = RowPlot {
             size: self.size,
             alt_text: &title,
-            x_title,
-            axis: ValueAxis::new(&points, true),
-            has_zero_line: false,
+            x_title: &self.with_partial_note(x_title, metric),
+            marks: Marks::Dots { axis: ValueAxis::new(&points, true), has_zero_line: false },
             rows: &rows,
         }
         .draw_parts();
@@ -415,67 +410,10 @@ impl StudyCharts<'_> {
             parts,
         })
     }
-
-    fn load_balance(&self) -> Option<Chart> {
-        let (mut rows, mut title) = (Vec::new(), None);
-        for AlternativeLoad { alternative, servers } in &self.details.loads {
-            let group = &self.study.rankings(Dimension::Policy)[alternative.variation].group;
-            title = Some(load_balance::title(servers));
-            rows.extend(load_balance::shown(servers).into_iter().map(|server| Row {
-                heading: self.study.policy_name(*alternative) + &self.study.condition(group),
-                name: server.name.clone(),
-                style: self.style(group, *alternative),
-                value: Some([100.0 * server.line_utilisation; 3]),
-                annotation: format!("{} faxes", number(server.faxes)),
-                ..Row::default()
-            }));
-        }
-        let parts = RowPlot {
-            size: self.size,
-            alt_text: load_balance::ALT_TEXT,
-            x_title: "Line utilisation (%)",
-            axis: linear_axis(&rows, true),
-            has_zero_line: false,
-            rows: &rows,
-        }
-        .draw_parts();
-        Some(Chart {
-            name: load_balance::NAME.to_owned(),
-            title: title?,
-            caption: "Means of all runs.",
-            data_file: LOAD_FILE,
-            parts,
-        })
-    }
 }
 
 /// Returns `[value, low, high]` in this `unit`. Without an `interval`, all three are equal.
 fn with_bounds(value: f64, interval: Option<Interval>, unit: DisplayUnit) -> [f64; 3] {
     let Interval { low, high } = interval.unwrap_or(Interval { low: value, high: value });
     [value, low, high].map(|bound| bound / unit.size)
-}
-
-fn x_title(Sweep { axis, .. }: &Sweep) -> String {
-    match axis.unit.trim() {
-        "" if axis.path == LOAD_KEY => "Load (1 = the scenario\u{2019}s traffic)".to_owned(),
-        "" => axis.path.clone(),
-        unit => format!("{} in {unit}", axis.path),
-    }
-}
-
-/// Turns panels that have a curve for each policy into the curves of one panel for each policy.
-fn panel_for_each_policy(panels: Vec<(String, Vec<Series>)>) -> Vec<(String, Vec<Series>)> {
-    let mut by_policy = match &panels[0].1[..] {
-        [_] => vec![(String::new(), Vec::new())],
-        curves => curves.iter().map(|curve| (curve.name.clone(), Vec::new())).collect(),
-    };
-    for (index, (setting, curves)) in panels.into_iter().enumerate() {
-        // A routing method needs no key to be understood.
-        let method = setting.split_once(".routing=").filter(|_| !setting.contains(", "));
-        let name = method.map_or(setting.as_str(), |(_, method)| method);
-        for ((_, panel), curve) in by_policy.iter_mut().zip(curves) {
-            panel.push(Series { name: name.to_owned(), style: index % REFERENCE_STYLE, ..curve });
-        }
-    }
-    by_policy
 }

@@ -1,0 +1,37 @@
+//! The data that a study's charts need besides its findings.
+
+use super::alternatives::Alternative;
+use super::load_balance::AlternativeLoad;
+use super::window::Window;
+use crate::statistics::interval::MeanEstimate;
+use crate::units::Span;
+
+/// The percentiles that every run records of each time.
+pub(crate) const PERCENTILES: [u8; 3] = [50, 95, 99];
+
+#[derive(Default)]
+pub(crate) struct RunDetails {
+    /// Some alternatives, each with the values of all metrics in each of its runs.
+    pub(crate) runs: Vec<(Alternative, Vec<Vec<Option<f64>>>)>,
+    pub(crate) loads: Vec<AlternativeLoad>,
+    pub(crate) percentiles: Option<TimePercentiles>,
+    pub(crate) first_runs: Vec<FirstRun>,
+}
+
+/// The [`PERCENTILES`] of a delivery time, in seconds.
+pub(crate) struct TimePercentiles {
+    /// The index of the study's metric that is one of them.
+    pub(crate) metric: usize,
+    pub(crate) means: Vec<(Alternative, Vec<MeanEstimate>)>,
+}
+
+/// The course of an alternative's first run.
+#[derive(Clone)]
+pub(crate) struct FirstRun {
+    pub(crate) alternative: Alternative,
+    /// The start of the run, as an offset from Monday 00:00.
+    pub(crate) start: Span,
+    pub(crate) measured: Window,
+    /// The mean number of waiting faxes in equal intervals of `measured`.
+    pub(crate) backlog: Vec<f64>,
+}

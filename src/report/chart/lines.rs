@@ -1,0 +1,95 @@
+//! A [responsive](super::svg) line chart. Positions are fractions of the plot's width and height, from
+//! its bottom left corner.
+
+use std::fmt::Write as _;
+
+use maud::{Markup, html};
+
+use super::svg::{LegendEntry, css_percent, label_row, stretch_to_width};
+
+/// The height of the chart, including its axis labels, in pixels.
+pub(in crate::report) const HEIGHT: i32 = 217;
+const PLOT_TOP: i32 = 16;
+const PLOT_HEIGHT: i32 = 168;
+const PLOT_BOTTOM: i32 = PLOT_TOP + PLOT_HEIGHT;
+/// The width of the box in which paths are drawn, before it is stretched.
+const PATH_WIDTH: usize = 1_000;
+
+/// A colour class and a dash pattern.
+#[derive(Clone, Copy)]
+pub(in crate::report) struct Stroke {
+    colour: &'static str,
+    dashes: &'static str,
+}
+
+impl Stroke {
+    /// The strokes of measured curves, in order.
+    pub(in crate::report) const CURVES: [Self; 4] = [
+        Self { colour: "work", dashes: "none" },
+        Self { colour: "ink", dashes: "5 3" },
+        Self { colour: "slow", dashes: "1 3" },
+        Self { colour: "other", dashes: "7 2 2 2" },
+    ];
+    pub(in crate::report) const LIMIT: Self = Self { colour: "bad", dashes: "3 3" };
+    pub(in crate::report) const REFERENCE: Self = Self { colour: "rest", dashes: "none" };
+
+    fn render(self, path: &str) -> Markup {
+        html! { path.l.n.(self.colour) stroke-width="2.2" stroke-dasharray=(self.dashes) d=(path) {} }
+    }
+}
+
+pub(in crate::report) struct Line {
+    pub(in crate::report) name: String,
+    pub(in crate::report) stroke: Stroke,
+    /// The line is clipped where it leaves the plot.
+    pub(in crate::report) points: Vec<[f64; 2]>,
+}
+
+impl Line {
+    fn path(&self) -> String {
+        let mut path = String::new();
+        for [x, y] in &self.points {
+            let command = if path.is_empty() { 'M' } else { ' ' };
+            let _ = write!(path, "{command}{:.0} {}", x * PATH_WIDTH as f64, pixel_y(*y));
+        }
+        path
+    }
+}
+
+#[derive(Default)]
+pub(in crate::report) struct LineChart {
+    pub(in crate::report) lines: Vec<Line>,
+    /// Points to emphasise.
+    pub(in crate::report) dots: Vec<[f64; 2]>,
+    pub(in crate::report) x_ticks: Vec<(f64, String)>,
+    pub(in crate::report) y_ticks: Vec<(f64, String)>,
+    pub(in crate::report) x_title: String,
+}
+
+impl LineChart {
+    pub(in crate::report) fn legend(&self) -> Vec<LegendEntry> {
+        self.lines
+            .iter()
+            .map(|line| LegendEntry::new(line.stroke.render("M0 5h14"), &line.name))
+            .collect()
+    }
+
+    /// Renders the SVG elements of the chart.
+    pub(in crate::report) fn body(&self) -> Markup {
+        let paths =
+            html! { @for line in self.lines.iter().rev() { (line.stroke.render(&line.path())) } };
+        html! {
+            @for (at, _) in &self.y_ticks { line.g x2="100%" y1=(pixel_y(*at)) y2=(pixel_y(*at)) {} }
+            @for (at, _) in &self.x_ticks { line.g x1=(css_percent(*at)) x2=(css_percent(*at)) y1=(PLOT_TOP) y2=(PLOT_BOTTOM) {} }
+            (label_row(PLOT_BOTTOM + 14, true, self.x_ticks.iter().map(|(at, label)| (*at, label.as_str()))))
+            (stretch_to_width(0, PLOT_BOTTOM + 2, PATH_WIDTH, &paths))
+            @for [x, y] in &self.dots { circle.f.work cx=(css_percent(*x)) cy=(pixel_y(*y)) r="4.5" {} }
+            @for (at, label) in &self.y_ticks { text.s y=(pixel_y(*at)) dy="-4" { (label) } }
+            text.s.m x="50%" y=(HEIGHT - 4) { (self.x_title) }
+        }
+    }
+}
+
+fn pixel_y(fraction: f64) -> String {
+    format!("{:.1}", f64::from(PLOT_BOTTOM) - f64::from(PLOT_HEIGHT) * fraction)
+}

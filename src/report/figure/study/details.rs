@@ -1,0 +1,168 @@
+//! The charts of a study that need more than its metrics: the load of each server, the percentiles of
+//! the delivery time, and the backlog of the first run.
+
+use super::{Chart, Placement, StudyCharts, with_bounds};
+use crate::record::alternatives::Dimension;
+use crate::record::load_balance::{AlternativeLoad, ServerLoad};
+use crate::record::metrics::percentile_family;
+use crate::record::run_details::PERCENTILES;
+use crate::report::chart::series::{BASELINE_STYLE, NEUTRAL_STYLE, OWN_STYLE, PEER_STYLE};
+use crate::report::failover::tables::number;
+use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
+use crate::report::figure::grid::{ColumnHeading, Grid};
+use crate::report::figure::over_time::{TimeAxis, time_ticks};
+use crate::report::figure::row_plot::{Marks, Row, RowPlot};
+use crate::report::file_names::{
+    FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME,
+};
+use crate::report::format::{capitalise, short_percentage, short_span};
+use crate::report::metric_labels::metric_title;
+use crate::report::page::load_balance;
+
+impl StudyCharts<'_> {
+    pub(in crate::report) fn load_balance(&self) -> Option<Chart> {
+        let study = self.study;
+        let loads = &self.details.loads;
+        let largest_site = loads.iter().max_by_key(|load| load.servers.len())?;
+        let mut servers = loads.iter().flat_map(|load| &load.servers);
+        let is_split = servers.any(|server| server.for_peers > Some(0.0));
+        let mut rows = Vec::new();
+        for AlternativeLoad { alternative, servers } in loads {
+            let group = &study.rankings(Dimension::Policy)[alternative.variation].group;
+            let mut heading = match study.series() {
+                Dimension::Policy => study.policy_name(*alternative) + &study.condition(group),
+                Dimension::Variation => study.variation_name(alternative.variation).to_owned(),
+            };
+            let mut style = OWN_STYLE;
+            if is_split && servers.iter().all(|server| server.for_peers.is_none()) {
+                heading += " (not split)";
+                style = NEUTRAL_STYLE;
+            }
+            for server in load_balance::shown(servers) {
+                rows.push(Row { heading: heading.clone(), style, ..load_row(server) });
+            }
+        }
+        let legend: &[_] =
+            if is_split { &[(OWN_STYLE, "own faxes"), (PEER_STYLE, "for peers")] } else { &[] };
+        let plot = RowPlot {
+            size: self.size,
+            alt_text: load_balance::ALT_TEXT,
+            x_title: if self.placement == Placement::File { "Mean line utilisation" } else { "" },
+            marks: Marks::Bars { legend },
+            rows: &rows,
+        };
+        Some(Chart {
+            name: load_balance::NAME.to_owned(),
+            title: load_balance::title(&largest_site.servers),
+            caption: if is_split {
+                "Mean line utilisation. The split is estimated from the takeovers."
+            } else {
+                "Mean line utilisation."
+            },
+            data_file: LOAD_FILE,
+            parts: plot.draw_parts(),
+        })
+    }
+
+    pub(in crate::report) fn percentiles(&self) -> Option<Chart> {
+        let study = self.study;
+        let percentiles = self.details.percentiles.as_ref()?;
+        let metric = percentiles.metric;
+        let name = self.metric_name(metric);
+        let unit = study.display_unit(metric);
+        let group = &study.main(study.subject).group;
+        let mut rows = Vec::new();
+        for (member, means) in &percentiles.means {
+            let mark = if study.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
+            for (percent, mean) in PERCENTILES.iter().zip(means) {
+                rows.push(Row {
+                    heading: study.name(group, *member),
+                    name: format!("{percent} % within"),
+                    style: BASELINE_STYLE,
+                    value: Some(
+                        with_bounds(mean.value, mean.interval, unit).map(|time| time.max(0.0)),
+                    ),
+                    annotation: unit.format_with_suffix(mean.value, mean.interval) + mark,
+                    is_minor: !name.ends_with(&percent.to_string()),
+                    ..Row::default()
+                });
+            }
+        }
+        let mean_title = metric_title(&format!("{}.mean", percentile_family(name)?));
+        let title = capitalise(mean_title.trim_start_matches("mean "));
+        let quantity = if self.placement == Placement::File { &title } else { "" };
+        let plot = RowPlot {
+            size: self.size,
+            alt_text: &title,
+            x_title: &self.with_partial_note(quantity, metric),
+            marks: Marks::Bars { legend: &[] },
+            rows: &rows,
+        };
+        Some(Chart {
+            name: PERCENTILES_NAME.to_owned(),
+            parts: plot.draw_parts(),
+            title,
+            caption: self.means_caption(metric),
+            data_file: PERCENTILES_FILE,
+        })
+    }
+
+    pub(in crate::report) fn first_run(&self) -> Option<Chart> {
+        let study = self.study;
+        let runs = &self.details.first_runs;
+        let first = runs.first()?;
+        let group = &study.main(study.subject).group;
+        let mut axis = TimeAxis { from: f64::INFINITY, until: 0.0, start: Some(first.start) };
+        let mut names = Vec::new();
+        let mut backlogs = Vec::new();
+        for run in runs {
+            let from = run.measured.from.as_secs_f64();
+            let until = run.measured.until.as_secs_f64();
+            axis.from = axis.from.min(from);
+            axis.until = axis.until.max(until);
+            if run.start != first.start {
+                axis.start = None;
+            }
+            names.push(study.name(group, run.alternative));
+            backlogs.push(vec![Some(Backlog { from, until, means: &run.backlog, outage: None })]);
+        }
+        let cells = BacklogCells {
+            backlogs,
+            period: [axis.from, axis.until],
+            ticks: time_ticks(axis, if self.size.is_narrow() { 5.0 } else { 12.0 }),
+            cell_height: if runs.len() > 3 { 44 } else { 64 },
+        };
+        let interval = short_span((axis.until - axis.from) / first.backlog.len() as f64);
+        let title = format!("Waiting faxes in the first run{}", study.condition(group));
+        let grid = Grid {
+            size: self.size,
+            alt_text: &title,
+            columns: &[ColumnHeading::default()],
+            row_names: &names,
+            note: &format!("Waiting faxes (0 to {}), averaged over {interval}", cells.scale()),
+            cells: &cells,
+        };
+        Some(Chart {
+            name: FIRST_RUN_NAME.to_owned(),
+            parts: grid.draw_parts(),
+            title,
+            caption: "One example, with the same random numbers for each alternative. Rejected and lost faxes do not wait.",
+            data_file: FIRST_RUN_FILE,
+        })
+    }
+}
+
+fn load_row(server: &ServerLoad) -> Row {
+    let mut row = Row {
+        name: server.name.clone(),
+        value: Some([server.line_utilisation; 3]),
+        annotation: short_percentage(server.line_utilisation),
+        note: format!("{} faxes", number(server.faxes)),
+        ..Row::default()
+    };
+    if let Some(for_peers) = server.for_peers.filter(|faxes| *faxes > 0.0) {
+        row.peer_share = for_peers / server.faxes;
+        row.note = format!("{}, {} for peers", row.note, number(for_peers));
+    }
+    row
+}

@@ -1,0 +1,62 @@
+//! Embeds the charts that `plotters` draws. Their text shrinks with them, so a page has a second version
+//! of each for narrow windows.
+
+use maud::{Markup, PreEscaped, html};
+
+use crate::report::figure::study::Chart;
+use crate::report::figure::{Figure, Size};
+use crate::report::file_names::PART_SUFFIX;
+
+/// The part of a page's width that a chart takes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Width {
+    Half,
+    Full,
+}
+
+/// Renders the chart that `draw` makes for any size, if there is one. `figures` are the files to link to.
+pub(super) fn render_responsive(
+    draw: &dyn Fn(Size) -> Option<Chart>,
+    width: Width,
+    figures: &[Figure],
+) -> Markup {
+    let (size, class) = match width {
+        Width::Half => (Size::HALF_PAGE, "half-width"),
+        Width::Full => (Size::FULL_PAGE, "full-width"),
+    };
+    html! { @if let Some((large, small)) = draw(size).zip(draw(Size::PHONE)) {
+        figure id=(large.name) class=(class) {
+            h2 { (large.title) }
+            @if !large.caption.is_empty() { p { (large.caption) } }
+            div.large { (PreEscaped(large.parts.concat())) }
+            div.small { (PreEscaped(small.parts.concat())) }
+            (render_links(&large, figures))
+        }
+    } }
+}
+
+/// Renders `charts` of the size for phones side by side.
+pub(super) fn render_small(charts: &[Chart], figures: &[Figure]) -> Markup {
+    html! { @if !charts.is_empty() { div.grid.charts { @for chart in charts {
+        figure id=(chart.name) {
+            h2 { (chart.title) }
+            p { (chart.caption) }
+            (PreEscaped(chart.parts.concat()))
+            (render_links(chart, figures))
+        }
+    } } } }
+}
+
+/// Renders the links to the data of `chart`, and to its files among `figures`.
+fn render_links(chart: &Chart, figures: &[Figure]) -> Markup {
+    let file = format!("{}.svg", chart.name);
+    let prefix = format!("{}{PART_SUFFIX}", chart.name);
+    html! { div.get {
+        a href=(chart.data_file) { "data" }
+        a href=(file) { "SVG" }
+        @for figure in figures {
+            @if let Some(number) = figure.name.strip_prefix(&prefix) { a href={ (figure.name) ".svg" } { "part " (number) } }
+        }
+        a.png href=(file) { "PNG" }
+    } }
+}

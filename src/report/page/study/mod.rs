@@ -1,0 +1,297 @@
+//! The report of a study. It opens with the result and a few charts; its tables are folded.
+
+mod best_ranges;
+mod opening;
+mod overview;
+
+use maud::{Markup, html};
+
+use self::opening::{Opening, Summary};
+use self::overview::Topic;
+use super::charts::{Width, render_responsive, render_small};
+use super::{
+    collapsible, page_header, prose, render_page, render_warning, site_figure, site_figures,
+    warnings_link,
+};
+use crate::record::alternatives::{Alternative, Dimension};
+use crate::record::conclusion::{FindingsTable, IDEAL_POLICY, constant_value};
+use crate::record::file_changes::FileChanges;
+use crate::record::ranking::{RankedStudy, Ranking};
+use crate::record::run_details::RunDetails;
+use crate::record::study::{Finding, StudyMetric, StudyPlan};
+use crate::report::comparison::partial_values_warning;
+use crate::report::conclusion::RANKING_HEADINGS;
+use crate::report::diagram::Diagram;
+use crate::report::figure::study::{MAX_SHOWN, Placement, StudyCharts, shown_members};
+use crate::report::figure::{Figure, Size};
+use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE, SUMMARY_FILE};
+use crate::report::format::per_run_note;
+use crate::report::metric_labels::{direction_hint, metric_heading};
+use crate::statistics::interval::DEFAULT_CONFIDENCE;
+
+#[doc(hidden)]
+#[deprecated]
+pub use crate::compat::report_page_study::*;
+
+/// The origin of a study, as stated on its page.
+#[derive(Clone, Debug)]
+pub struct StudyProvenance {
+    /// The scenario's title.
+    pub title: String,
+    /// The scenario file's name.
+    pub scenario: String,
+    /// The faxsim version.
+    pub version: String,
+    /// The BLAKE3 hash of the scenario file.
+    pub blake3: String,
+    /// The number of replications that were run for each variation, as text to display.
+    #[doc(alias = "replications")]
+    pub made: String,
+}
+
+/// Returns the figures of a study at screen size. Each metric that is not constant gets a figure of
+/// its means and, if there are several policies, one of the differences from the baseline.
+pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
+    figures_sized(Size::SCREEN, plan, findings)
+}
+
+/// Like [`figures`], with the given `size`. A figure that does not fit is split into parts.
+pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
+    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
+    StudyCharts { study, details: &RunDetails::default(), size, placement: Placement::File }
+        .figures()
+}
+
+/// Renders the page of a study, with links to its `figures`.
+pub fn html(
+    plan: &StudyPlan,
+    findings: &[Finding],
+    figures: &[Figure],
+    provenance: &StudyProvenance,
+) -> String {
+    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
+    StudyPage {
+        study,
+        details: &RunDetails::default(),
+        figures,
+        sites: &[],
+        changes: &[],
+        warnings: &[],
+        provenance,
+    }
+    .render()
+}
+
+pub(crate) struct StudyPage<'a> {
+    pub(crate) study: &'a RankedStudy<'a>,
+    pub(crate) details: &'a RunDetails,
+    /// The charts that are written as files.
+    pub(crate) figures: &'a [Figure],
+    /// The diagram of each file, or that of the worst variation.
+    pub(crate) sites: &'a [(String, Diagram)],
+    pub(crate) changes: &'a [FileChanges],
+    pub(crate) warnings: &'a [String],
+    pub(crate) provenance: &'a StudyProvenance,
+}
+
+impl StudyPage<'_> {
+    pub(crate) fn render(&self) -> String {
+        let study = self.study;
+        let title = if self.provenance.title.is_empty() { "Study" } else { &self.provenance.title };
+        let opening = Opening::new(study);
+        let Summary { headline, lead, remarks } = opening.summary(self.changes);
+        let shown = overview::choose(&self.charts(Size::PHONE));
+        let topics: Vec<_> = shown.iter().map(|(topic, _)| *topic).collect();
+        let first_row_length = match shown[..] {
+            [(_, Width::Half), _, ..] => 2,
+            _ => shown.len().min(1),
+        };
+        let (first_row, further_rows) = shown.split_at(first_row_length);
+        let mut warnings = self.warnings.to_vec();
+        if self.has_marked_values() {
+            warnings.extend(partial_values_warning(study.table));
+        }
+        let body = html! {
+            (page_header(&self.context_line(title, warnings.len()), &headline, &lead, &[]))
+            (opening.tiles())
+            div.overview {
+                @for &(topic, width) in first_row { (self.chart(topic, width)) }
+                @if !remarks.is_empty() { p.lead.full-width { (prose(&remarks)) } }
+                @if !warnings.is_empty() { div.full-width #warnings { @for warning in &warnings { (render_warning(warning)) } } }
+                (self.notes())
+                @for &(topic, width) in further_rows { (self.chart(topic, width)) }
+                @if let Some(sweep) = &study.x_axis { (best_ranges::render(study, sweep)) }
+            }
+            section {
+                (self.ranking())
+                (collapsible("All metrics", "with differences and single runs", &self.all_metrics(&topics)))
+                (self.site(&topics))
+                (collapsible("Method", "and data files", &self.method()))
+            }
+        };
+        render_page(title, &body)
+    }
+
+    /// Returns whether a metric leaves out many faxes, other than one that is only in the folded part.
+    fn has_marked_values(&self) -> bool {
+        let table = self.study.table;
+        let mut marked = table.partial.iter().map(|&([.., metric], _)| metric);
+        marked.any(|metric| !table.is_superseded(metric) || table.delivery_time() == Some(metric))
+    }
+
+    fn context_line(&self, title: &str, warnings: usize) -> Markup {
+        let plan = self.study.table.plan;
+        let files = self.changes.len() + 1;
+        html! {
+            b { (title) }
+            @if files > 1 { span { (files) " files" } }
+            @if plan.rules.len() > 1 { span { (plan.rules.len()) " policies" } }
+            @if plan.variations.len() > files { span { (plan.variations.len()) " variations" } }
+            span { (self.provenance.made) " each" }
+            (warnings_link(warnings))
+        }
+    }
+
+    const fn charts(&self, size: Size) -> StudyCharts<'_> {
+        StudyCharts { study: self.study, details: self.details, size, placement: Placement::Page }
+    }
+
+    fn chart(&self, topic: Topic, width: Width) -> Markup {
+        render_responsive(&|size| topic.draw(&self.charts(size)), width, self.figures)
+    }
+
+    /// Renders the tables of means, and the charts of metrics that are not among those `shown`.
+    fn all_metrics(&self, shown: &[Topic]) -> Markup {
+        let study = self.study;
+        let charts = self.charts(Size::PHONE);
+        let metrics = charts.varying_metrics();
+        let mut means = Vec::new();
+        let mut differences = Vec::new();
+        for &metric in metrics.iter().filter(|&&metric| !charts.is_repeated(metric)) {
+            if !shown.contains(&Topic::Means(metric)) {
+                means.push(charts.means(metric));
+            }
+            differences.extend(charts.differences(metric));
+        }
+        html! {
+            (self.means_table(study.main(study.subject), &metrics))
+            @if study.series() != study.subject { (self.means_table(study.main(Dimension::Policy), &metrics)) }
+            p.pale.notes { (self.constant_metrics()) (prose(&partial_values_warning(study.table).unwrap_or_default())) }
+            @for group in [means, differences, charts.of_runs()] { (render_small(&group, self.figures)) }
+        }
+    }
+
+    /// Renders the diagrams, the differences between files, and the load unless it is among those `shown`.
+    fn site(&self, shown: &[Topic]) -> Markup {
+        let has_load = !self.details.loads.is_empty() && !shown.contains(&Topic::Load);
+        let body = html! {
+            @for changes in self.changes { (changes.to_html()) }
+            @match self.sites {
+                [] => {}
+                [(_, diagram)] if self.study.table.plan.variations.len() == 1 => (site_figure(diagram, "")),
+                [(name, diagram)] => (site_figure(diagram, &format!("As simulated with {name}."))),
+                sites => (site_figures(sites)),
+            }
+            @if has_load { section { (self.chart(Topic::Load, Width::Full)) } }
+        };
+        let summary = if self.changes.is_empty() { "The site" } else { "How the files differ" };
+        let hint = if has_load { "and the load of each server" } else { "" };
+        html! { @if !body.0.is_empty() { (collapsible(summary, hint, &body)) } }
+    }
+
+    /// Renders the ranking, unless the headline has all of it.
+    fn ranking(&self) -> Markup {
+        let study = self.study;
+        let main = study.main(study.subject);
+        let rows = study.ranking_rows(main, MAX_SHOWN);
+        let body = html! { div #ranking {
+            p.pale { "The most severe metric with a clear difference decides. Below the first rank, neighbours may not differ significantly." }
+            div.wide { table {
+                thead { tr { @for heading in RANKING_HEADINGS { th { (heading) } } } }
+                tbody { @for row in &rows { tr { td { (row[0]) } th scope="row" { (row[1]) } td { (row[2]) } } } }
+            } }
+        } };
+        html! { @if rows.len() > 2 { (collapsible("Ranking", study.condition(&main.group).trim_start(), &body)) } }
+    }
+
+    fn means_table(&self, ranking: &Ranking, metrics: &[usize]) -> Markup {
+        let (study, group) = (self.study, &ranking.group);
+        let members = shown_members(study, ranking);
+        html! { @if !metrics.is_empty() { section {
+            h2 { "Means" (study.condition(group)) }
+            p {
+                @if study.table.has_sampling_error() { "With 95 % confidence intervals in brackets" }
+                @else { "The values, which are the same in every run" }
+                @if members.len() > 1 { ", and the difference from " (study.name(group, group.baseline)) }
+                "."
+            }
+            // On narrow screens, the class `told` lays each row out as a grid with `--n` columns.
+            div.wide { table.full.told[members.len() <= 4] style={ "--n:" (members.len()) } {
+                thead { tr { th {} @for &member in &members { th { b { (study.name(group, member)) } } } } }
+                tbody { @for &metric in metrics { tr {
+                    @let StudyMetric { name, better, .. } = &study.table.plan.metrics[metric];
+                    th scope="row" { (metric_heading(name)) span.pale { " " (name) (per_run_note(name)) (direction_hint(*better)) } }
+                    @for &member in &members { td { (self.mean_cell(ranking, member, metric)) } }
+                } } }
+            } }
+        } } }
+    }
+
+    fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Markup {
+        let (study, unit) = (self.study, self.study.display_unit(metric));
+        let Some(mean) = study.table.get(member.at(metric)).mean else { return html! { "-" } };
+        let interval = mean.interval.filter(|interval| interval.low < interval.high);
+        html! {
+            @if mean.value == 0.0 && interval.is_none() { b { "none" } " " span.pale { "in " (mean.count) " runs" } }
+            @else {
+                b { (study.format_mean(member.at(metric))) } " "
+                @if let Some(interval) = interval { span.pale { "(" (unit.format_interval(interval)) ")" } }
+            }
+            @if let Some(gap) = ranking.from_baseline.get(&(member, metric)) {
+                @if gap.is_clear() { div { (RankedStudy::verdict(gap)) ": " (unit.format_difference(gap.difference, "+")) } }
+                @else { div.pale { (RankedStudy::verdict(gap)) } }
+            }
+        }
+    }
+
+    fn constant_metrics(&self) -> Markup {
+        let study = self.study;
+        html! { @for (index, metric) in study.table.plan.metrics.iter().enumerate() {
+            @if let Some(value) = constant_value(&study.table.for_metric(index).collect::<Vec<_>>()) {
+                (metric_heading(&metric.name)) ": " (study.display_unit(index).format_with_suffix(value, None)) " in every run. "
+            }
+        } }
+    }
+
+    fn notes(&self) -> Markup {
+        let table = self.study.table;
+        html! { p.pale.notes.full-width {
+            @if !table.has_default_metrics() { (self.constant_metrics()) }
+            @if table.plan.rules.iter().any(|name| name == IDEAL_POLICY) {
+                (IDEAL_POLICY) " is an idealised reference that pools all lines and disks at no cost. It is not ranked among several policies, and is not a bound on every metric. "
+            }
+            @if table.plan.variations.len() > MAX_SHOWN {
+                "Tables and charts show at most " (MAX_SHOWN) " alternatives or conditions; " (SUMMARY_FILE) " has all of them."
+            }
+        } }
+    }
+
+    fn method(&self) -> Markup {
+        let provenance = self.provenance;
+        let has_differences =
+            self.study.table.plan.variations.len() > 1 && !self.details.runs.is_empty();
+        let files = ["summary.json", RUNS_FILE, "study.json"]
+            .into_iter()
+            .chain(has_differences.then_some(DIFFERENCES_FILE));
+        html! {
+            p {
+                "faxsim " (provenance.version) ", " (provenance.scenario) " (BLAKE3 " (provenance.blake3.get(..16).unwrap_or_default()) "…). "
+                @if self.study.table.has_sampling_error() {
+                    "Differences have a joint confidence level of " (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all alternatives get the same random numbers, "
+                    "so a difference can be significant although the intervals of two means overlap. A percentile is the mean of the percentiles of the runs."
+                }
+            }
+            p { "Files: " a href=(SUMMARY_FILE) { (SUMMARY_FILE) } @for file in files { ", " a href=(file) { (file) } } }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! The data of a study's charts of delivery time and backlog.
+
+use std::io::Write;
+
+use super::StoreError;
+use super::journal::Journal;
+use crate::experiment::design::WorkUnit;
+use crate::record::alternatives::Alternative;
+use crate::record::metrics::percentile_family;
+use crate::record::ranking::RankedStudy;
+use crate::record::run_details::{FirstRun, PERCENTILES, TimePercentiles};
+use crate::record::study::StudyPlan;
+use crate::report::csv::text_cell;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, mean_from_moments};
+use crate::statistics::moments::Moments;
+
+/// More alternatives get a single bar each.
+const MAX_WITH_PERCENTILES: usize = 3;
+
+/// Reads the other percentiles of the study's delivery time. Returns `None` unless the study has a few
+/// alternatives under one condition, and its journal has their values.
+pub(super) fn read_percentiles(
+    study: &RankedStudy<'_>,
+    journal: &mut Journal,
+    replications: &[u32],
+) -> Result<Option<TimePercentiles>, StoreError> {
+    let plan = study.table.plan;
+    let members = &study.main(study.subject).group.members;
+    let Some(metric) = study.table.delivery_time() else { return Ok(None) };
+    let Some(family) = percentile_family(&plan.metrics[metric].name) else { return Ok(None) };
+    if study.x_axis.is_some() || plan.variations.len() * plan.rules.len() > MAX_WITH_PERCENTILES {
+        return Ok(None);
+    }
+    let names = PERCENTILES.map(|percent| Some(format!("{family}.p{percent}")));
+    let mut means = Vec::new();
+    for &member in members {
+        let mut runs = Vec::new();
+        for replication in 1..=replications[member.variation] {
+            let unit = WorkUnit { variation: member.variation as u32, replication };
+            let rows = journal.named_values(unit, &names)?;
+            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.rules.len()));
+        }
+        let mut estimates = Vec::new();
+        for column in 0..names.len() {
+            let moments: Moments = runs.iter().filter_map(|run| run[column]).collect();
+            let Some(estimate) = mean_from_moments(&moments, DEFAULT_CONFIDENCE) else {
+                return Ok(None);
+            };
+            estimates.push(estimate);
+        }
+        means.push((member, estimates));
+    }
+    Ok(Some(TimePercentiles { metric, means }))
+}
+
+/// Returns the cells that identify `alternative` in a table.
+pub(super) fn key_cells(plan: &StudyPlan, alternative: Alternative) -> [String; 2] {
+    let Alternative { variation, policy } = alternative;
+    [&plan.variations[variation].name, plan.policy(variation, policy)].map(text_cell)
+}
+
+pub(super) fn write_percentiles(
+    plan: &StudyPlan,
+    percentiles: &TimePercentiles,
+    out: impl Write,
+) -> csv::Result<()> {
+    let mut out = csv::Writer::from_writer(out);
+    out.write_record(["variation", "rules", "percentile", "mean_s", "mean_low_s", "mean_high_s"])?;
+    for (member, means) in &percentiles.means {
+        for (percent, mean) in PERCENTILES.iter().zip(means) {
+            let mut cells = key_cells(plan, *member).to_vec();
+            cells.extend([percent.to_string(), format!("{:.3}", mean.value)]);
+            cells.extend(match mean.interval {
+                Some(interval) => [interval.low, interval.high].map(|bound| format!("{bound:.3}")),
+                None => Default::default(),
+            });
+            out.write_record(cells)?;
+        }
+    }
+    Ok(out.flush()?)
+}
+
+pub(super) fn write_first_runs(
+    plan: &StudyPlan,
+    runs: &[FirstRun],
+    out: impl Write,
+) -> csv::Result<()> {
+    let mut out = csv::Writer::from_writer(out);
+    out.write_record(["variation", "rules", "from_s", "backlog"])?;
+    for FirstRun { alternative, measured, backlog, .. } in runs {
+        let keys = key_cells(plan, *alternative);
+        let step = measured.length().as_secs_f64() / backlog.len() as f64;
+        for (index, mean) in backlog.iter().enumerate() {
+            let from = measured.from.as_secs_f64() + step * index as f64;
+            out.write_record(keys.iter().chain(&[format!("{from:.3}"), mean.to_string()]))?;
+        }
+    }
+    Ok(out.flush()?)
+}

@@ -1,0 +1,184 @@
+//! Tests that the page of a study, and the data of its charts, agree with its other results.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+use regex_lite::Regex;
+
+use super::alternatives::two_files;
+use crate::cli::{TestDir, file_names};
+
+type Row = BTreeMap<String, String>;
+
+/// Returns a site of three servers, of which only the first has faxes of its own.
+fn one_busy_server(faxes_per_hour: u32) -> String {
+    format!(
+        "length = '3 h'\nservers.s = {{ count = 3, lines = 2, imaging-rate = '10 Gbit/s' }}\n\
+         clients.pc.server = 's1'\ndocuments.letter = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
+         traffic = [{{ rate = '{faxes_per_hour} /h' }}]\n"
+    )
+}
+
+fn rows(dir: &TestDir, file: &str) -> Vec<Row> {
+    csv::Reader::from_path(dir.path(file)).unwrap().into_deserialize().map(Result::unwrap).collect()
+}
+
+fn number(row: &Row, column: &str) -> f64 {
+    row[column].parse().unwrap()
+}
+
+fn page(dir: &TestDir) -> String {
+    fs::read_to_string(dir.path("study/index.html")).unwrap().replace('\u{a0}', " ")
+}
+
+#[test]
+fn headline_names_the_winner_and_its_advantage_in_either_order() {
+    for policies in ["conventional,patent", "patent,conventional"] {
+        for (rate, advantage) in [(75, "delivers faxes sooner"), (200, "delivers more faxes")] {
+            let dir = TestDir::new(&one_busy_server(rate));
+            dir.faxsim(&format!("compare office.toml --policy {policies} --report study"))
+                .expect_success();
+            let page = page(&dir);
+            assert!(
+                page.contains(&format!("<h1>patent {advantage} than conventional.</h1>")),
+                "{page}"
+            );
+            assert_eq!(page.contains("No run had an undelivered"), rate < 120);
+            assert!(
+                !page.split("<details>").next().unwrap().contains("<table"),
+                "tables are folded"
+            );
+        }
+    }
+}
+
+#[test]
+fn chart_data_agree_with_the_metrics_of_the_same_runs() {
+    let mut random = ChaCha8Rng::seed_from_u64(1);
+    for policy in ["patent", "hardened", "ranked"] {
+        let dir = TestDir::new(&one_busy_server(random.random_range(80..200)));
+        let study = format!("compare office.toml --policy conventional,{policy} --replications 4");
+        dir.faxsim(&format!("{study} --report study")).expect_success();
+        let times = ["50", "95", "99"].map(|percent| format!("outgoing.delivery_time.p{percent}"));
+        dir.faxsim(&format!("{study} --metric waiting.mean,{} --out plain", times.join(",")))
+            .expect_success();
+
+        for load in rows(&dir, "study/load-balance.csv") {
+            let expected = if load["server"] == "s1" { 0.0 } else { number(&load, "faxes") };
+            assert!((number(&load, "for_peers") - expected).abs() <= 1.0, "{load:?}");
+        }
+        let summary = rows(&dir, "plain/summary.csv");
+        let percentiles = rows(&dir, "study/delivery-percentiles.csv");
+        assert_eq!(percentiles.len(), 2 * times.len());
+        for time in percentiles {
+            let is_same = |row: &&Row| {
+                row["rules"] == time["rules"] && row["metric"].ends_with(&time["percentile"])
+            };
+            let expected = summary.iter().find(is_same).unwrap();
+            for column in ["mean", "mean_high"] {
+                assert!(
+                    (number(&time, &format!("{column}_s")) - number(expected, column)).abs() < 0.01,
+                    "{time:?}"
+                );
+            }
+        }
+        let mut first_runs = rows(&dir, "plain/runs.csv");
+        first_runs.retain(|row| row["replication"] == "1" && row["metric"] == "waiting.mean");
+        assert_eq!(first_runs.len(), 2);
+        for run in first_runs {
+            let mut intervals = rows(&dir, "study/first-run-backlog.csv");
+            intervals.retain(|row| row["rules"] == run["rules"]);
+            let mean = intervals.iter().map(|row| number(row, "backlog")).sum::<f64>()
+                / intervals.len() as f64;
+            assert!((mean - number(&run, "value")).abs() < 0.05, "{mean}: {run:?}");
+        }
+    }
+}
+
+#[test]
+fn load_is_not_split_if_takeovers_do_not_show_who_sent_for_whom() {
+    let dir = TestDir::new(&one_busy_server(100));
+    dir.faxsim("new disk.toml --example patent/embodiment-1");
+    let refusing = one_busy_server(300).replace("lines = 2", "lines = 2, waiting-room = 0");
+    fs::write(dir.path("refusing.toml"), refusing).unwrap();
+    for (file, policy) in
+        [("office", "shared-queue"), ("refusing", "ordered-list"), ("disk", "patent")]
+    {
+        dir.faxsim(&format!(
+            "compare {file}.toml --policy {policy} --replications 2 --report {file}"
+        ));
+        let loads = rows(&dir, &format!("{file}/load-balance.csv"));
+        assert!(
+            loads.len() > 1 && loads.iter().all(|load| load["for_peers"].is_empty()),
+            "{loads:?}"
+        );
+    }
+}
+
+#[test]
+fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
+    let study = "compare office.toml --policy conventional,patent --replications 2 --report study";
+    let has_queue = |dir: &TestDir| page(dir).contains("first-run-backlog.svg");
+    for option in ["--batches 2", "--set length=30d --set load=0.001"] {
+        let dir = TestDir::new(&one_busy_server(100));
+        assert_eq!(dir.faxsim(&format!("{study} {option}")).code, 0);
+        assert!(!has_queue(&dir), "{option}");
+    }
+    let dir = TestDir::new(&one_busy_server(100));
+    dir.faxsim(study).expect_success();
+    let first = page(&dir);
+    dir.faxsim("merge study --report").expect_success();
+    assert!(has_queue(&dir) && page(&dir) == first);
+    fs::remove_file(dir.path("study/office.toml")).unwrap();
+    dir.faxsim("merge study --report").expect_success();
+    assert!(!has_queue(&dir));
+}
+
+#[test]
+fn ranges_of_a_sweep_have_the_winners_of_its_single_loads() {
+    let dir = TestDir::new(&one_busy_server(100));
+    let study = "compare office.toml --policy conventional,patent --metric late --replications 8";
+    let loads = [2.0, 0.1, 2.5, 0.3];
+    let list = loads.map(|load| load.to_string()).join(",");
+    dir.faxsim(&format!("{study} --vary load={list} --report study")).expect_success();
+    let page = page(&dir);
+    let row = Regex::new(r"<tr><td>([\d.]+) to ([\d.]+)</td><td>(.*?)</td>").unwrap();
+    let ranges: Vec<_> = row.captures_iter(&page).collect();
+    assert_eq!(ranges.len(), 2, "{page}");
+    for load in loads {
+        let range = ranges
+            .iter()
+            .find(|range| (range[1].parse().unwrap()..=range[2].parse().unwrap()).contains(&load));
+        let alone = dir.faxsim(&format!("{study} --set load={load}")).stdout;
+        assert_eq!(
+            range.unwrap()[3].contains("patent"),
+            alone.starts_with("patent is best"),
+            "{load}"
+        );
+    }
+}
+
+#[test]
+fn panels_of_files_or_a_second_key_stand_side_by_side_in_one_figure() {
+    let site = one_busy_server(100);
+    for (subject, titles) in [
+        ("old.toml new.toml", &["old.toml", "new.toml"][..]),
+        ("old.toml --vary s.lines=1..3", &["s.lines=1", "s.lines=2", "s.lines=3"]),
+    ] {
+        let dir = two_files(&site, &site.replace("lines = 2", "lines = 3"));
+        dir.faxsim(&format!(
+            "compare {subject} --policy conventional,patent --vary load=0.5,1 --metric wait.mean \
+             --replications 2 --report study --figure-size 170x60"
+        ))
+        .expect_success();
+        assert!(file_names(&dir.path("study")).iter().all(|name| !name.contains("means-part")));
+        let svg = fs::read_to_string(dir.path("study/01-wait.mean-means.svg")).unwrap();
+        let bold = Regex::new(r#"<text x="\d+" y="(\d+)"[^>]*"bold">\n(.*)\n"#).unwrap();
+        let panels: Vec<_> = bold.captures_iter(&svg).collect();
+        assert_eq!(panels.iter().map(|panel| &panel[2]).collect::<Vec<_>>(), titles);
+        assert!(panels.iter().all(|panel| panel[1] == panels[0][1]), "all are at one height");
+        assert!(svg.contains("\nconventional\n") && svg.contains("\npatent\n"));
+    }
+}
