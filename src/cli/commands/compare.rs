@@ -245,8 +245,12 @@ impl Compare {
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),
             OutputFormat::Table => {
-                let (mut text, location) =
-                    (results.to_text(&ranked), self.report.as_deref().map(output::report_location));
+                let location = self.report.as_deref().map(output::report_location);
+                let mut text = if screen::is_brief(self.report.is_none()) {
+                    results.to_text_beside_page(&ranked)
+                } else {
+                    results.to_text(&ranked)
+                };
                 for paragraph in study
                     .remarks(&runs)
                     .iter()
