@@ -24,6 +24,7 @@ use crate::report::page::FILE;
 use crate::report::{self, comparison, format, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::shard::Shard;
+use crate::systems;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml
@@ -89,7 +90,7 @@ pub(in crate::cli) struct Compare {
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
     /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric: significantly,
-    /// and by more than a negligible amount. Here, more messages are worse
+    /// and by more than a negligible amount. If you name a count of messages, more are worse
     #[arg(long, conflicts_with_all = ["shard", "list"])]
     fail_if_worse: bool,
     #[command(flatten)]
@@ -194,6 +195,7 @@ fn hold_against_baseline(
 
 impl Compare {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
+        self.check_baseline_is_named()?;
         let (figures, request) = (self.figures.resolve()?, self.request());
         let storage =
             self.study.storage(self.report.as_ref(), output::report_outputs(figures), self.shard);
@@ -267,6 +269,18 @@ impl Compare {
             fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
         }
         if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status }
+    }
+
+    /// Refuses to hold two nodes against a default baseline, which a slower version would still beat.
+    fn check_baseline_is_named(&self) -> Result<(), Failure> {
+        let nodes = systems::entries().filter(|entry| entry.default_rules().program().is_some());
+        let is_named = !self.rules.is_empty() || self.baseline.is_some() || self.files.len() > 1;
+        if self.fail_if_worse && !is_named && nodes.count() > 1 {
+            let message =
+                "--fail-if-worse needs to know which node is the baseline; add --policy OLD,NEW";
+            return Err(Failure::new(Exit::Usage, message));
+        }
+        Ok(())
     }
 
     fn request(&self) -> CompareRequest {

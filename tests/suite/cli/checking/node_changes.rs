@@ -111,7 +111,12 @@ fn slowdowns_fail_and_harmless_changes_pass() {
     ];
     for (edits, metric) in first_if_quick(1, cases) {
         let Some(dir) = project(edits) else { return };
-        let output = compare(&dir, &format!("--policy old,new --metric {METRICS} --fail-if-worse"));
+        let output = compare(
+            &dir,
+            &format!(
+                "--set restart.active=true --policy old,new --metric {METRICS} --fail-if-worse"
+            ),
+        );
         match metric {
             Some(metric) => {
                 assert_result(&output, 1, &format!("new is clearly worse than old in {metric}"));
@@ -141,6 +146,7 @@ fn comparison_adds_the_own_policy_and_each_node() {
         "conventional, patent, hardened, ideal-pool, new, old\n",
     );
     assert_result(&compare(&dir, "--list --policy old"), 0, "policies    old\n");
+    assert_result(&compare(&dir, "--fail-if-worse"), 2, "which node is the baseline");
 }
 
 #[test]
