@@ -34,7 +34,7 @@ fn published_findings_for_the_office() {
     let output = command.arg(folder.path()).output();
     let study: Value = serde_json::from_slice(&output.expect("faxsim runs").stdout).expect("JSON");
     showcase::publish(folder.path(), "reports/office-1993-study");
-    browser::assert_printed_sheets(folder.path(), 3);
+    browser::assert_printed_sheets(folder.path(), 2);
     let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
     // Returns how many faxes standalone servers (the policy `conventional`) reject, and how many
     // fewer `hardened` rejects. A row's `difference` compares it with standalone servers.

@@ -8,6 +8,7 @@ use faxsim::statistics::erlang;
 use faxsim::what_if::WhatIfSession;
 use serde_json::{Value, json};
 
+use super::read_page;
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::repository;
 
@@ -270,7 +271,7 @@ fn designs_are_reported_as_text_and_as_a_page() {
     );
     let options = format!("{choose} --server-cost 10 --line-cost 7.25 --report answer");
     let text = plan(&dir, &outage, &options).expect_success();
-    let page = fs::read_to_string(dir.path("answer/index.html")).unwrap();
+    let page = read_page(&dir, "answer");
     for output in [&text, &page] {
         assert_contains(
             output,

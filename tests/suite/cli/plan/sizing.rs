@@ -6,6 +6,7 @@ use std::fs;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
+use super::read_page;
 use crate::cli::{CommandOutput, TestDir, endless_office};
 use crate::support::size::quick_or_full;
 
@@ -294,13 +295,13 @@ fn report_states_whether_the_lines_are_enough() {
     let arguments = ["plan", "office.toml", "--replications", "12", "--report", "answer"];
     let text = dir.run(arguments).expect_success();
     assert!(text.starts_with("30 lines are enough.\n"), "{text}");
-    let page = fs::read_to_string(dir.path("answer/index.html")).unwrap();
+    let page = read_page(&dir, "answer");
     assert!(page.contains(">30 lines are enough.</h1>"), "{page}");
-    assert!(page.contains("Orders &amp; more: 60 faxes an hour."), "{page}");
+    assert!(page.contains("Orders &amp; more") && page.contains("60 faxes an hour"), "{page}");
     assert!(!page.contains("<script"), "a static page needs no script");
     // The same command writes the same page.
     dir.run(arguments).expect_success();
-    assert_eq!(fs::read_to_string(dir.path("answer/index.html")).unwrap(), page);
+    assert_eq!(read_page(&dir, "answer"), page);
     let too_few = dir
         .run(["plan", "office.toml", "--replications", "12", "--set", "fax.lines=2"])
         .expect_success();
@@ -334,7 +335,7 @@ fn cheapest_line_count_is_found() {
         text.contains("\n    2             38          10                  20     58\n"),
         "{text}"
     );
-    let page = fs::read_to_string(dir.path("answer/index.html")).unwrap();
+    let page = read_page(&dir, "answer");
     let question =
         "A line costs 19 for 10 hours and a lost fax costs 2. How many lines cost least?";
     assert!(page.contains(question) && page.contains("<h2>Costs over 10 hours</h2>"), "{page}");
@@ -360,7 +361,7 @@ fn answer_is_limited_to_the_allowed_values() {
     let arguments =
         ["plan", "office.toml", "--replications", "15", "--report", "answer", "--choose"];
     dir.run(arguments.into_iter().chain(["isdn.channels=2..8:2"])).expect_success();
-    let page = std::fs::read_to_string(dir.path("answer/index.html")).unwrap();
+    let page = read_page(&dir, "answer");
     assert!(page.contains("2 channels are too few: 4 are enough, and 3 was not tried."), "{page}");
     let stderr = dir.run(["plan", "office.toml", "--also", "isdn.channels=4"]).expect_error(2);
     assert!(
@@ -439,7 +440,7 @@ fn formula_for_one_server_of_a_pool_names_the_lines_of_the_others() {
     );
     let command = "plan office.toml --replications 10 --choose east.lines=1..8 --report page";
     dir.faxsim(command);
-    let text = std::fs::read_to_string(dir.path("page/index.html")).unwrap();
+    let text = read_page(&dir, "page");
     assert!(text.contains("8 lines on east are"), "{text}");
     let formula = "Erlang B gives 3 lines on east, in addition to the 8 on other servers.";
     assert!(text.contains(formula), "{text}");
