@@ -2,12 +2,12 @@
 //! faxes. The two differ if callers retry: many calls may then get a busy signal even though few
 //! faxes are blocked for good.
 
-use super::store::folder::StudyDir;
+use super::store::study::StudyRuns;
 use crate::record::study::{StudyMetric, StudyPlan};
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format;
 use crate::scenario::Scenario;
-use crate::study_store::journal::Journal;
+use crate::study_store::journal::{Journal, JournalSource};
 
 /// The busy-signal metrics that accompany the metrics the user requested.
 #[derive(Clone, Debug, Default)]
@@ -37,9 +37,9 @@ impl BusySignalMetrics {
     #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
     pub(crate) fn totals(
         &self,
-        study_dir: &StudyDir,
-        plan: &StudyPlan,
+        runs: &StudyRuns<'_>,
     ) -> Vec<(&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)> {
+        let plan = &runs.plan;
         let read_journal = |names: &CallMetricNames| {
             let metric = |name: &String| StudyMetric {
                 name: name.clone(),
@@ -49,7 +49,10 @@ impl BusySignalMetrics {
             };
             let metrics = [&names.busy_fraction, &names.attempts].map(metric).into();
             let plan = StudyPlan { metrics, ..plan.clone() };
-            Journal::read(study_dir.path(), &plan, &[]).ok()?.all_outcomes().ok()
+            let source = JournalSource { default_metrics: &[], ..runs.dir.journals() };
+            let mut outcomes = Journal::read(source, &plan).ok()?.all_outcomes().ok()?;
+            outcomes.retain(|(unit, _)| runs.has_used(*unit));
+            Some(outcomes)
         };
         let totals_by_metric = self.0.iter().map(|names| {
             let policy_count = plan.rules.len();
@@ -78,7 +81,7 @@ impl BusySignalMetrics {
     }
 
     /// Formats one line for each metric, giving the range of busy-signal rates in the study.
-    pub(crate) fn format_notes(&self, study_dir: &StudyDir, plan: &StudyPlan) -> String {
+    pub(crate) fn format_notes(&self, runs: &StudyRuns<'_>) -> String {
         let format_note = |(names, totals): (
             &CallMetricNames,
             Vec<([usize; 2], BusyCallCounts)>,
@@ -96,6 +99,6 @@ impl BusySignalMetrics {
                  signal (see --metric {busy_metric})\n"
             ))
         };
-        self.totals(study_dir, plan).into_iter().filter_map(format_note).collect()
+        self.totals(runs).into_iter().filter_map(format_note).collect()
     }
 }

@@ -88,6 +88,11 @@ impl Analysis {
         self
     }
 
+    /// Says how many runs of earlier commands have been used.
+    pub(crate) fn note_saved_runs(&self) {
+        self.store.note_saved_runs();
+    }
+
     /// Returns the first file.
     pub(crate) fn site(&self) -> &LoadedScenario {
         &self.files[0].loaded

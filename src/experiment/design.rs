@@ -18,6 +18,7 @@ use crate::record::run_details::FirstRun;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation;
 use crate::units::{Span, Time};
@@ -226,6 +227,28 @@ impl Design {
         self.scenarios.iter().flatten().collect()
     }
 
+    /// Returns a variation's scenarios as they are run: one for each policy, with its outage.
+    pub(crate) fn simulated_scenarios(&self, variation: usize) -> Vec<Scenario> {
+        let mut scenarios = self.scenarios_of(variation).to_vec();
+        if let Some((_, Some(outage))) = self.cases.get(variation) {
+            for scenario in &mut scenarios {
+                outage.add_to(scenario);
+            }
+        }
+        scenarios
+    }
+
+    /// Returns a hash of all that the runs depend on, apart from their seeds.
+    pub(crate) fn content_hash(&self) -> String {
+        let mut site_hashes = Vec::new();
+        for variation in 0..self.plan.variations.len() {
+            for scenario in self.simulated_scenarios(variation) {
+                site_hashes.push(hash_of(&[&SimulatedSite(&scenario)]));
+            }
+        }
+        hash_of(&[&site_hashes, &self.plan.rules.len(), &self.plan.batches])
+    }
+
     /// Runs `unit` and returns the values of the plan's metrics, or `None` if `should_continue`
     /// cancels the run.
     pub fn run(
@@ -244,18 +267,12 @@ impl Design {
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<ReplicationValues> {
-        let seed = u64::from(unit.replication);
-        let outage = self.cases.get(unit.variation as usize).and_then(|(_, it)| it.as_ref());
-        let scenarios = self.scenarios_of(unit.variation as usize).iter().map(|scenario| {
-            let mut scenario = Scenario { seed, ..scenario.clone() };
-            if let Some(outage) = outage {
-                outage.add_to(&mut scenario);
-            }
-            scenario
-        });
-        let by_policy: Vec<_> = scenarios
-            .map(|scenario| self.run_batches(&scenario, should_continue))
-            .collect::<Option<_>>()?;
+        let mut by_policy = Vec::new();
+        for mut scenario in self.simulated_scenarios(unit.variation as usize) {
+            scenario.seed = unit.replication.into();
+            scenario.measure_also(metrics);
+            by_policy.push(self.run_batches(&scenario, should_continue)?);
+        }
         let batch_indices = 0..self.plan.batches as usize;
         let by_batch =
             batch_indices.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
@@ -294,6 +311,15 @@ impl Design {
                 simulation::results_in_batches(scenario, batches, &mut |_| should_continue())
             }
         }
+    }
+}
+
+impl Scenario {
+    /// Lets a run produce those of `metrics` that have a parameter, such as `within(10 min)`. A journal
+    /// keeps the columns of the command that started it.
+    pub(crate) fn measure_also(&mut self, metrics: &[String]) {
+        let with_parameter = metrics.iter().filter(|name| name.ends_with(')'));
+        self.study.metrics.get_or_insert_default().extend(with_parameter.cloned());
     }
 }
 

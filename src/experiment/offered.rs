@@ -114,6 +114,10 @@ impl KeyedRun for PilotRuns<'_> {
         0
     }
 
+    fn scenario(&self) -> &Scenario {
+        self.0
+    }
+
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
         let loads = offered(self.0, should_continue).ok_or_else(RunStopped::latest)?;
         Ok(loads

@@ -5,6 +5,8 @@ use std::fmt::Display;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::user_files::inputs;
+
 /// A failure to read, write or reuse a study's folder.
 #[derive(Debug)]
 pub(crate) enum StoreError {
@@ -27,9 +29,13 @@ impl StoreError {
 
     /// The refusal to replace the user's file at `path`.
     pub(super) fn in_the_way(path: &Path) -> Self {
+        let reason = if inputs::contains(path) {
+            inputs::REFUSAL
+        } else {
+            "is not as faxsim wrote it, so it will not be overwritten"
+        };
         Self::unusable(format_args!(
-            "{} is not as faxsim wrote it, so it will not be overwritten; move it, or choose \
-             another folder",
+            "{} {reason}; move it, or choose another folder",
             path.display()
         ))
     }

@@ -4,7 +4,8 @@
 //! Each shard (one of the processes that share the work) writes its own file and reads all of them.
 //! An incomplete last line, left by a killed process, is ignored.
 //!
-//! The header line gives the revision of the simulation model and the names of the metrics. All
+//! The header line gives the revision of the simulation model, the build of the first runs and the
+//! names of the metrics. A line `build,HASH` precedes the runs that another build has added. All
 //! metrics of a run are stored, so that a study can later report on other metrics without new runs.
 //! In files from model revision 2, the header may list only the metrics. Files from model revision
 //! 1 have no header and hold only the metrics that their study requested.
@@ -17,6 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use super::StoreError;
+use super::builds::Build;
 use super::shard::Shard;
 use crate::experiment::design::WorkUnit;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
@@ -27,16 +29,19 @@ use crate::user_files::Signature;
 /// Minimum time between syncs of the journal to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The location of a unit's line: file index, byte offset and line number.
+/// The location of a unit's line: file index, byte offset and line number. `build` has written it.
 #[derive(Clone, Copy, Debug)]
 struct LinePosition {
     file: usize,
     offset: u64,
     line: u64,
+    build: Build,
 }
 
 /// The label before the revision in a header line.
 const REVISION_PREFIX: &str = "revision,";
+/// The label before a build, in a header line or on a line of its own.
+const BUILD_PREFIX: &str = "build,";
 /// The label before the metric names in a header line.
 const METRICS_PREFIX: &str = "metrics,";
 
@@ -54,6 +59,8 @@ struct JournalFile {
     header: JournalHeader,
     /// For each metric of the study, its index among the file's metrics.
     metric_columns: Vec<usize>,
+    /// The build of the file's last runs.
+    last_build: Build,
 }
 
 /// The header of a journal file, or the values inferred for a file without one.
@@ -63,7 +70,8 @@ pub(crate) struct JournalHeader {
     pub(crate) revision: u32,
     /// Whether the file states its revision.
     pub(crate) is_revision_explicit: bool,
-
+    /// The build of the file's first runs.
+    build: Build,
     /// The metrics whose values each line holds for every policy and batch.
     pub(super) metrics: Vec<String>,
 }
@@ -88,16 +96,22 @@ struct JournalWriter {
     byte_length: u64,
     line_count: u64,
     last_sync: Instant,
+    build: Build,
+}
+
+/// The journal files of a folder that a process uses.
+#[derive(Clone, Copy)]
+pub(crate) struct JournalSource<'s> {
+    pub(crate) folder: &'s Path,
+    /// The metrics of the files without a header.
+    pub(crate) default_metrics: &'s [String],
+    /// The files that are not read.
+    pub(crate) ignored: &'s [PathBuf],
 }
 
 impl Journal {
-    /// Reads all journal files in `folder`. Files without a header are assumed to hold
-    /// `default_metrics`.
-    pub(crate) fn read(
-        folder: &Path,
-        plan: &StudyPlan,
-        default_metrics: &[String],
-    ) -> Result<Self, StoreError> {
+    /// Reads the journal files of `source`.
+    pub(crate) fn read(source: JournalSource<'_>, plan: &StudyPlan) -> Result<Self, StoreError> {
         let mut journal = Self {
             rows_per_unit: plan.rules.len() * plan.batches as usize,
             files: Vec::new(),
@@ -105,8 +119,10 @@ impl Journal {
             reader: None,
             writer: None,
         };
-        for path in journal_paths(folder)? {
-            journal.read_file(&path, plan, default_metrics)?;
+        for path in journal_paths(source.folder)? {
+            if !source.ignored.contains(&path) {
+                journal.read_file(&path, plan, source.default_metrics)?;
+            }
         }
         Ok(journal)
     }
@@ -114,19 +130,18 @@ impl Journal {
     /// Like [`Self::read`], but also opens the file of `shard` for appending. A `shard` of `None`
     /// means that this process does all of the work. An incomplete last line of that file is
     /// removed. If the file is new, it will store `metrics`, and its header is written with the
-    /// first run.
+    /// first run. New runs are marked as those of `build`.
     pub(crate) fn open(
-        folder: &Path,
+        source: JournalSource<'_>,
         plan: &StudyPlan,
-        default_metrics: &[String],
         metrics: &[String],
         shard: Option<Shard>,
+        build: Build,
     ) -> Result<Self, StoreError> {
         if let Some(shard) = shard {
-            check_shard_count(folder, shard)?;
+            check_shard_count(source.folder, shard)?;
         }
-        let shard = shard.unwrap_or(Shard::ALL);
-        let path = folder.join(format!("journal-{}-of-{}.csv", shard.number, shard.count));
+        let path = journal_path(source.folder, shard.unwrap_or(Shard::ALL));
         let write_error = |error: io::Error| StoreError::writing(&path, error);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
@@ -145,12 +160,12 @@ impl Journal {
             contents[..complete_length].split_inclusive(|&octet| octet == b'\n').count();
         file.set_len(complete_length as u64).map_err(write_error)?;
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
-        let mut journal = Self::read(folder, plan, default_metrics)?;
+        let mut journal = Self::read(source, plan)?;
         if complete_length == 0 {
             let header = JournalHeader {
                 revision: REVISION,
                 is_revision_explicit: true,
-
+                build,
                 metrics: metrics.to_vec(),
             };
             journal.add_file(&path, plan, header)?;
@@ -163,6 +178,7 @@ impl Journal {
             byte_length: complete_length,
             line_count: complete_lines,
             last_sync,
+            build,
         });
         Ok(journal)
     }
@@ -180,7 +196,8 @@ impl Journal {
             let message = format_args!("{} does not have these metrics", path.display());
             return Err(StoreError::unusable(message));
         };
-        self.files.push(JournalFile { path: path.to_owned(), header, metric_columns });
+        let last_build = header.build;
+        self.files.push(JournalFile { path: path.to_owned(), header, metric_columns, last_build });
         Ok(self.files.len() - 1)
     }
 
@@ -205,9 +222,14 @@ impl Journal {
                 return Ok(());
             }
             line_number += 1;
-            let position = LinePosition { file: file_index, offset, line: line_number };
+            let build = self.files[file_index].last_build;
+            let position = LinePosition { file: file_index, offset, line: line_number, build };
             offset += bytes_read as u64;
             if line_number == 1 && is_header_line(&text) {
+                continue;
+            }
+            if let Some(build) = parse_build_line(&text) {
+                self.files[file_index].last_build = build;
                 continue;
             }
             let parsed = self.parse_study_metrics(file_index, &text);
@@ -240,6 +262,24 @@ impl Journal {
     /// Returns whether `unit` has finished.
     pub(crate) fn contains(&self, unit: WorkUnit) -> bool {
         self.units.contains_key(&unit)
+    }
+
+    /// Returns all finished units, sorted.
+    pub(crate) fn units(&self) -> Vec<WorkUnit> {
+        self.units.keys().copied().collect()
+    }
+
+    /// Returns the builds that have made the runs.
+    pub(crate) fn builds(&self) -> CompactSet<Build> {
+        self.units.values().map(|position| position.build).collect()
+    }
+
+    /// Returns the file of a finished unit, and the build that made it. Returns `None` if that file
+    /// states no revision: [`super::revisions`] judges those files.
+    pub(crate) fn origin(&self, unit: WorkUnit) -> Option<(&Path, Build)> {
+        let position = self.units[&unit];
+        let file = &self.files[position.file];
+        file.header.is_revision_explicit.then_some((&file.path, position.build))
     }
 
     /// Reads the outcome of a finished unit.
@@ -399,11 +439,18 @@ impl Journal {
         let file = file.expect("the written file was registered when the journal was opened");
         let line = format_line(unit, outcome);
         let write_error = |error| StoreError::writing(&writer.path, error);
-        let header =
-            if writer.byte_length == 0 { self.files[file].header.to_line() } else { String::new() };
-        writer.file.write_all((header.clone() + &line).as_bytes()).map_err(write_error)?;
-        writer.byte_length += header.len() as u64;
-        writer.line_count += u64::from(!header.is_empty());
+        let JournalFile { header, last_build, .. } = &mut self.files[file];
+        let prefix = if writer.byte_length == 0 {
+            header.to_line()
+        } else if header.is_revision_explicit && *last_build != writer.build {
+            format!("{BUILD_PREFIX}{}\n", writer.build)
+        } else {
+            String::new()
+        };
+        *last_build = writer.build;
+        writer.file.write_all((prefix.clone() + &line).as_bytes()).map_err(write_error)?;
+        writer.byte_length += prefix.len() as u64;
+        writer.line_count += u64::from(!prefix.is_empty());
         if writer.last_sync.elapsed() >= SYNC_INTERVAL {
             writer.file.sync_data().map_err(write_error)?;
             writer.last_sync = Instant::now();
@@ -411,7 +458,12 @@ impl Journal {
         writer.line_count += 1;
         self.units.insert(
             unit,
-            LinePosition { file, offset: writer.byte_length, line: writer.line_count },
+            LinePosition {
+                file,
+                offset: writer.byte_length,
+                line: writer.line_count,
+                build: writer.build,
+            },
         );
         writer.byte_length += line.len() as u64;
         Ok(())
@@ -425,13 +477,33 @@ impl JournalHeader {
     }
 
     fn to_line(&self) -> String {
-        let (revision, metrics) = (self.revision, self.metrics.join(","));
-        format!("{REVISION_PREFIX}{revision},{METRICS_PREFIX}{metrics}\n")
+        let Self { revision, build, .. } = self;
+        let metrics = self.metrics.join(",");
+        format!("{REVISION_PREFIX}{revision},{BUILD_PREFIX}{build},{METRICS_PREFIX}{metrics}\n")
     }
 }
 
 fn is_header_line(line: &str) -> bool {
     line.starts_with(REVISION_PREFIX) || line.starts_with(METRICS_PREFIX)
+}
+
+fn parse_build_line(line: &str) -> Option<Build> {
+    line.trim_end().strip_prefix(BUILD_PREFIX).map(Build::parse)
+}
+
+/// Returns whether the running program has made all runs in the journal file at `path`.
+pub(super) fn is_of_current_build(path: &Path) -> Result<bool, StoreError> {
+    if read_header(path, &[])?.is_some_and(|header| !header.build.is_current()) {
+        return Ok(false);
+    }
+    let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
+    for line in BufReader::new(file).lines() {
+        let line = line.map_err(|error| StoreError::reading(path, error))?;
+        if parse_build_line(&line).is_some_and(|build| !build.is_current()) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Reads or infers the header of a journal file; `None` if the file has no complete line yet.
@@ -453,6 +525,9 @@ fn read_header(
     });
     let rest = revision_and_rest.map_or(&*first_line, |(_, rest)| rest).trim_end();
     let rest = rest.strip_prefix(WINDOWS_LABEL).unwrap_or(rest);
+    let build_and_rest = rest.strip_prefix(BUILD_PREFIX).and_then(|rest| rest.split_once(','));
+    let build = build_and_rest.map_or(Build::UNKNOWN, |(build, _)| Build::parse(build));
+    let rest = build_and_rest.map_or(rest, |(_, rest)| rest);
     let names = rest.strip_prefix(METRICS_PREFIX);
     let metrics = names.map_or_else(
         || default_metrics.to_vec(),
@@ -462,7 +537,12 @@ fn read_header(
     // revision 2, and no header at all implies revision 1.
     let inferred_revision = if names.is_some() { 2 } else { 1 };
     let revision = revision_and_rest.map_or(inferred_revision, |(revision, _)| revision);
-    Ok(Some(JournalHeader { revision, is_revision_explicit: revision_and_rest.is_some(), metrics }))
+    Ok(Some(JournalHeader {
+        revision,
+        is_revision_explicit: revision_and_rest.is_some(),
+        build,
+        metrics,
+    }))
 }
 
 /// Returns the headers of the journal files in `folder` that have at least one complete line.
@@ -474,6 +554,11 @@ pub(crate) fn read_headers(
         .into_iter()
         .filter_map(|path| read_header(&path, default_metrics).transpose());
     headers.collect()
+}
+
+/// Returns the path of the file to which `shard` appends.
+pub(super) fn journal_path(folder: &Path, shard: Shard) -> PathBuf {
+    folder.join(format!("journal-{}-of-{}.csv", shard.number, shard.count))
 }
 
 /// Returns the journal files in `folder`, sorted by name.
@@ -524,7 +609,8 @@ fn is_first_line(line: &str) -> bool {
     if let Some(rest) = line.strip_prefix(REVISION_PREFIX) {
         let rest = rest.trim_start_matches(|ch: char| ch.is_ascii_digit() || ch == ',');
         let rest = rest.strip_prefix(WINDOWS_LABEL).unwrap_or(rest);
-        return rest.starts_with(METRICS_PREFIX) || METRICS_PREFIX.starts_with(rest);
+        let labels = [BUILD_PREFIX, METRICS_PREFIX];
+        return labels.iter().any(|label| rest.starts_with(label) || label.starts_with(rest));
     }
     let mut values = line.trim_end().split(',').filter(|cell| !cell.is_empty());
     let is_run = line.starts_with(|ch: char| ch.is_ascii_digit())

@@ -26,12 +26,15 @@ use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides};
 use crate::systems;
-use crate::user_files::{hashes, staging};
+use crate::user_files::{hashes, inputs, staging};
 
 pub(crate) const MANIFEST_FILE: &str = "study.json";
 
 /// The value of the manifest's `program` field, which marks the file as written by faxsim.
 const PROGRAM: &str = "faxsim";
+
+const DIFFERENT_SCENARIO: &str = "a different scenario";
+const DIFFERENT_VARIATIONS: &str = "different variations";
 
 /// The contents of `study.json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -49,6 +52,9 @@ pub(crate) struct StudyManifest {
     pub(crate) title: String,
     /// The BLAKE3 hash of the scenario file and of the rows of its call logs.
     blake3: String,
+    /// The hash of all that the runs simulate, which identifies the study. Earlier releases have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    content: Option<String>,
     /// The names of the policies that the study compares.
     rules: Vec<String>,
     /// The name of the policy that the others are compared with.
@@ -89,8 +95,7 @@ pub(crate) struct StudyManifest {
     /// The hash of the text alone, for each scenario file whose fingerprint also covers logs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     text_hashes: Vec<String>,
-    /// The hash of the replayed calls of each file. Unlike a fingerprint, it covers failed and
-    /// shared calls.
+    /// The hash of the replayed calls of each file. Only model revision 7 writes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     log_hashes: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -174,6 +179,7 @@ impl StudyManifest {
             scenario: file_name.to_string_lossy().into_owned(),
             title: loaded.scenario.title.clone(),
             blake3: fingerprint(loaded, ""),
+            content: None,
             rules: plan.rules.clone(),
             baseline: plan.baseline().to_owned(),
             metrics: plan.metrics.iter().map(metric_entry).collect(),
@@ -184,24 +190,41 @@ impl StudyManifest {
             headerless_metrics: None,
             command: Some(command.line()),
             failover: None,
-            nodes: plan.policies().into_iter().filter_map(NodeEntry::current).collect(),
+            nodes: Vec::new(),
             warnings: Vec::new(),
             further_files: Vec::new(),
             file_changes: Vec::new(),
             focus: Focus::default(),
             text_hashes: Vec::from_iter(text_hash(loaded)),
-            log_hashes: Vec::from_iter(loaded.scenario.log_hash()),
+            log_hashes: Vec::new(),
             originals: Vec::new(),
             request: None,
             other_keys: BTreeMap::new(),
         }
     }
 
+    /// Identifies the study by the hash of its `content`, and by the nodes among its `policies`.
+    pub(crate) fn identify(&mut self, content: String, policies: &[&str]) {
+        self.content = Some(content);
+        self.nodes = policies.iter().copied().filter_map(NodeEntry::current).collect();
+    }
+
+    /// Returns whether the study is known to have simulated something other than `design`.
+    pub(crate) fn differs_from(&self, design: &Design) -> bool {
+        // The cases of a search cannot be listed without its request.
+        self.revision == Some(REVISION)
+            && !self.is_search()
+            && self.content != Some(design.content_hash())
+    }
+
+    pub(crate) const fn has_nodes(&self) -> bool {
+        !self.nodes.is_empty()
+    }
+
     /// Adds a file to those that the study compares.
     pub(crate) fn add_file(&mut self, loaded: &LoadedScenario, changes: FileChanges) {
         self.further_files.push((changes.file.clone(), fingerprint(loaded, "")));
         self.text_hashes.extend(text_hash(loaded));
-        self.log_hashes.extend(loaded.scenario.log_hash());
         self.warnings.extend(changes.traffic_warning());
         self.file_changes.push(changes);
     }
@@ -290,20 +313,13 @@ impl StudyManifest {
         scenarios: &[&LoadedScenario],
     ) -> Result<Result<Self, &'static str>, StoreError> {
         let journal_metrics = existing.default_journal_metrics();
-        for ((name, hash), scenario) in existing.files().zip(scenarios) {
-            let original = existing.original(name).map(|original| original.text.clone());
-            let text = original.or_else(|| fs::read_to_string(folder.join(name)).ok());
-            let is_same =
-                |scenario: &LoadedScenario| is_same_scenario(text.as_deref(), hash, scenario);
-            if !is_same(scenario) && !scenario.read_as_released().as_ref().is_ok_and(is_same) {
-                return Ok(Err("a different scenario"));
-            }
-        }
-        if existing.revision == self.revision && existing.log_hashes != self.log_hashes {
-            return Ok(Err("different replayed calls"));
-        }
-        if let Some(reason) = self.incompatibility(existing) {
-            return Ok(Err(reason));
+        let difference = if existing.revision == Some(REVISION) {
+            self.difference_in_content(existing)
+        } else {
+            self.difference_from_released(existing, folder, scenarios)
+        };
+        if let Some(difference) = difference {
+            return Ok(Err(difference));
         }
         let headers = read_headers(folder, &journal_metrics)?;
         if !headers.iter().all(|header| header.has_metrics(&self.metric_names())) {
@@ -315,12 +331,49 @@ impl StudyManifest {
                 // Earlier releases refuse a manifest with further keys.
                 (self.log_hashes, self.request) =
                     (existing.log_hashes.clone(), existing.request.clone());
+                self.content.clone_from(&existing.content);
                 self.originals.retain(|_| !existing.originals.is_empty());
             }
         }
-        self.headerless_metrics =
-            Some(journal_metrics).filter(|journal_metrics| *journal_metrics != self.metric_names());
+        if self.revision != Some(REVISION) && journal_metrics != self.metric_names() {
+            self.headerless_metrics = Some(journal_metrics);
+        }
         Ok(Ok(self))
+    }
+
+    /// Names the difference from the `existing` study, unless both simulate the same.
+    fn difference_in_content(&self, existing: &Self) -> Option<&'static str> {
+        if self.content == existing.content && self.is_search() == existing.is_search() {
+            return None;
+        }
+        Some(match self.incompatibility(existing) {
+            // The cases of a failure analysis follow from its scenario.
+            Some(DIFFERENT_VARIATIONS) if self.failover.is_some() => DIFFERENT_SCENARIO,
+            Some(difference) => difference,
+            None if self.is_search() != existing.is_search() => "a different command",
+            None if !self.files().eq(existing.files()) => DIFFERENT_SCENARIO,
+            None => "different logs, mappings or images",
+        })
+    }
+
+    /// Names the difference from the `existing` study of another revision in `folder`. Such a study is
+    /// recognised by the text of its scenarios.
+    fn difference_from_released(
+        &self,
+        existing: &Self,
+        folder: &Path,
+        scenarios: &[&LoadedScenario],
+    ) -> Option<&'static str> {
+        for ((name, hash), scenario) in existing.files().zip(scenarios) {
+            let original = existing.original(name).map(|original| original.text.clone());
+            let text = original.or_else(|| fs::read_to_string(folder.join(name)).ok());
+            let is_same =
+                |scenario: &LoadedScenario| is_same_scenario(text.as_deref(), hash, scenario);
+            if !is_same(scenario) && !scenario.read_as_released().as_ref().is_ok_and(is_same) {
+                return Some(DIFFERENT_SCENARIO);
+            }
+        }
+        self.incompatibility(existing)
     }
 
     /// Returns the value of `--rules` in the command that started the study.
@@ -381,7 +434,10 @@ impl StudyManifest {
         write_atomically(&folder.join(MANIFEST_FILE), &text)?;
         for ((name, _), text) in self.files().zip(scenario_texts) {
             let path = folder.join(name);
-            if !fs::read_to_string(&path).is_ok_and(|copy| copy == *text) {
+            // An input differs at most in its line endings.
+            if !inputs::contains(&path)
+                && !fs::read_to_string(&path).is_ok_and(|copy| copy == *text)
+            {
                 write_atomically(&path, text)?;
             }
         }
@@ -403,9 +459,8 @@ impl StudyManifest {
         Ok(())
     }
 
-    /// Returns the first difference from `other` in policies, variations or batches, any of which
-    /// prevents reuse of its runs. The replication count may differ, because it does not affect
-    /// individual runs. [`Self::resume_from`] checks the scenario and the metrics separately.
+    /// Returns the first difference from `other` in policies, variations or batches. The replication
+    /// count may differ, because it does not affect individual runs.
     fn incompatibility(&self, other: &Self) -> Option<&'static str> {
         let [own_failover, other_failover] =
             [self, other].map(|it| it.failover.as_ref().map(|entry| &entry.options));
@@ -416,7 +471,7 @@ impl StudyManifest {
                 "a different program for --node",
                 !self.node_fingerprints().eq(other.node_fingerprints()),
             ),
-            ("different variations", self.variations != other.variations),
+            (DIFFERENT_VARIATIONS, self.variations != other.variations),
             ("a different number of batches", self.batches != other.batches),
         ];
         differences.into_iter().find(|(_, is_different)| *is_different).map(|(reason, _)| reason)
@@ -454,14 +509,14 @@ impl StudyManifest {
 
     /// Reconstructs the design (the plan plus the scenarios needed to run it) from the scenario
     /// copy in `folder`. Returns `None` if the copy cannot be loaded, or if it does not reproduce
-    /// the manifest's fingerprint and `plan`.
+    /// `plan` or, in a study of another revision, the fingerprint. See also [`Self::differs_from`].
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let mut copies = Vec::new();
         for (name, hash) in self.files() {
             let path = folder.join(name);
             let loaded = load(&path, &Overrides::default())
                 .ok()
-                .filter(|loaded| fingerprint(loaded, "") == hash)?;
+                .filter(|loaded| self.content.is_some() || fingerprint(loaded, "") == hash)?;
             copies.push((name, loaded));
         }
         let files: Vec<_> = copies.iter().map(|(name, loaded)| (*name, loaded.file())).collect();
@@ -471,7 +526,7 @@ impl StudyManifest {
         let mut design =
             Design::of_files(&files, variations, &rules, plan.baseline, &metrics).ok()?;
         design.plan.batches = plan.batches;
-        (design.plan == *plan).then_some(design)
+        (design.plan == *plan || self.differs_from(&design)).then_some(design)
     }
 }
 

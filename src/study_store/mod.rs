@@ -1,15 +1,18 @@
 //! The files in the folder of a study (a comparison of policies over many runs): its manifest, its
 //! finished runs and its results.
 //!
-//! - `manifest` identifies the study, using the `fingerprint` (hash) of its scenario.
+//! - `manifest` identifies the study by what it simulates. Earlier releases used the `fingerprint`
+//!   (hash) of its scenario's text.
 //! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
-//! - `revisions` checks that all runs come from one revision of the simulation model.
+//! - `revisions` checks that all runs come from one revision of the simulation model, and `builds`
+//!   identifies the program that made each.
 //! - `run_log` has the runs of a search that cannot list them in advance.
 //! - `results` writes the tables and the report, and `answers` keeps what a command has printed.
 //! - `ownership` lists the files that belong to a study.
 //! - `result_files` replaces results, and records their hashes.
 
 pub(crate) mod answers;
+pub(crate) mod builds;
 mod chart_data;
 mod error;
 pub(crate) mod fingerprint;

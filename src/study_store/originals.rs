@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::manifest::StudyManifest;
 use crate::scenario::{self, LoadedScenario, Overrides, Relocation, ScenarioError};
 use crate::user_files::hashes;
+use crate::user_files::inputs::{self, InputKind};
 
 /// A scenario whose copy has other paths.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -45,12 +46,16 @@ pub(crate) fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario,
         && let Some(original) = manifest.original(&name.to_string_lossy())
         && fs::read_to_string(path).is_ok_and(|text| original.has_copy(&text))
     {
-        // A folder that travels alone may have been given its logs.
-        for place in [&folder.join(&original.folder).join(name), path] {
-            if let Ok(loaded) = scenario::parse(&place.to_string_lossy(), &original.text, overrides)
-            {
-                return Ok(loaded);
-            }
+        let original_path = folder.join(&original.folder).join(name);
+        if let Ok(loaded) =
+            scenario::parse(&original_path.to_string_lossy(), &original.text, overrides)
+        {
+            inputs::record(path, InputKind::Scenario);
+            return Ok(loaded);
+        }
+        // A folder that travels alone may have been given its logs. Its copy then gets their paths.
+        if let Ok(loaded) = scenario::parse(&path.to_string_lossy(), &original.text, overrides) {
+            return Ok(loaded);
         }
     }
     scenario::load(path, overrides)

@@ -4,20 +4,22 @@
 //! if it has the name of a result and passes the rule of [`user_files`].
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use super::journal::{self, journal_paths};
+use super::journal::{self, journal_path, journal_paths};
 use super::manifest::{MANIFEST_FILE, StudyManifest};
 use super::result_files::{ResultFiles, remove_if_present};
+use super::shard::Shard;
 use super::{StoreError, answers, proposed_file, run_log};
+use crate::record::revision::REVISION;
 use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PART_SUFFIX, PERCENTILES_FILE,
+    DIFFERENCES_FILE, FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE,
     PERCENTILES_NAME, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, chart_names,
     failover_chart_names,
 };
 use crate::report::{diagram, json, page};
-use crate::user_files::{self, hashes, staging};
+use crate::user_files::{self, hashes, inputs, staging};
 
 const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
 
@@ -89,7 +91,7 @@ pub(crate) fn check_scenario_copies(
         let path = folder.join(name);
         let is_known = fs::read_to_string(&path).is_ok_and(|copy| {
             hashes::of_text(&copy) == hashes::of_text(text)
-                || existing.could_be_scenario(name, &copy, fingerprint)
+                || !inputs::contains(&path) && existing.could_be_scenario(name, &copy, fingerprint)
         });
         if path.symlink_metadata().is_ok() && !is_known {
             return Err(StoreError::in_the_way(&path));
@@ -102,8 +104,127 @@ pub(crate) fn check_scenario_copies(
 /// scenario stays, because that may be the file that the user works with. The journals must have
 /// passed [`check_journals`].
 pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<(), StoreError> {
+    remove_results(folder, manifest)?;
+    for log in run_logs(folder) {
+        remove_if_present(&log)?;
+    }
+    journal_paths(folder)?.iter().try_for_each(|path| remove_if_present(path))
+}
+
+/// Removes the unedited results of the study that `manifest` describes.
+fn remove_results(folder: &Path, manifest: &StudyManifest) -> Result<(), StoreError> {
     let mut files = ResultFiles::open(folder)?;
-    let (mut names, mut charts) = (main_tables(manifest), charts(folder, manifest, &files));
+    let names = result_names(folder, manifest, &files);
+    files.remove(names)
+}
+
+/// Returns the journals of the study in `folder` for which faxsim cannot vouch, because another build or a
+/// node had a part in them.
+pub(crate) fn unverified_journals(
+    folder: &Path,
+    manifest: &StudyManifest,
+) -> Result<Vec<PathBuf>, StoreError> {
+    let mut unverified = Vec::new();
+    for path in journal_paths(folder)? {
+        if manifest.has_nodes() || !journal::is_of_current_build(&path)? {
+            unverified.push(path);
+        }
+    }
+    Ok(unverified)
+}
+
+/// Removes the journal of `shard` if it is among the `unverified` ones, and takes it off that list.
+/// Returns whether it was.
+pub(crate) fn discard_own_journal(
+    folder: &Path,
+    shard: Shard,
+    unverified: &mut Vec<PathBuf>,
+) -> Result<bool, StoreError> {
+    let own = journal_path(folder, shard);
+    let Some(index) = unverified.iter().position(|path| *path == own) else { return Ok(false) };
+    remove_if_present(&unverified.remove(index))?;
+    Ok(true)
+}
+
+/// Removes the runs of other builds and of nodes, and the results that may rest on them. Searches have
+/// no `manifest`. Returns whether there were such runs.
+pub(crate) fn discard_unverified_runs(
+    folder: &Path,
+    manifest: Option<&StudyManifest>,
+) -> Result<bool, StoreError> {
+    let mut has_discarded = false;
+    for log in run_logs(folder) {
+        has_discarded |=
+            run_log::discard_unverified(&log).map_err(|error| StoreError::writing(&log, error))?;
+    }
+    let Some(manifest) = manifest else {
+        if has_discarded {
+            ResultFiles::open(folder)?.remove(vec![answers::FILE.to_owned()])?;
+        }
+        return Ok(has_discarded);
+    };
+    let journals = unverified_journals(folder, manifest)?;
+    has_discarded |= !journals.is_empty();
+    if has_discarded {
+        remove_results(folder, manifest)?;
+    }
+    journals.iter().try_for_each(|path| remove_if_present(path))?;
+    Ok(has_discarded)
+}
+
+/// Returns the logs of runs that `folder` has.
+fn run_logs(folder: &Path) -> Vec<PathBuf> {
+    let mut logs = Vec::from([run_log::FILE, run_log::DESIGN_FILE].map(|name| folder.join(name)));
+    logs.retain(|log| log.exists() && user_files::is_replaceable(log, &[], run_log::SIGNATURE));
+    logs
+}
+
+/// Publishes the staged `files` of the study in `folder`, and removes the unedited results of an earlier
+/// request. `written` are the files that the command has published by other means. Returns whether an
+/// earlier page stays because it was edited.
+pub(crate) fn publish_answer(
+    folder: &Path,
+    mut files: ResultFiles<'_>,
+    written: &[&Path],
+) -> Result<bool, StoreError> {
+    let mut keeps_outdated_page = false;
+    if let Some(manifest) = &StudyManifest::read(folder)?
+        && has_outdated_results(folder, manifest, &files)
+    {
+        let written: Vec<_> = written.iter().filter_map(|path| path.canonicalize().ok()).collect();
+        let mut names = result_names(folder, manifest, &files);
+        // A saved answer names its request.
+        names.retain(|name| name != answers::FILE);
+        names.retain(|name| {
+            folder.join(name).canonicalize().is_ok_and(|path| !written.contains(&path))
+        });
+        files.remove(names)?;
+        keeps_outdated_page = !files.is_staged(page::FILE) && folder.join(page::FILE).exists();
+    }
+    files.publish()?;
+    Ok(keeps_outdated_page)
+}
+
+/// Returns whether the results that the staged `files` leave in place belong to another answer.
+fn has_outdated_results(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> bool {
+    let is_current = manifest.revision == Some(REVISION);
+    if manifest.failover.is_some() && !is_current {
+        // The proposal of another revision, and its page, cannot be made again.
+        return false;
+    }
+    let saved_answers = answers::read(folder);
+    // Another process may have written the results, and not yet their answer.
+    let repeats_request = saved_answers.is_empty()
+        || manifest.request.as_ref().is_some_and(|request| saved_answers.contains_key(request));
+    files.is_staged(page::FILE)
+        || !files.is_unchanged(&main_tables(manifest)[0])
+        || is_current && !repeats_request
+}
+
+/// Returns the names that the results of the study in `folder` may have.
+fn result_names(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> Vec<String> {
+    let mut names = main_tables(manifest);
+    let mut charts = charts(folder, manifest, files);
     if manifest.failover.is_some() {
         names.push(proposed_file::name_in_report(&manifest.scenario).to_owned());
     } else {
@@ -112,19 +233,18 @@ pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<()
         );
         charts.extend([diagram::NAME, PERCENTILES_NAME, FIRST_RUN_NAME].map(str::to_owned));
     }
+    // Earlier releases recorded no hashes. An edited page may link to the user's own charts.
+    if files.is_replaceable(page::FILE) {
+        charts.extend(linked_charts(folder));
+    }
     names.extend(file_names(&charts, &FIGURE_EXTENSIONS));
     names.extend(files.recorded_names().cloned());
     names.push(page::FILE.to_owned());
-    files.remove(names)?;
-    for log in [run_log::FILE, run_log::DESIGN_FILE].map(|name| folder.join(name)) {
-        if user_files::is_replaceable(&log, &[], run_log::SIGNATURE) {
-            remove_if_present(&log)?;
-        }
-    }
-    journal_paths(folder)?.iter().try_for_each(|path| remove_if_present(path))
+    names
 }
 
-/// Returns the names of the tables that every finished study of this kind has.
+/// Returns the names of the tables that every finished study of this kind has. The first has the most
+/// detail.
 fn main_tables(manifest: &StudyManifest) -> Vec<String> {
     let names = match manifest.failover {
         Some(_) => [FAILURES_FILE, BACKLOG_FILE, json::failover::FILE],
@@ -136,7 +256,7 @@ fn main_tables(manifest: &StudyManifest) -> Vec<String> {
 /// Returns the names, without extensions, of the charts that the study's report may have.
 fn charts(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> Vec<String> {
     if manifest.failover.is_none() {
-        return [chart_names(&manifest.metric_names()), further_parts(folder)].concat();
+        return chart_names(&manifest.metric_names());
     }
     // Not every failure has a chart. Numbers that no report has used are the user's.
     let mut mentions = read_page(folder);
@@ -146,26 +266,18 @@ fn charts(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> V
     charts
 }
 
-/// Removes the parts of charts that the staged `files` do not replace. Another size may have needed more.
-pub(crate) fn remove_further_parts(
-    folder: &Path,
-    files: &mut ResultFiles<'_>,
-) -> Result<(), StoreError> {
-    files.remove(file_names(&further_parts(folder), &FIGURE_EXTENSIONS))
-}
-
-/// Returns the names, without extensions, of the further parts of charts to which the page links.
-fn further_parts(folder: &Path) -> Vec<String> {
-    let mut parts = Vec::new();
-    for link in read_page(folder).split("<a href=\"") {
-        if let Some((name, _)) = link.split_once(".svg\">part ")
-            && name.contains(PART_SUFFIX)
-            && !name.contains(['/', '\\'])
+/// Returns the names, without extensions, of the charts to which the page links.
+fn linked_charts(folder: &Path) -> Vec<String> {
+    let mut charts = Vec::new();
+    for link in read_page(folder).split("<a href=\"").skip(1) {
+        let target = link.split('"').next().unwrap_or_default();
+        if let Some(name) = target.strip_suffix(".svg")
+            && !name.contains(['/', '\\', ':'])
         {
-            parts.push(name.to_owned());
+            charts.push(name.to_owned());
         }
     }
-    parts
+    charts
 }
 
 fn file_names(charts: &[String], extensions: &[&str]) -> Vec<String> {

@@ -78,6 +78,17 @@ impl<'f> ResultFiles<'f> {
         self.stage(name, &mut |out| Ok(out.write_all(bytes)?))
     }
 
+    pub(super) fn is_staged(&self, name: &str) -> bool {
+        self.staged.iter().any(|(staged, _)| staged == name)
+    }
+
+    /// Returns whether the staged result `name` equals the one that it replaces.
+    pub(super) fn is_unchanged(&self, name: &str) -> bool {
+        let staged = self.staged.iter().find(|(staged, _)| staged == name);
+        let new_hash = staged.and_then(|(_, path)| hashes::of_file(path).ok());
+        new_hash.is_some() && new_hash == hashes::of_file(&self.folder.join(name)).ok()
+    }
+
     /// Moves the staged results into place.
     pub(crate) fn publish(mut self) -> Result<(), StoreError> {
         let mut old_or_new = self.hashes.clone();
@@ -101,9 +112,7 @@ impl<'f> ResultFiles<'f> {
 
     /// Removes those of `names` that are unedited results, unless a staged file is to replace them.
     pub(super) fn remove(&mut self, mut names: Vec<String>) -> Result<(), StoreError> {
-        for (staged, _) in &self.staged {
-            names.retain(|name| name != staged);
-        }
+        names.retain(|name| !self.is_staged(name));
         // Decide on all files first, because a PNG figure may be recognised by its SVG file.
         names.retain(|name| self.is_replaceable(name));
         for name in names {

@@ -2,11 +2,9 @@
 //! output is byte-identical however the runs were divided among processes.
 
 use std::io;
-use std::path::Path;
 
 use super::StoreError;
 use super::journal::Journal;
-use super::ownership::remove_further_parts;
 use super::result_files::ResultFiles;
 use super::{chart_data, load_balance};
 use crate::experiment::design::{Design, WorkUnit};
@@ -24,33 +22,18 @@ use crate::report::file_names::{
 };
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
-use crate::user_files::staging::is_read_only;
 
-/// Whether [`write_tables`] wrote the result files.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[must_use]
-pub(crate) enum WriteStatus {
-    Written,
-    /// The user has a file with the name of the table of differences, which earlier releases did not use.
-    WithoutDifferences,
-    /// The folder is read-only and keeps its earlier results.
-    ReadOnly,
-}
-
-/// Writes the result tables. `journal` holds the values of the finished runs, and `replications` the
-/// number of replications of each variation.
-pub(crate) fn write_tables(
-    folder: &Path,
+/// Stages the result tables. `journal` holds the values of the finished runs, and `replications` the
+/// number of replications of each variation. Returns whether the table of differences is left out,
+/// because the user has a file of its name, which earlier releases did not use.
+pub(crate) fn stage_tables(
+    files: &mut ResultFiles<'_>,
     study: &RankedStudy<'_>,
     journal: &mut Journal,
     replications: &[u32],
     warnings: &[String],
-) -> Result<WriteStatus, StoreError> {
+) -> Result<bool, StoreError> {
     let plan = study.table.plan;
-    if folder.join(RUNS_FILE).exists() && is_read_only(folder) {
-        return Ok(WriteStatus::ReadOnly);
-    }
-    let mut files = ResultFiles::open(folder)?;
     let mut journal_error = None;
     let write_result = files.stage(RUNS_FILE, &mut |out| {
         let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
@@ -72,16 +55,13 @@ pub(crate) fn write_tables(
     files.stage(SUMMARY_FILE, &mut |out| comparison::summary_csv(study, out))?;
     let json = json::study::render(journal.revision(), study, warnings);
     files.stage_bytes(SUMMARY_JSON_FILE, json.as_bytes())?;
-    let mut status = WriteStatus::Written;
     if plan.variations.len() > 1 {
-        if files.is_replaceable(DIFFERENCES_FILE) {
-            files.stage(DIFFERENCES_FILE, &mut |out| comparison::differences_csv(study, out))?;
-        } else {
-            status = WriteStatus::WithoutDifferences;
+        if !files.is_replaceable(DIFFERENCES_FILE) {
+            return Ok(true);
         }
+        files.stage(DIFFERENCES_FILE, &mut |out| comparison::differences_csv(study, out))?;
     }
-    files.publish()?;
-    Ok(status)
+    Ok(false)
 }
 
 /// The maximum number of replications whose individual values the report plots.
@@ -194,27 +174,23 @@ fn stage_details(
     Ok(())
 }
 
-/// Writes the HTML report and its charts, unless the folder is read-only and already has a report.
+/// Stages the HTML report and its charts.
 /// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
-pub(crate) fn write_report<E: From<StoreError>>(
-    folder: &Path,
+pub(crate) fn stage_report<E: From<StoreError>>(
+    files: &mut ResultFiles<'_>,
     study: &RankedStudy<'_>,
     (journal, replications): (&mut Journal, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
     stage_conversion: impl Fn(&mut ResultFiles<'_>, &str, &str) -> Result<(), E>,
 ) -> Result<(), E> {
-    if folder.join(FILE).exists() && is_read_only(folder) {
-        return Ok(());
-    }
     let mut details = read_details(study, journal, replications)?;
     details.first_runs.clone_from(&context.first_runs);
     let mut warnings = context.warnings.to_vec();
-    let mut files = ResultFiles::open(folder)?;
-    stage_details(&mut files, study.table.plan, &mut details, &mut warnings)?;
+    stage_details(files, study.table.plan, &mut details, &mut warnings)?;
     let mut sites = Vec::new();
     if let Some(design) = context.design
-        && has_free_names(&files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
+        && has_free_names(files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
     {
         for variation in shown_variations(study) {
             sites.push((
@@ -235,13 +211,11 @@ pub(crate) fn write_report<E: From<StoreError>>(
         provenance: &context.provenance,
     };
     for figure in &figures {
-        stage_conversion(&mut files, &figure.name, &figure.svg)?;
+        stage_conversion(files, &figure.name, &figure.svg)?;
         files.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;
     }
     if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
         files.stage_bytes(&name, svg.as_bytes())?;
     }
-    files.stage_bytes(FILE, page.render().as_bytes())?;
-    remove_further_parts(folder, &mut files)?;
-    Ok(files.publish()?)
+    Ok(files.stage_bytes(FILE, page.render().as_bytes())?)
 }

@@ -81,12 +81,13 @@ pub(crate) fn ensure_single_revision<E: From<StoreError>>(
     Err(StoreError::unusable(message).into())
 }
 
-/// Returns up to `count` of `units`, including the first and the last.
-fn evenly_spaced(units: &[WorkUnit], count: usize) -> Vec<WorkUnit> {
-    if units.len() <= count {
-        return units.to_vec();
+/// Returns up to `count` of `items`. If these are two or more, they include the first and the last.
+pub(crate) fn evenly_spaced<T: Copy>(items: &[T], count: usize) -> Vec<T> {
+    if items.len() <= count {
+        return items.to_vec();
     }
-    (0..count).map(|step| units[(step * (units.len() - 1)).div_ceil(count - 1)]).collect()
+    let gaps = count.saturating_sub(1).max(1);
+    (0..count).map(|step| items[(step * (items.len() - 1)).div_ceil(gaps)]).collect()
 }
 
 /// Returns whether `units` give the same results when run again.

@@ -22,7 +22,7 @@ pub use node::DynNode;
 pub use registered::RegisteredProtocol;
 pub(crate) use registered::{BrokenInvariant, ProgramIdentity};
 pub use registry::{Entry, added, entries, register};
-pub(crate) use registry::{generic_entries, register_programs};
+pub(crate) use registry::{generic_entries, has_programs, register_programs};
 
 use crate::ids::ServerId;
 use crate::protocol::{

@@ -172,6 +172,11 @@ pub fn register(entries: &[Entry]) {
         .expect("protocols are registered before the registry is first used");
 }
 
+/// Returns whether other programs implement any protocol.
+pub(crate) fn has_programs() -> bool {
+    PROGRAMS.get().is_some_and(|programs| !programs.is_empty())
+}
+
 /// Adds the protocols that other programs implement. Only the first call has an effect, and it must
 /// come before a scenario is read.
 pub(crate) fn register_programs(entries: Vec<Entry>) {

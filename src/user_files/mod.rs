@@ -1,10 +1,12 @@
 //! The rule that protects users' files: faxsim replaces or removes only its own unedited output.
 //!
 //! - `hashes` detects edits, by a hash in a folder's manifest or a checksum in the file itself.
+//! - `inputs` lists the files that the command has read, which always stay.
 //! - `signature` recognises the files that have neither.
 //! - `staging` replaces a file in one step.
 
 pub(crate) mod hashes;
+pub(crate) mod inputs;
 mod signature;
 pub(crate) mod staging;
 
@@ -16,11 +18,11 @@ pub(crate) use signature::{PNG_DPI, SVG_UNITS_PER_INCH};
 
 /// Returns whether the user loses nothing if `path` is replaced or removed. A file with contents must
 /// have one of the hashes that a manifest has `recorded` for it, or else, if there are none, the
-/// `signature`.
+/// `signature`. An input of the command is never replaceable.
 pub(crate) fn is_replaceable(path: &Path, recorded: &[String], signature: Signature) -> bool {
     // A path that cannot be examined cannot be written either, and that error says why.
     let Ok(metadata) = path.symlink_metadata() else { return true };
-    if !metadata.is_file() {
+    if !metadata.is_file() || inputs::contains(path) {
         false
     } else if metadata.len() == 0 {
         true

@@ -232,9 +232,9 @@ impl CompareRequest {
 
     /// Repeats the `variations` for each of the `files`.
     fn for_each_file(&self, analysis: &Analysis, variations: &[Variation]) -> Vec<Variation> {
-        // Saved runs keep the alignment with which they were made.
+        // The runs of another revision keep the alignment with which they were made.
         let (files, saved, mut repeated) =
-            (&analysis.files, analysis.storage.saved_study(), Vec::new());
+            (&analysis.files, analysis.storage.outdated_study(), Vec::new());
         for ComparedFile { name, loaded, .. } in files {
             let choice = format!("{FILE_PREFIX}{name}");
             let alignment = TrafficAlignment::new(loaded, &files[0].loaded);

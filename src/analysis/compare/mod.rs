@@ -14,7 +14,8 @@ use super::files::ComparedFile;
 use super::policies::queue_warning;
 use super::store::RunStore;
 use super::store::folder::StudyDir;
-use super::store::study::{StudyRuns, check_replications, units_between};
+use super::store::saved_runs::RunSubject;
+use super::store::study::{Simulator, StudyRuns, check_replications, units_between};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::evaluation::ShouldContinue;
 use crate::experiment::stopping::StoppingRule;
@@ -209,14 +210,18 @@ impl Analysis {
             check_replications(u64::from(stopping.most) * design.plan.variations.len() as u64)?;
         }
         let scenarios: Vec<_> = self.files.iter().map(|file| &file.loaded).collect();
-        let dir = StudyDir::new(&self.storage, manifest.clone(), &scenarios, &*self.store.monitor)?;
+        let mut manifest = manifest.clone();
+        if self.storage.folder.is_some() {
+            manifest.identify(design.content_hash(), &design.plan.policies());
+        }
+        let dir = StudyDir::new(&self.storage, manifest, &scenarios, &self.store)?;
         let metrics = recorded_metrics(design, &dir);
         let runs = StudyRuns::open(
             &self.store,
             (dir, self.storage.shard),
             design.plan.clone(),
             metrics,
-            Some(&simulator(design)),
+            Some(design),
         )?;
         runs.note_revision();
         Ok(runs)
@@ -232,14 +237,18 @@ pub(super) fn recorded_metrics<'d>(design: &'d Design, dir: &StudyDir) -> &'d [S
     }
 }
 
-pub(crate) fn simulator(
-    design: &Design,
-) -> impl Fn(WorkUnit, &[String], ShouldContinue<'_>) -> Result<ReplicationValues, AnalysisError> + Sync
-{
-    |unit, metrics, should_continue| {
-        Ok(design
-            .run_with_metrics(metrics, unit, should_continue)
-            .ok_or_else(RunStopped::latest)?)
+impl Simulator for Design {
+    fn simulate(
+        &self,
+        unit: WorkUnit,
+        metrics: &[String],
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<ReplicationValues, AnalysisError> {
+        Ok(self.run_with_metrics(metrics, unit, should_continue).ok_or_else(RunStopped::latest)?)
+    }
+
+    fn subject(&self, unit: WorkUnit) -> RunSubject {
+        RunSubject::of(&self.simulated_scenarios(unit.variation as usize))
     }
 }
 
@@ -249,7 +258,8 @@ impl Study {
         let count = self.design.plan.variations.len();
         let units =
             runs.own_share(units_between(&vec![0; count], &vec![self.stopping.most; count]));
-        runs.complete(&units, ["replications", ""], &simulator(&self.design))?;
+        runs.complete(&units, ["replications", ""], &self.design)?;
+        runs.store.note_saved_runs();
         Ok(units.len())
     }
 
@@ -278,7 +288,7 @@ impl Study {
             }
             check_replications(target.iter().copied().map(u64::from).sum())?;
             let units = units_between(&completed, &target);
-            runs.complete(&units, ["replications", ""], &simulator(&self.design))?;
+            runs.complete(&units, ["replications", ""], &self.design)?;
             for unit in units {
                 stored.add(&mut runs.journal, unit)?;
             }
@@ -289,13 +299,14 @@ impl Study {
             return Err(AnalysisError::vacuous("these metrics have no value in any run"));
         }
         runs.dir.write_pending_manifest()?;
+        runs.store.note_saved_runs();
         Ok(results)
     }
 
     /// Returns the paragraphs that follow the tables. They may be empty.
     pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 2] {
         let warning = self.queue_warning.as_ref().map(|warning| format!("{warning}\n"));
-        [self.busy_signals.format_notes(&runs.dir, &runs.plan), warning.unwrap_or_default()]
+        [self.busy_signals.format_notes(runs), warning.unwrap_or_default()]
     }
 }
 

@@ -116,6 +116,9 @@ impl Analysis {
         request: &FailoverRequest,
         mut studies: Vec<FailureStudy<'_>>,
     ) -> Result<Failover, AnalysisError> {
+        if let [study] = &studies[..] {
+            study.runs.attach_log(run_log::DESIGN_FILE)?;
+        }
         let mut by_file = studies
             .iter_mut()
             .map(|study| study.findings(request))
@@ -127,7 +130,6 @@ impl Analysis {
         }
         let (last, mut decision) = (studies.len() - 1, None);
         if let ([study], [findings]) = (&studies[..], &mut by_file[..]) {
-            study.runs.attach_log(run_log::DESIGN_FILE)?;
             let scenario =
                 Scenario { rules: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
@@ -144,6 +146,7 @@ impl Analysis {
             }
         }
         studies[last].runs.dir.write_pending_manifest()?;
+        self.store.note_saved_runs();
         let set =
             Vec::from_iter(request.options.rules.first().map(|policy| format!("rules={policy}")));
         Ok(Failover {

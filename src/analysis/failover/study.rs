@@ -1,20 +1,25 @@
 //! The cases of a failure analysis as the variations of a study. With several files, each has a study
 //! of its own. That of the last is in the output folder, and the others are in folders within it.
+//! The runs of remedies are in the store's log, so that the study does not depend on prices or sizes.
+
+use std::slice;
 
 use super::request::{CaseOptions, FailoverRequest};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::folder::{Storage, StudyDir};
-use crate::analysis::store::study::{StudyRuns, check_replications};
+use crate::analysis::store::saved_runs::RunSubject;
+use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
-use crate::experiment::evaluation::{Measured, RunSource};
+use crate::experiment::evaluation::{Measured, RunSource, ShouldContinue};
 use crate::experiment::failover::{
-    FailoverDesign, FailureQuery, RunValues, analyse, failure_runs, pilot_runs,
+    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_runs, pilot_runs,
 };
-use crate::ordering::StableSort as _;
+use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
+use crate::record::study::ReplicationValues;
 use crate::released;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
@@ -59,6 +64,7 @@ impl Analysis {
             check_replications(u64::from(count) * design.case_count() as u64)?;
             let mut manifest =
                 StudyManifest::new(file.name.as_ref(), &file.loaded, &plan, count, None, &command);
+            manifest.identify(design.content_hash(), &design.policy_names());
             manifest.request = Some(self.request_key(&command));
             manifest.failover = Some(FailoverEntry {
                 options: serde_json::to_value(&request.options)
@@ -67,8 +73,9 @@ impl Analysis {
                 earlier_files: std::mem::take(&mut subfolders),
             });
             let metrics = manifest.metric_names();
-            let dir = StudyDir::new(&storage, manifest, &[&file.loaded], &*self.store.monitor)?;
-            let runs = StudyRuns::open(&self.store, (dir, storage.shard), plan, &metrics, None)?;
+            let dir = StudyDir::new(&storage, manifest, &[&file.loaded], &self.store)?;
+            let runs =
+                StudyRuns::open(&self.store, (dir, storage.shard), plan, &metrics, Some(&design))?;
             runs.note_revision();
             studies.insert(0, FailureStudy { query, design, runs });
         }
@@ -148,8 +155,8 @@ fn options_for(
     }
     let mut alignment =
         TrafficAlignment::new(&file.loaded, &files[files.len() - 1].loaded).overrides();
-    if let Some(study) = storage.saved_study() {
-        // Saved runs keep the alignment with which they were made.
+    if let Some(study) = storage.outdated_study() {
+        // The runs of another revision keep the alignment with which they were made.
         alignment.retain(|option| study.has_override(option));
     }
     options.set.extend(alignment);
@@ -162,9 +169,9 @@ impl FailureStudy<'_> {
     pub(crate) fn run_shard(&mut self, request: &FailoverRequest) -> Result<usize, AnalysisError> {
         let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
         let runs = failure_runs(&self.design, request.replications, &mut source)?;
-        let mut units = source.runs.own_share(runs.iter().map(unit_of).collect());
-        source.complete("failures", &mut units)?;
-        Ok(units.len())
+        let runs = source.runs.own_share(runs);
+        source.prepare("failures", &runs)?;
+        Ok(runs.len())
     }
 
     pub(super) fn findings(
@@ -182,8 +189,20 @@ impl FailureStudy<'_> {
     }
 }
 
-const fn unit_of(&(case, replication): &(usize, u32)) -> WorkUnit {
-    WorkUnit { variation: case as u32, replication }
+impl Simulator for FailoverDesign<'_> {
+    fn simulate(
+        &self,
+        unit: WorkUnit,
+        _: &[String],
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<ReplicationValues, AnalysisError> {
+        let run = (self.number_of(unit.variation as usize), unit.replication);
+        Ok(vec![self.run(run, should_continue)?])
+    }
+
+    fn subject(&self, unit: WorkUnit) -> RunSubject {
+        RunSubject::of(slice::from_ref(&self.scenario_of_variation(unit.variation as usize)))
+    }
 }
 
 struct CaseRuns<'r, 'a> {
@@ -192,8 +211,18 @@ struct CaseRuns<'r, 'a> {
 }
 
 impl CaseRuns<'_, '_> {
+    /// Returns the unit of the study that has `run`, or `None` for a remedy.
+    fn unit_of(&self, &(number, replication): &(usize, u32)) -> Option<WorkUnit> {
+        let variation = self.design.variation_of(number)? as u32;
+        Some(WorkUnit { variation, replication })
+    }
+
+    fn units_of(&self, runs: &[(usize, u32)]) -> Vec<WorkUnit> {
+        runs.iter().filter_map(|run| self.unit_of(run)).collect()
+    }
+
     fn check_complete(&self, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
-        match self.runs.missing(&runs.iter().map(unit_of).collect::<Vec<_>>()).len() {
+        match self.runs.missing(&self.units_of(runs)).len() {
             0 => Ok(()),
             missing => Err(AnalysisError::incomplete(format_args!(
                 "{missing} of {} runs are missing; rerun the shards",
@@ -202,18 +231,28 @@ impl CaseRuns<'_, '_> {
         }
     }
 
-    fn complete(&mut self, purpose: &str, units: &mut [WorkUnit]) -> Result<(), AnalysisError> {
-        let run_of = |unit: WorkUnit| (unit.variation as usize, unit.replication);
-        units.stable_sort_by_key(|&unit| self.design.execution_rank(run_of(unit)));
-        self.runs.complete(units, ["runs", purpose], &|unit, _, should_continue| {
-            Ok(vec![self.design.run(run_of(unit), should_continue)?])
-        })
+    /// Returns the results of those of `runs` that try remedies, in order.
+    fn remedy_results(
+        &self,
+        purpose: &str,
+        runs: &[(usize, u32)],
+    ) -> Result<Vec<Measured<RunValues>>, AnalysisError> {
+        let remedy_runs = runs.iter().filter(|run| self.unit_of(run).is_none());
+        let mut cases = CompactMap::new();
+        for &(number, _) in remedy_runs.clone() {
+            cases.entry(number).or_insert_with(|| KeyedCase::new(self.design, number));
+        }
+        let keyed_runs = remedy_runs.map(|(number, replication)| cases[number].run(*replication));
+        self.runs.store.results(purpose, &keyed_runs.collect::<Vec<_>>())
     }
 }
 
 impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
     fn prepare(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
-        self.complete(purpose, &mut runs.iter().map(unit_of).collect::<Vec<_>>())
+        let mut runs = runs.to_vec();
+        runs.stable_sort_by_key(|&run| self.design.execution_rank(run));
+        self.runs.complete(&self.units_of(&runs), ["runs", purpose], self.design)?;
+        self.remedy_results(purpose, &runs).map(drop)
     }
 
     fn fetch(
@@ -221,11 +260,21 @@ impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
         purpose: &str,
         runs: &[(usize, u32)],
     ) -> Result<Vec<Measured<RunValues>>, AnalysisError> {
-        self.prepare(purpose, runs)?;
-        runs.iter().map(|run| self.runs.row(unit_of(run))).collect()
+        self.runs.complete(&self.units_of(runs), ["runs", purpose], self.design)?;
+        let mut remedy_results = self.remedy_results(purpose, runs)?.into_iter();
+        let mut results = Vec::new();
+        for run in runs {
+            results.push(match self.unit_of(run) {
+                Some(unit) => self.runs.row(unit)?,
+                None => remedy_results.next().expect("each run of a remedy has a result"),
+            });
+        }
+        Ok(results)
     }
 
     fn offers(&self, run: &(usize, u32)) -> bool {
-        self.runs.journal.contains(unit_of(run)) || self.runs.journal.revision() == REVISION
+        let journal = &self.runs.journal;
+        journal.revision() == REVISION
+            || self.unit_of(run).is_some_and(|unit| journal.contains(unit))
     }
 }

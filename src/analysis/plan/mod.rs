@@ -166,6 +166,7 @@ impl Analysis {
             plan.answer.set_batch_advice(search.batch_advice(&plan)?);
             search.add_purchase_advice(&mut plan)?;
         }
+        self.store.note_saved_runs();
         Ok(plan)
     }
 
@@ -233,8 +234,7 @@ impl<'a> PlanSearch<'a> {
     /// Makes any other search, and keeps the runs in a log.
     fn in_log(self) -> Result<Plan, AnalysisError> {
         let Analysis { storage, store, .. } = self.analysis;
-        if let (Some(log), Some(folder)) = (storage.open_run_log(&*store.monitor)?, &storage.folder)
-        {
+        if let (Some(log), Some(folder)) = (storage.open_run_log(store)?, &storage.folder) {
             if let Some(revision) =
                 log.revision.filter(|revision| *revision != REVISION && !storage.force)
             {

@@ -124,7 +124,7 @@ impl PlanSearch<'_> {
     ) -> Result<JournalRuns<'_>, AnalysisError> {
         let (loaded, store, plan) = (self.site, &self.analysis.store, study.design.plan.clone());
         let command = self.request.command_line(&self.analysis.files[0]);
-        let manifest = StudyManifest::new(
+        let mut manifest = StudyManifest::new(
             loaded.file().name.as_ref(),
             loaded,
             &plan,
@@ -132,7 +132,8 @@ impl PlanSearch<'_> {
             None,
             &command,
         );
-        let dir = StudyDir::new(storage, manifest, &[loaded], &*store.monitor)?;
+        manifest.identify(study.design.content_hash(), &plan.policies());
+        let dir = StudyDir::new(storage, manifest, &[loaded], store)?;
         let metrics = recorded_metrics(&study.design, &dir);
         let runs = StudyRuns::open(store, (dir, None), plan, metrics, None)?;
         runs.attach_log(run_log::FILE)?;
@@ -341,7 +342,7 @@ fn format_busy_calls(
     claims: &[MetricClaim],
     (setting, index): (&str, usize),
 ) -> String {
-    let notes = study.busy_signals.totals(&runs.dir, &runs.plan).into_iter().filter_map(|(metric_names, totals)| {
+    let notes = study.busy_signals.totals(runs).into_iter().filter_map(|(metric_names, totals)| {
         let is_reported = |variation: usize| study.variations_of(index).any(|own| own == variation);
         // The totals are keyed by `[variation index, policy index]`.
         let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));

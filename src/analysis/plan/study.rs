@@ -2,20 +2,23 @@
 //! values. Its journal has every metric, so that a search for another target can use it too.
 
 use std::ops::Range;
+use std::slice;
 
 use crate::analysis::busy_signals::BusySignalMetrics;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
-use crate::analysis::store::study::StudyRuns;
+use crate::analysis::store::saved_runs::RunSubject;
+use crate::analysis::store::study::{Simulator, StudyRuns};
 use crate::experiment::capacity::candidates::{CandidateError, Candidates};
 use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Criteria;
 use crate::experiment::design::{Design, WorkUnit, variations};
-use crate::experiment::evaluation::{KeyedRun as _, Measured, RunSource};
+use crate::experiment::evaluation::{KeyedRun as _, Measured, RunSource, ShouldContinue};
 use crate::ordering::CompactMap;
 use crate::record::capacity::SituationKind;
 use crate::record::metrics::{canonical_name, offered_metric};
+use crate::record::study::ReplicationValues;
 use crate::record::window::WindowedMetric;
 use crate::released::Unanswered;
 use crate::scenario::Combine;
@@ -140,6 +143,47 @@ pub(super) struct JournalRuns<'a> {
     pub(super) takeover_sums: [f64; 2],
 }
 
+/// The runs that a search asks for at once, and their units.
+struct Batch<'b> {
+    study: &'b SearchStudy,
+    store: &'b RunStore,
+    runs: &'b [RunSpec<'b>],
+    units: &'b [WorkUnit],
+    /// The units that the journal lacks. Any other is simulated only to check it.
+    new_units: Vec<WorkUnit>,
+}
+
+impl Batch<'_> {
+    fn run_of(&self, unit: WorkUnit) -> &RunSpec<'_> {
+        let index = self.units.iter().position(|listed| *listed == unit);
+        &self.runs[index.expect("only these units are run")]
+    }
+}
+
+impl Simulator for Batch<'_> {
+    fn simulate(
+        &self,
+        unit: WorkUnit,
+        metrics: &[String],
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<ReplicationValues, AnalysisError> {
+        let run = self.run_of(unit);
+        let mut run = RunSpec { scenario: run.scenario.clone(), ..*run };
+        let probes: Vec<_> = metrics.iter().map(|name| self.study.probe_named(name)).collect();
+        run.scenario.measure_also(metrics);
+        let Measured { value: (value, row), is_exact } =
+            Measured::by(|| run.simulate_with(&probes, should_continue))?;
+        if self.new_units.contains(&unit) {
+            self.store.keep(&run.case_key(), &run, &Measured { value, is_exact })?;
+        }
+        Ok(vec![row])
+    }
+
+    fn subject(&self, unit: WorkUnit) -> RunSubject {
+        RunSubject::of(slice::from_ref(&self.run_of(unit).scenario))
+    }
+}
+
 impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
     fn fetch(
         &mut self,
@@ -148,24 +192,18 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
     ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
         let study = &self.study;
         let units: Vec<_> = runs.iter().map(|run| study.unit_of(run)).collect();
-        if !self.runs.missing(&units).is_empty() {
-            let store = self.store.ok_or(Unanswered)?;
-            self.runs.complete(
-                &units,
-                ["replications", status],
-                &|unit, metrics, should_continue| {
-                    let run = &runs[units
-                        .iter()
-                        .position(|listed| *listed == unit)
-                        .expect("only these units are run")];
-                    let probes: Vec<_> =
-                        metrics.iter().map(|name| study.probe_named(name)).collect();
-                    let Measured { value: (value, row), is_exact } =
-                        Measured::by(|| run.simulate_with(&probes, should_continue))?;
-                    store.keep(&run.case_key(), run, &Measured { value, is_exact })?;
-                    Ok(vec![row])
-                },
-            )?;
+        match self.store {
+            Some(store) => {
+                let new_units = self.runs.missing(&units);
+                let batch = Batch { study, store, runs, units: &units, new_units };
+                self.runs.complete(&units, ["replications", status], &batch)?;
+                // The log's copies of these runs need no second check, and do not count again.
+                for run in runs {
+                    store.first_use(&run.case_key(), run);
+                }
+            }
+            None if self.runs.missing(&units).is_empty() => self.runs.count_as_used(&units),
+            None => return Err(Unanswered.into()),
         }
         let mut observations = Vec::new();
         for (run, unit) in runs.iter().zip(units) {

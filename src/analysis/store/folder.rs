@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
+use super::{RunStore, lock};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::analysis::monitor::Monitor;
 use crate::record::revision::REVISION;
 use crate::scenario::LoadedScenario;
 use crate::study_store::StoreError;
-use crate::study_store::journal::read_headers;
+use crate::study_store::journal::{JournalSource, read_headers};
 use crate::study_store::manifest::{MANIFEST_FILE, StudyManifest};
 use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::run_log::{self, RunLog};
@@ -21,32 +21,26 @@ use crate::user_files::staging::{is_ignorable, is_read_only};
 #[derive(Clone, Default)]
 pub(crate) struct Storage {
     pub(crate) folder: Option<PathBuf>,
-    /// Whether a different study in the folder is replaced.
+    /// Whether a different study in the folder is replaced, and runs that may be outdated are discarded.
     pub(crate) force: bool,
     pub(crate) outputs: Outputs,
     pub(crate) shard: Option<Shard>,
 }
 
 impl Storage {
-    /// Returns the study whose runs would be used. [`StudyDir::new`] reports a folder that cannot be read.
-    pub(crate) fn saved_study(&self) -> Option<StudyManifest> {
+    /// Returns the study whose runs would be used, if another model revision started it. [`StudyDir::new`]
+    /// reports a folder that cannot be read.
+    pub(crate) fn outdated_study(&self) -> Option<StudyManifest> {
         let folder = self.folder.as_deref().filter(|_| !self.force)?;
         let has_runs = !read_headers(folder, &[]).ok()?.is_empty();
-        StudyManifest::read(folder).ok()?.filter(|_| has_runs)
-    }
-
-    /// Returns that study if another model revision started it.
-    pub(crate) fn outdated_study(&self) -> Option<StudyManifest> {
-        self.saved_study().filter(|manifest| manifest.revision != Some(REVISION))
+        let manifest = StudyManifest::read(folder).ok()??;
+        (has_runs && manifest.revision != Some(REVISION)).then_some(manifest)
     }
 
     /// Opens the log of runs in the folder, if there is one.
-    pub(crate) fn open_run_log(
-        &self,
-        monitor: &dyn Monitor,
-    ) -> Result<Option<RunLog>, AnalysisError> {
+    pub(crate) fn open_run_log(&self, store: &RunStore) -> Result<Option<RunLog>, AnalysisError> {
         let Some(folder) = &self.folder else { return Ok(None) };
-        let _deferral = monitor.defer_exit();
+        let _deferral = store.monitor.defer_exit();
         fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
         let refusal = match StudyManifest::read(folder)? {
             Some(study) if self.force => {
@@ -55,6 +49,7 @@ impl Storage {
                 ownership::remove_study(folder, &study)?;
                 let path = folder.join(MANIFEST_FILE);
                 fs::remove_file(&path).map_err(|error| StoreError::writing(&path, error))?;
+                lock(&store.saved_runs).has_discarded = true;
                 None
             }
             Some(_) => {
@@ -63,70 +58,104 @@ impl Storage {
             None if folder.join(run_log::FILE).exists() || is_empty_folder(folder)? => None,
             None => Some("is not empty and holds no study; choose another folder"),
         };
-        match refusal {
-            Some(reason) => Err(invalid(format_args!("{} {reason}", folder.display()))),
-            None => Ok(Some(RunLog::read(&folder.join(run_log::FILE))?)),
+        if let Some(reason) = refusal {
+            return Err(invalid(format_args!("{} {reason}", folder.display())));
         }
+        if self.force && ownership::discard_unverified_runs(folder, None)? {
+            lock(&store.saved_runs).has_discarded = true;
+        }
+        Ok(Some(RunLog::read(&folder.join(run_log::FILE))?))
     }
 }
 
 /// The directory that stores a study's runs.
-pub(crate) enum StudyDir {
-    /// A folder that the user named, the metric names to assume for journals that do not list their
-    /// own, and any manifest that is yet to be written.
-    Persistent(PathBuf, Vec<String>, Option<Box<PendingManifest>>),
-    Temporary(TempDir),
+pub(crate) struct StudyDir {
+    path: PathBuf,
+    /// Removes the directory, unless the user has named it.
+    temporary: Option<TempDir>,
+    /// The metric names to assume for journals that do not list their own.
+    default_metrics: Vec<String>,
+    /// The journals that a forced shard leaves to their own shards.
+    ignored_journals: Vec<PathBuf>,
+    pending_manifest: Option<Box<PendingManifest>>,
 }
 
-/// The updated manifest of a study that has runs from another model revision. The revision check
-/// may still reject the command, and the old manifest must then stay in place. Writing the new one
-/// is therefore deferred.
-pub(crate) struct PendingManifest {
+/// The updated manifest of a study that has runs. Their check may still reject the command, and the old
+/// manifest must then stay in place. Writing the new one is therefore deferred.
+struct PendingManifest {
     manifest: StudyManifest,
     texts: Vec<String>,
 }
 
 impl StudyDir {
-    pub(crate) fn path(&self) -> &Path {
-        match self {
-            Self::Persistent(path, ..) => path,
-            Self::Temporary(folder) => folder.path(),
+    /// Returns the `folder` of the study that `manifest` describes, without changing it.
+    pub(crate) fn of_study(folder: &Path, manifest: &StudyManifest) -> Self {
+        Self {
+            path: folder.to_owned(),
+            temporary: None,
+            default_metrics: manifest.default_journal_metrics(),
+            ignored_journals: Vec::new(),
+            pending_manifest: None,
         }
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
     }
 
     /// Returns the folder, unless it is temporary.
     pub(crate) fn folder(&self) -> Option<&Path> {
-        matches!(self, Self::Persistent(..)).then(|| self.path())
+        self.temporary.is_none().then(|| self.path())
     }
 
-    /// Writes the pending manifest, if any. Call this once the command can no longer be rejected.
-    pub(crate) fn write_pending_manifest(&self) -> Result<(), AnalysisError> {
-        match self {
-            Self::Persistent(folder, _, Some(pending)) => {
-                Ok(pending.manifest.write(folder, &pending.texts)?)
-            }
-            _ => Ok(()),
+    pub(crate) fn journals(&self) -> JournalSource<'_> {
+        JournalSource {
+            folder: &self.path,
+            default_metrics: &self.default_metrics,
+            ignored: &self.ignored_journals,
         }
     }
 
-    /// Opens the folder, or else a temporary directory. A compatible study in the folder
-    /// is resumed. With `force`, a study that is incompatible or has runs from another model
-    /// revision is replaced.
+    /// Writes the pending manifest, if any. Call this once the command can no longer be rejected.
+    pub(crate) fn write_pending_manifest(&mut self) -> Result<(), AnalysisError> {
+        if let Some(pending) = self.pending_manifest.take() {
+            pending.manifest.write(&self.path, &pending.texts)?;
+        }
+        Ok(())
+    }
+
+    /// Discards the runs for which faxsim cannot vouch, and returns whether there were any. A `shard` discards
+    /// only its own, because the others may be running.
+    fn discard_unverified(
+        &mut self,
+        manifest: &StudyManifest,
+        shard: Option<Shard>,
+    ) -> Result<bool, StoreError> {
+        let Some(shard) = shard else {
+            return ownership::discard_unverified_runs(&self.path, Some(manifest));
+        };
+        self.ignored_journals = ownership::unverified_journals(&self.path, manifest)?;
+        ownership::discard_own_journal(&self.path, shard, &mut self.ignored_journals)
+    }
+
+    /// Opens the folder, or else a temporary directory. The same study in the folder is resumed. With
+    /// `force`, it loses the runs of other builds and of nodes, and a study that is different or has
+    /// runs from another model revision is replaced.
     pub(crate) fn new(
         storage: &Storage,
         mut manifest: StudyManifest,
         scenarios: &[&LoadedScenario],
-        monitor: &dyn Monitor,
+        store: &RunStore,
     ) -> Result<Self, AnalysisError> {
         let Storage { outputs, force, .. } = *storage;
         let Some(folder) = &storage.folder else {
-            let temp_dir = TempDir::with_prefix("faxsim-");
-            return temp_dir
-                .inspect(|folder| monitor.remove_on_exit(folder.path()))
-                .map(Self::Temporary)
-                .map_err(|error| StoreError::writing(&std::env::temp_dir(), error).into());
+            let temporary = TempDir::with_prefix("faxsim-")
+                .map_err(|error| StoreError::writing(&std::env::temp_dir(), error))?;
+            store.monitor.remove_on_exit(temporary.path());
+            let dir = Self::of_study(temporary.path(), &manifest);
+            return Ok(Self { temporary: Some(temporary), ..dir });
         };
-        let _deferral = monitor.defer_exit();
+        let _deferral = store.monitor.defer_exit();
         fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
         manifest.place_in(folder, scenarios);
         let mut existing = StudyManifest::read(folder)?;
@@ -143,16 +172,13 @@ impl StudyDir {
         let (mut may_be_rejected, mut is_replaced) = (false, false);
         if let Some(existing) = &existing {
             ownership::check_journals(folder)?;
-            let has_other_revision = || {
-                let headers = read_headers(folder, &existing.default_journal_metrics())?;
-                let mut headers = headers.iter();
-                Ok::<_, AnalysisError>(headers.any(|header| header.revision != REVISION))
-            };
+            let headers = read_headers(folder, &existing.default_journal_metrics())?;
+            let has_other_revision = headers.iter().any(|header| header.revision != REVISION);
             // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
             // incompatible.
             match manifest.clone().resume_from(existing, folder, scenarios)? {
-                Ok(_) if force && has_other_revision()? => is_replaced = true,
-                Ok(merged) => (manifest, may_be_rejected) = (merged, has_other_revision()?),
+                Ok(_) if force && has_other_revision => is_replaced = true,
+                Ok(merged) => (manifest, may_be_rejected) = (merged, !force && !headers.is_empty()),
                 Err(_) if force => is_replaced = true,
                 Err(difference) => {
                     let message = format_args!(
@@ -165,7 +191,7 @@ impl StudyDir {
         }
         // A finished study can be displayed even from a read-only folder.
         let is_read_only_study = existing.is_some() && is_read_only(folder);
-        let (assumed_metrics, mut pending) = (manifest.default_journal_metrics(), None);
+        let mut dir = Self::of_study(folder, &manifest);
         let texts = manifest.copies(scenarios);
         let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
         if let Some(existing) = &existing {
@@ -177,17 +203,20 @@ impl StudyDir {
             if is_replaced {
                 ownership::remove_study(folder, existing)?;
             }
+            if is_replaced || force && dir.discard_unverified(existing, storage.shard)? {
+                lock(&store.saved_runs).has_discarded = true;
+            }
         }
         if writes_manifest {
             if may_be_rejected {
-                pending = Some(Box::new(PendingManifest { manifest, texts }));
+                dir.pending_manifest = Some(Box::new(PendingManifest { manifest, texts }));
             } else {
                 manifest.write(folder, &texts)?;
             }
         } else if !is_read_only_study {
             manifest.restore_copies(folder, &texts)?;
         }
-        Ok(Self::Persistent(folder.to_owned(), assumed_metrics, pending))
+        Ok(dir)
     }
 }
 

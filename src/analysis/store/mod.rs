@@ -3,24 +3,28 @@
 //!
 //! The runs that a search chooses are found by a key, in a log. Those of a `study`, whose cases are
 //! numbered in advance so that shards can share them, are in the journals of its `folder`.
+//! `saved_runs` decides whether those of an earlier command may be used.
 
 pub(crate) mod folder;
+pub(crate) mod saved_runs;
 pub(crate) mod study;
 
 use std::num::NonZeroUsize;
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
-use std::thread;
+use std::{slice, thread};
 
+use self::saved_runs::{RunSubject, SavedRun, SavedRuns, may_be_outdated};
 use super::error::AnalysisError;
 use super::monitor::Monitor;
 use crate::experiment::cases::WorkPeaks;
 use crate::experiment::evaluation::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::experiment::workers;
-use crate::ordering::CompactSet;
+use crate::ordering::{CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
+use crate::study_store::builds::Build;
 use crate::study_store::run_log::RunLog;
 use crate::units::Time;
 
@@ -42,6 +46,7 @@ pub(crate) struct RunStore {
     /// Whether the first run of a case is worth waiting for, since it may stand for all seeds.
     pub(super) may_be_exact: bool,
     log: Mutex<RunLog>,
+    saved_runs: Mutex<SavedRuns>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -58,11 +63,79 @@ fn log_key(case: &str, seed: Option<u64>) -> String {
 
 impl RunStore {
     pub(crate) fn new(threads: Option<NonZeroUsize>, monitor: Box<dyn Monitor>) -> Self {
-        Self { threads, monitor, may_be_exact: true, log: Mutex::default() }
+        Self {
+            threads,
+            monitor,
+            may_be_exact: true,
+            log: Mutex::default(),
+            saved_runs: Mutex::default(),
+        }
     }
 
     pub(super) fn use_log(&self, log: RunLog) {
         *lock(&self.log) = log;
+    }
+
+    /// Says how many runs of earlier commands the analysis has used.
+    pub(crate) fn note_saved_runs(&self) {
+        if let Some(summary) = lock(&self.saved_runs).summary() {
+            self.monitor.note(&summary);
+        }
+    }
+
+    /// Repeats a sample of `runs`, and fails if one differs. `is_reproduced` repeats the run at an index.
+    fn check_sample(
+        &self,
+        runs: &[SavedRun<'_>],
+        is_reproduced: Work<'_, bool>,
+    ) -> Result<(), AnalysisError> {
+        let sample = lock(&self.saved_runs).choose_sample(runs)?;
+        let results =
+            self.map("saved runs repeated", sample.len(), &|position, should_continue| {
+                is_reproduced(sample[position], should_continue)
+            })?;
+        for (&index, is_same) in sample.iter().zip(results) {
+            if !is_same {
+                return Err(runs[index].difference_error());
+            }
+            lock(&self.saved_runs).repeated += runs[index].subject.run_count();
+        }
+        Ok(())
+    }
+
+    /// Counts those of `runs` that the log has from an earlier command, and checks them. `cases` has
+    /// their keys.
+    fn check_logged<R: KeyedRun>(&self, cases: &[String], runs: &[R]) -> Result<(), AnalysisError> {
+        let Some(file) = lock(&self.log).path.clone() else { return Ok(()) };
+        let mut doubtful = Vec::new();
+        for (case, run) in cases.iter().zip(runs) {
+            let Some(build) = self.first_use(case, run) else { continue };
+            lock(&self.saved_runs).used += 1;
+            if may_be_outdated(build) {
+                let subject = RunSubject::of(slice::from_ref(run.scenario()));
+                doubtful.push((case, run, subject, build));
+            }
+        }
+        doubtful.stable_sort_by_key(|(case, ..)| *case);
+        let mut saved = Vec::new();
+        for (_, _, subject, build) in &doubtful {
+            saved.push(SavedRun { subject, build: *build, file: &file });
+        }
+        self.check_sample(&saved, &|index, should_continue| {
+            let (case, run, ..) = doubtful[index];
+            // A line that was cut short is never used.
+            let Some(logged) = self.find(case, run) else { return Ok(true) };
+            let repeated = run.simulate(should_continue)?;
+            Ok(serde_json::to_value(repeated).ok() == serde_json::to_value(logged.value).ok())
+        })
+    }
+
+    /// Returns the build of `run` if the log has it from an earlier command, but only once.
+    pub(super) fn first_use<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Build> {
+        let mut log = lock(&self.log);
+        let keys = [log_key(case, Some(run.seed())), log_key(case, None)];
+        let key = keys.iter().find(|key| log.contains(key))?;
+        log.first_use(key)
     }
 
     /// Does `work` for `count` indices in parallel, until one fails. `label` names them.
@@ -122,7 +195,8 @@ impl RunStore {
     ) -> Result<(), AnalysisError> {
         let _deferral = self.monitor.defer_exit();
         let key = log_key(case, (!result.is_exact).then(|| run.seed()));
-        Ok(lock(&self.log).append(&key, &result.value)?)
+        let has_node = run.scenario().policy().program().is_some();
+        Ok(lock(&self.log).append(&key, &result.value, has_node)?)
     }
 
     /// Returns the further times at which an outage of `scenario` may be worst.
@@ -138,6 +212,7 @@ impl RunStore {
         runs: &[R],
     ) -> Result<Vec<Measured<R::Output>>, AnalysisError> {
         let cases: Vec<_> = runs.iter().map(R::case_key).collect();
+        self.check_logged(&cases, runs)?;
         let (mut results, mut is_pilot) = (vec![None; runs.len()], self.may_be_exact);
         loop {
             let (mut missing, mut planned) = (Vec::new(), CompactSet::new());
@@ -165,7 +240,7 @@ impl RunStore {
                 },
             );
             let log = lock(&self.log);
-            let folder = log.path.as_deref().and_then(Path::parent);
+            let folder = log.writable_path().and_then(Path::parent);
             outcome.map_err(|error| {
                 with_resume_hint(error, status, &format!("{} runs", log.count()), folder)
             })?;

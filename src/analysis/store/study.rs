@@ -5,25 +5,35 @@ use std::path::Path;
 use std::sync::Mutex;
 
 use super::folder::StudyDir;
+use super::saved_runs::{RunSubject, SavedRun, may_be_outdated};
 use super::{RunStore, label, lock, with_resume_hint};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::evaluation::{Measured, ShouldContinue};
-use crate::ordering::CompactMap;
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyPlan};
 use crate::scenario::limits::REPLICATIONS;
+use crate::study_store::builds::Build;
 use crate::study_store::journal::{EXACT_COLUMN, Journal};
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::run_log::RunLog;
 use crate::study_store::shard::Shard;
 use crate::user_files::staging::is_read_only;
 
-/// Simulates a unit, for the metrics with the given names.
-pub(crate) type SimulateUnit<'s> = &'s (
-        dyn Fn(WorkUnit, &[String], ShouldContinue<'_>) -> Result<ReplicationValues, AnalysisError>
-            + Sync
-    );
+/// Makes the runs of a study.
+pub(crate) trait Simulator: Sync {
+    /// Simulates `unit`, for the metrics with the given names.
+    fn simulate(
+        &self,
+        unit: WorkUnit,
+        metrics: &[String],
+        should_continue: ShouldContinue<'_>,
+    ) -> Result<ReplicationValues, AnalysisError>;
+
+    /// Returns the subject of `unit`, which all units of its variation share.
+    fn subject(&self, unit: WorkUnit) -> RunSubject;
+}
 
 /// Returns the work units that bring each variation from `completed` to `target` replications,
 /// ordered by replication. Both slices are indexed by variation.
@@ -55,22 +65,39 @@ pub(crate) struct StudyRuns<'s> {
     /// The metrics that a new journal records.
     metrics: Vec<String>,
     shard: Option<Shard>,
+    /// The units of the folder that this command has used or made.
+    used: CompactSet<WorkUnit>,
+    /// The units that a sample has covered, or that this command has made.
+    verified: CompactSet<WorkUnit>,
 }
 
 impl<'s> StudyRuns<'s> {
-    /// Reads the runs in `dir`. If its journals state no revision, `repeat` may show it to be the
-    /// current one.
+    /// Reads the runs in `dir`. A `simulator` must be able to repeat any of them. It checks them at once, and
+    /// may show that journals which state no revision have the current one.
     pub(crate) fn open(
         store: &'s RunStore,
         (dir, shard): (StudyDir, Option<Shard>),
         plan: StudyPlan,
         metrics: &[String],
-        repeat: Option<SimulateUnit<'_>>,
+        simulator: Option<&dyn Simulator>,
     ) -> Result<Self, AnalysisError> {
-        let journal = Journal::read(dir.path(), &plan, assumed_metrics(&dir))?;
+        let journal = Journal::read(dir.journals(), &plan)?;
         let metrics = [metrics, &[EXACT_COLUMN.to_owned()]].concat();
-        let mut runs = Self { store, plan, journal, dir, metrics, shard };
-        runs.check_revisions(false, repeat)?;
+        lock(&store.saved_runs).is_shard = shard.is_some();
+        let mut runs = Self {
+            store,
+            plan,
+            journal,
+            dir,
+            metrics,
+            shard,
+            used: CompactSet::new(),
+            verified: CompactSet::new(),
+        };
+        runs.check_revisions(false, simulator)?;
+        if let Some(simulator) = simulator {
+            runs.verify(&runs.journal.units(), simulator)?;
+        }
         Ok(runs)
     }
 
@@ -78,16 +105,81 @@ impl<'s> StudyRuns<'s> {
     fn check_revisions(
         &mut self,
         is_adding: bool,
-        repeat: Option<SimulateUnit<'_>>,
+        simulator: Option<&dyn Simulator>,
     ) -> Result<(), AnalysisError> {
         let rerun = |stored: &[StoredRun]| {
-            let repeat = repeat.expect("only then is this called");
+            let simulator = simulator.expect("only then is this called");
             self.store.map("replications repeated", stored.len(), &|index, should_continue| {
-                repeat(stored[index].0, &stored[index].1, should_continue)
+                simulator.simulate(stored[index].0, &stored[index].1, should_continue)
             })
         };
-        let rerun = repeat.map(|_| &rerun as Rerun<'_, AnalysisError>);
+        let rerun = simulator.map(|_| &rerun as Rerun<'_, AnalysisError>);
         revisions::ensure_single_revision(&mut self.journal, self.dir.path(), is_adding, rerun)
+    }
+
+    /// Fails unless the saved ones among `units` may be used. The runs of another model revision are
+    /// shown as they are, with a note.
+    fn verify(
+        &mut self,
+        units: &[WorkUnit],
+        simulator: &dyn Simulator,
+    ) -> Result<(), AnalysisError> {
+        if self.dir.folder().is_none() || self.journal.revision() != REVISION {
+            return Ok(());
+        }
+        let mut doubtful = Vec::new();
+        let mut subjects = CompactMap::new();
+        for &unit in units {
+            if self.journal.contains(unit)
+                && let Some((file, build)) = self.journal.origin(unit)
+                && may_be_outdated(build)
+                && self.verified.insert(unit)
+            {
+                subjects.entry(unit.variation).or_insert_with(|| simulator.subject(unit));
+                doubtful.push((unit, build, file.to_owned()));
+            }
+        }
+        doubtful.stable_sort_by_key(|(unit, ..)| *unit);
+        let mut saved = Vec::new();
+        for (unit, build, file) in &doubtful {
+            saved.push(SavedRun { subject: &subjects[&unit.variation], build: *build, file });
+        }
+        let journal = Mutex::new(&mut self.journal);
+        self.store.check_sample(&saved, &|index, should_continue| {
+            let (unit, ..) = doubtful[index];
+            let (mut metrics, saved_rows) = lock(&journal).full_outcome(unit)?;
+            metrics.pop_if(|name| name == EXACT_COLUMN);
+            let rows = simulator.simulate(unit, &metrics, should_continue)?;
+            Ok(rows.iter().zip(&saved_rows).all(|(row, saved_row)| saved_row.starts_with(row)))
+        })?;
+        self.dir.write_pending_manifest()
+    }
+
+    /// Counts the saved runs among `units`, which the analysis is about to read.
+    pub(crate) fn count_as_used(&mut self, units: &[WorkUnit]) {
+        if self.dir.folder().is_none() {
+            return;
+        }
+        let mut count = 0;
+        for &unit in units {
+            if self.journal.contains(unit) && self.used.insert(unit) {
+                count += self.plan.rules.len();
+            }
+        }
+        lock(&self.store.saved_runs).used += count;
+    }
+
+    /// Keeps the `units` that this command makes from counting as saved.
+    fn count_as_made(&mut self, units: &[WorkUnit]) {
+        if self.dir.folder().is_some() {
+            self.used.extend(units.iter().copied());
+            self.verified.extend(units.iter().copied());
+        }
+    }
+
+    /// Returns whether the analysis has read `unit`. A folder may have the units of other requests too.
+    pub(crate) fn has_used(&self, unit: WorkUnit) -> bool {
+        self.dir.folder().is_none() || self.used.contains(&unit)
     }
 
     /// Lets the store keep its other runs in the file `name` of the study's folder, unless that is
@@ -95,7 +187,7 @@ impl<'s> StudyRuns<'s> {
     pub(crate) fn attach_log(&self, name: &str) -> Result<(), AnalysisError> {
         if let Some(folder) = self.dir.folder().filter(|_| self.journal.revision() == REVISION) {
             let mut log = RunLog::read(&folder.join(name))?;
-            log.path.take_if(|_| is_read_only(folder));
+            log.is_read_only = is_read_only(folder);
             self.store.use_log(log);
         }
         Ok(())
@@ -109,7 +201,7 @@ impl<'s> StudyRuns<'s> {
     }
 
     /// Returns those of `units` that belong to this process.
-    pub(crate) fn own_share(&self, units: Vec<WorkUnit>) -> Vec<WorkUnit> {
+    pub(crate) fn own_share<T>(&self, units: Vec<T>) -> Vec<T> {
         let shard = self.shard.unwrap_or(Shard::ALL);
         (0..).zip(units).filter_map(|(index, unit)| shard.contains(index).then_some(unit)).collect()
     }
@@ -129,37 +221,40 @@ impl<'s> StudyRuns<'s> {
         })
     }
 
-    /// Makes the missing `units`, which messages call by `noun`. `status` says how far the analysis
-    /// has got.
+    /// Checks the saved `units`, and makes the missing ones. Messages call them by `noun`. `status` says
+    /// how far the analysis has got.
     pub(crate) fn complete(
         &mut self,
         units: &[WorkUnit],
         [noun, status]: [&str; 2],
-        simulate: SimulateUnit<'_>,
+        simulator: &dyn Simulator,
     ) -> Result<(), AnalysisError> {
-        if self.missing(units).is_empty() {
-            return Ok(());
-        }
-        if !self.journal.is_writable() {
+        self.verify(units, simulator)?;
+        if !self.journal.is_writable() && !self.missing(units).is_empty() {
             // Checked first, so that the folder of another revision gains no empty journal.
-            self.check_revisions(true, Some(simulate))?;
-            self.journal = Journal::open(
-                self.dir.path(),
-                &self.plan,
-                assumed_metrics(&self.dir),
-                &self.metrics,
-                self.shard,
-            )?;
-            self.check_revisions(true, Some(simulate))?;
+            self.check_revisions(true, Some(simulator))?;
+            // Identifying the build means reading the whole program.
+            let build = if self.dir.folder().is_some() { Build::current() } else { Build::UNKNOWN };
+            self.journal =
+                Journal::open(self.dir.journals(), &self.plan, &self.metrics, self.shard, build)?;
+            self.check_revisions(true, Some(simulator))?;
+            // Other shards may have added runs meanwhile.
+            self.verify(units, simulator)?;
             self.dir.write_pending_manifest()?;
         }
+        self.count_as_used(units);
+        let missing = self.missing(units);
+        if missing.is_empty() {
+            return Ok(());
+        }
+        self.count_as_made(&missing);
         let label = label(noun, status);
         let copied = if self.store.may_be_exact {
-            self.copy_exact_units(units, &label, simulate)
+            self.copy_exact_units(units, &label, simulator)
         } else {
             Ok(())
         };
-        copied.and_then(|()| self.simulate(units, &label, simulate)).map_err(|error| {
+        copied.and_then(|()| self.simulate(units, &label, simulator)).map_err(|error| {
             let saved =
                 format!("{} of {} {noun}", units.len() - self.missing(units).len(), units.len());
             with_resume_hint(error, status, &saved, self.dir.folder())
@@ -171,7 +266,7 @@ impl<'s> StudyRuns<'s> {
         &mut self,
         units: &[WorkUnit],
         label: &str,
-        simulate: SimulateUnit<'_>,
+        simulator: &dyn Simulator,
     ) -> Result<(), AnalysisError> {
         let mut pilots = CompactMap::new();
         for &unit in units {
@@ -182,7 +277,7 @@ impl<'s> StudyRuns<'s> {
                 unit
             });
         }
-        self.simulate(&pilots.values().copied().collect::<Vec<_>>(), label, simulate)?;
+        self.simulate(&pilots.values().copied().collect::<Vec<_>>(), label, simulator)?;
         for unit in self.missing(units) {
             if self.journal.is_exact(pilots[&unit.variation])?
                 && self.store.monitor.should_continue()
@@ -200,28 +295,20 @@ impl<'s> StudyRuns<'s> {
         &mut self,
         units: &[WorkUnit],
         label: &str,
-        simulate: SimulateUnit<'_>,
+        simulator: &dyn Simulator,
     ) -> Result<(), AnalysisError> {
         let (units, mut metrics) = (self.missing(units), self.journal.metrics_to_write().to_vec());
         let records_exactness = metrics.pop_if(|name| name == EXACT_COLUMN).is_some();
         let journal = Mutex::new(&mut self.journal);
         self.store.for_each(label, units.len(), &|index, should_continue| {
             let Measured { mut value, is_exact } =
-                Measured::by(|| simulate(units[index], &metrics, should_continue))?;
+                Measured::by(|| simulator.simulate(units[index], &metrics, should_continue))?;
             for row in value.iter_mut().filter(|_| records_exactness) {
                 row.push(Some(is_exact.into()));
             }
             let _deferral = self.store.monitor.defer_exit();
             Ok(lock(&journal).append(units[index], &value)?)
         })
-    }
-}
-
-/// Returns the metrics of those journals in `dir` that do not list their own.
-fn assumed_metrics(dir: &StudyDir) -> &[String] {
-    match dir {
-        StudyDir::Persistent(_, metrics, _) => metrics,
-        StudyDir::Temporary(_) => &[],
     }
 }
 

@@ -10,6 +10,7 @@ use flate2::read::MultiGzDecoder;
 
 use super::json;
 use super::words::shorten;
+use crate::user_files::inputs::{self, InputKind};
 
 /// The maximum size of a log after decompression.
 const MAX_BYTES: u64 = 8 << 30;
@@ -54,6 +55,7 @@ impl LogText {
     /// Reads the file at `path`, which gives one text, or one for each sheet of calls.
     /// The error is a message for the user.
     pub(crate) fn open(path: &Path) -> Result<Vec<Self>, String> {
+        inputs::record(path, InputKind::Data);
         let read = || {
             let mut content = Vec::new();
             File::open(path)?.take(MAX_BYTES + 1).read_to_end(&mut content)?;

@@ -16,6 +16,7 @@ use super::{LegRule, Mapping, TableMapping, by_name, list_names};
 use crate::call_logs::input::date_order::DateOrder;
 use crate::call_logs::input::words::shorten;
 use crate::call_logs::{CallLogError, LogText};
+use crate::user_files::inputs::{self, InputKind};
 
 const MAX_BYTES: u64 = 4 << 20;
 const ROOT_KEYS: [&str; 5] = ["detect", "rules", "fax-numbers", "servers", "tables"];
@@ -25,6 +26,7 @@ type Node<'t> = Spanned<DeValue<'t>>;
 
 impl Mapping {
     pub(crate) fn open(path: &Path) -> Result<Self, CallLogError> {
+        inputs::record(path, InputKind::Data);
         let mut content = Vec::new();
         File::open(path)
             .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut content))

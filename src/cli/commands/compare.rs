@@ -13,6 +13,7 @@ use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
+use crate::cli::study::output::ReportRequest;
 use crate::cli::study::{StudyArguments, fax_records, output, shard};
 use crate::experiment::stopping::StoppingRule;
 use crate::record::file_changes::FileChanges;
@@ -237,12 +238,13 @@ impl Compare {
         let is_precise = study.stopping.is_met(&results.stored.findings, DEFAULT_CONFIDENCE);
         let status =
             if is_precise { Ok(()) } else { Err(imprecision_failure(study.stopping.most)) };
-        output::write_tables(&mut runs, &results, &ranked, &status)?;
-        if let Some(folder) = &self.report {
-            output::write_report(&mut runs, &results, &ranked, Some(&study.design), figures)?;
-            if self.open {
-                screen::open(&folder.join(FILE))?;
-            }
+        let report =
+            self.report.is_some().then_some(ReportRequest { design: Some(&study.design), figures });
+        output::write_results(&mut runs, &results, &ranked, report, &status)?;
+        if let Some(folder) = &self.report
+            && self.open
+        {
+            screen::open(&folder.join(FILE))?;
         }
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),

@@ -9,11 +9,10 @@ use clap::Args;
 use super::compare::OutputFormat;
 use super::failover::Failover;
 use crate::analysis::compare::results::StudyResults;
-use crate::analysis::compare::simulator;
 use crate::analysis::store::RunStore;
 use crate::analysis::store::folder::StudyDir;
 use crate::analysis::store::study::{StudyRuns, check_replications, units_between};
-use crate::cli::exit::{Exit, Failure};
+use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::help_footer;
 use crate::cli::options::spelling;
 use crate::cli::output::scenario_notes;
@@ -21,10 +20,11 @@ use crate::cli::output::screen;
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::console::Console;
 use crate::cli::study::figure_options::FigureArguments;
-use crate::cli::study::output;
+use crate::cli::study::output::{self, ReportRequest};
 use crate::experiment::design::WorkUnit;
+use crate::record::revision::REVISION;
 use crate::report::{comparison, format};
-use crate::study_store::journal::read_headers;
+use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::pooling::StoredFindings;
@@ -110,23 +110,26 @@ impl Merge {
         let outputs =
             if self.report { output::report_outputs(chart_options) } else { Outputs::Tables };
         ownership::check_results(folder, &manifest, outputs)?;
-        let metrics = manifest.default_journal_metrics();
-        // If the journals differ in their model revision, some runs may have to be repeated to find
-        // out which wrote them.
-        let is_mixed = read_headers(folder, &metrics)?
-            .windows(2)
-            .any(|pair| pair[0].revision != pair[1].revision);
-        let design = if is_mixed || self.report { manifest.design(folder, &plan) } else { None };
-        let (repeat, store) =
-            (design.as_ref().map(simulator), RunStore::new(self.jobs, Box::<Console>::default()));
-        let dir = StudyDir::Persistent(folder.clone(), metrics, None);
+        let design = manifest.design(folder, &plan);
+        if design.as_ref().is_some_and(|design| manifest.differs_from(design)) {
+            return Err(refuse(
+                "has runs of a scenario, log, image or node that has changed since; restore it, or \
+                 rerun the shards with --force",
+            ));
+        }
+        // A search measures its runs in another way.
+        let simulator = design.as_ref().filter(|_| !manifest.is_search());
+        let store = RunStore::new(self.jobs, Box::<Console>::default());
         let mut runs = StudyRuns::open(
             &store,
-            (dir, None),
+            (StudyDir::of_study(folder, &manifest), None),
             plan.clone(),
             &[],
-            repeat.as_ref().map(|repeat| repeat as _),
+            simulator.map(|design| design as _),
         )?;
+        if simulator.is_none() {
+            self.accept_without_sample(&manifest, &runs.journal)?;
+        }
         runs.note_revision();
         check_replications(u64::from(manifest.replications) * plan.variations.len() as u64)?;
         let replications = vec![manifest.replications; plan.variations.len()];
@@ -140,6 +143,8 @@ impl Merge {
         if !missing.is_empty() {
             return Err(missing_runs_failure(&missing, units.len()));
         }
+        runs.count_as_used(&units);
+        store.note_saved_runs();
         let mut stored = StoredFindings::new(&plan, &runs.journal);
         for unit in units {
             stored.add(&mut runs.journal, unit)?;
@@ -147,10 +152,10 @@ impl Merge {
         let results = StudyResults::new(&manifest, stored, replications, runs.journal.revision());
         scenario_notes::print_new(&results.warnings);
         let study = results.rank(&mut runs.journal)?;
-        output::write_tables(&mut runs, &results, &study, &Ok(()))?;
-        if self.report {
-            output::write_report(&mut runs, &results, &study, design.as_ref(), chart_options)?;
-        }
+        let report = self
+            .report
+            .then_some(ReportRequest { design: design.as_ref(), figures: chart_options });
+        output::write_results(&mut runs, &results, &study, report, &Ok(()))?;
         let headline = match self.format {
             OutputFormat::Table if !manifest.is_search() => {
                 comparison::headline(&study, &manifest.file_changes)
@@ -160,6 +165,35 @@ impl Merge {
         screen::print(
             &(headline + &self.format.render(results.revision, &study, &results.warnings)?),
         )
+    }
+
+    /// Accepts runs that cannot be repeated here, if one build made them all. A note says that they are
+    /// unchecked, unless they need no check.
+    fn accept_without_sample(
+        &self,
+        manifest: &StudyManifest,
+        journal: &Journal,
+    ) -> Result<(), Failure> {
+        let builds = journal.builds();
+        let is_certain = builds.iter().all(|build| build.is_current()) && !manifest.has_nodes();
+        if journal.revision() != REVISION || is_certain {
+            return Ok(());
+        }
+        let remedy = match manifest.missing_node() {
+            Some(node) => format!("add --node {}", format::shell_quote(&node)),
+            None => "repeat the study's command without --shard".to_owned(),
+        };
+        let folder = self.folder.display();
+        if builds.len() > 1 {
+            return Err(usage(format_args!(
+                "{folder} has runs of several builds of faxsim, and cannot repeat any to compare them; {remedy}"
+            )));
+        }
+        scenario_notes::print_new(&[format!(
+            "the results are those of the code that made the runs in {folder}; to check that it is \
+             unchanged, {remedy}"
+        )]);
+        Ok(())
     }
 }
 

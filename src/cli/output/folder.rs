@@ -19,7 +19,7 @@ use crate::report::origin::{self, Command, Origin};
 use crate::study_store::manifest::StudyManifest;
 use crate::user_files::staging::is_ignorable;
 use crate::user_files::staging::{self, TEMP_PREFIX};
-use crate::user_files::{self, Signature, hashes};
+use crate::user_files::{self, Signature, hashes, inputs};
 
 /// An output folder whose files are staged until [`Self::publish`] is called.
 pub(in crate::cli) struct StagedFolder<'c> {
@@ -182,6 +182,12 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
         }
         return refuse(&format!(
             "contains {other}, which faxsim did not write or which was edited, so it will not be overwritten; choose another folder"
+        ));
+    }
+    if let Some(input) = names.iter().find(|name| inputs::contains(&destination.join(name))) {
+        return refuse(&format!(
+            "contains {input}, which {}; move it, or choose another folder",
+            inputs::REFUSAL
         ));
     }
     let is_changed = |name: &&String| {

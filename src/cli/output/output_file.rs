@@ -10,7 +10,7 @@ use tempfile::NamedTempFile;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::interrupts;
 use crate::scenario::is_device;
-use crate::user_files::{self, Signature, staging};
+use crate::user_files::{self, Signature, inputs, staging};
 
 /// The longest chain of symbolic links that is followed, as on Linux.
 const MAX_LINKS: usize = 40;
@@ -36,6 +36,13 @@ impl OutputFile {
         let file = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         if !path.exists() || is_stream(path) || user_files::is_replaceable(&file, &[], signature) {
             return Ok(());
+        }
+        if inputs::contains(path) {
+            return Err(usage(format_args!(
+                "{} {}; choose another name",
+                path.display(),
+                inputs::REFUSAL
+            )));
         }
         Err(usage(format_args!(
             "{} exists and is not an unedited {kind} from faxsim; move it, or choose another name",

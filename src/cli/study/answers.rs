@@ -22,6 +22,8 @@ pub(in crate::cli) struct AnswerFile<'f> {
     /// Whether the command is to make its runs, whatever is saved.
     needs_runs: bool,
     is_search: bool,
+    /// Whether the command names its files. `merge` has only the folder, which may have travelled alone.
+    has_files: bool,
 }
 
 impl<'f> AnswerFile<'f> {
@@ -32,6 +34,7 @@ impl<'f> AnswerFile<'f> {
             place,
             needs_runs: storage.force || storage.shard.is_some(),
             is_search: command.words[0] == "plan",
+            has_files: true,
         }
     }
 
@@ -41,6 +44,7 @@ impl<'f> AnswerFile<'f> {
             place: request.map(|key| (folder, key.clone())),
             needs_runs: false,
             is_search: false,
+            has_files: false,
         }
     }
 
@@ -51,6 +55,9 @@ impl<'f> AnswerFile<'f> {
         let (folder, request) = self.place.as_ref().filter(|_| has_page && !self.needs_runs)?;
         let answer =
             answers::read(folder).remove(request).filter(|answer| answer.revision != REVISION)?;
+        if self.has_files && !answer.has_same_data(folder) {
+            return None;
+        }
         scenario_notes::print_new(&[
             "this is the saved answer, and no file is written",
             &revision_note(answer.revision, folder),
@@ -76,6 +83,7 @@ impl<'f> AnswerFile<'f> {
             json,
             exit_code: exit.code(),
             message,
+            data_files: answers::data_files(folder),
         };
         let _deferral = interrupts::defer_exit();
         match answers::save(folder, request, answer, self.is_search) {

@@ -35,7 +35,7 @@ pub(super) struct StudyArguments {
     /// Save every finished run in this folder; the same command resumes from there
     #[arg(long, value_name = "DIR", group = "folder")]
     pub(super) out: Option<PathBuf>,
-    /// Replace a different study in the folder; files that faxsim did not write are kept
+    /// Discard the folder's runs of a different study, another build or a node; files that faxsim did not write are kept
     #[arg(long, requires = "folder")]
     pub(super) force: bool,
 }

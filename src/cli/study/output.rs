@@ -1,7 +1,6 @@
 //! Writes the results of a study into its folder. Adds to `study_store::results` what only the
 //! command line needs: notes on standard error and figure formats other than SVG.
 
-use std::io::{self, Write as _};
 use std::path::Path;
 
 use super::answers::AnswerFile;
@@ -12,84 +11,100 @@ use crate::analysis::compare::results::StudyResults;
 use crate::analysis::store::study::StudyRuns;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
+use crate::cli::output::scenario_notes;
 use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
 use crate::report::failover::render_warnings;
 use crate::report::figure::study::shown_members;
-use crate::report::file_names::DIFFERENCES_FILE;
-use crate::study_store::ownership::Outputs;
-use crate::study_store::results::{self, ReportContext, WriteStatus};
+use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE};
+use crate::report::page;
+use crate::study_store::ownership::{Outputs, publish_answer};
+use crate::study_store::result_files::ResultFiles;
+use crate::study_store::results::{self, ReportContext};
+use crate::user_files::staging::is_read_only;
 
-/// Writes the result tables and the answer, if the runs have a folder. A table that cannot be
+/// What a study's page needs, besides its results.
+#[derive(Clone, Copy)]
+pub(in crate::cli) struct ReportRequest<'r> {
+    /// For the diagram and the first runs.
+    pub(in crate::cli) design: Option<&'r Design>,
+    pub(in crate::cli) figures: FigureOptions,
+}
+
+/// Writes the result tables, any `report` and the answer, if the runs have a folder. A file that cannot be
 /// written gets a note.
-pub(in crate::cli) fn write_tables(
+pub(in crate::cli) fn write_results(
     runs: &mut StudyRuns<'_>,
     results: &StudyResults<'_>,
     ranked: &RankedStudy<'_>,
+    report: Option<ReportRequest<'_>>,
     status: &Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let Some(folder) = runs.dir.folder() else { return Ok(()) };
-    let _deferral = interrupts::defer_exit();
-    let written = results::write_tables(
-        folder,
-        ranked,
-        &mut runs.journal,
-        &results.replications,
-        &results.warnings,
-    )?;
-    let render =
-        || [results.to_text(ranked) + &render_warnings(&results.warnings), results.to_json(ranked)];
-    AnswerFile::of_study(folder, results.manifest.request.as_ref()).save(
-        results.revision,
-        &render,
-        status,
-    )?;
-    let note = match written {
-        WriteStatus::Written => return Ok(()),
-        WriteStatus::ReadOnly => "is read-only; its files are unchanged".to_owned(),
-        WriteStatus::WithoutDifferences => {
-            format!(
-                "has a {DIFFERENCES_FILE} that faxsim did not write, or that was edited; it is unchanged"
-            )
-        }
-    };
-    let _ = writeln!(io::stderr(), "note: {} {note}", folder.display());
-    Ok(())
-}
-
-/// Returns what [`write_tables`] and [`write_report`] write with these `options`.
-pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
-    Outputs::Report(options.format.map(FigureFormat::extension))
-}
-
-/// Writes the report, and each figure in the requested format next to its SVG. `design` is for the
-/// diagram and the first runs.
-pub(in crate::cli) fn write_report(
-    runs: &mut StudyRuns<'_>,
-    results: &StudyResults<'_>,
-    ranked: &RankedStudy<'_>,
-    design: Option<&Design>,
-    options: FigureOptions,
-) -> Result<(), Failure> {
+    let Some(folder) = runs.dir.folder().map(Path::to_owned) else { return Ok(()) };
+    let last_file = if report.is_some() { page::FILE } else { RUNS_FILE };
+    if folder.join(last_file).exists() && is_read_only(&folder) {
+        note_about(&folder, "is read-only; its files are unchanged");
+        return Ok(());
+    }
     let StudyResults { manifest, replications, warnings, revision, .. } = results;
-    let provenance = manifest.provenance(&runs.plan, replications, *revision);
-    let first_runs = match design {
+    let first_runs = match report.and_then(|report| report.design) {
         Some(design) if ranked.x_axis.is_none() => {
             first_runs::repeat(runs, design, &shown_members(ranked, ranked.main(ranked.subject)))?
         }
         _ => Vec::new(),
     };
-    let context =
-        ReportContext { provenance, warnings, changes: &manifest.file_changes, design, first_runs };
-    let (folder, runs) = (runs.dir.path(), (&mut runs.journal, &replications[..]));
     let _deferral = interrupts::defer_exit();
-    results::write_report(folder, ranked, runs, &context, options.size, |files, name, svg| {
-        options.stage_conversion(files, name, svg)
-    })
+    let mut files = ResultFiles::open(&folder)?;
+    let lacks_differences =
+        results::stage_tables(&mut files, ranked, &mut runs.journal, replications, warnings)?;
+    if let Some(ReportRequest { design, figures }) = report {
+        let provenance = manifest.provenance(&runs.plan, replications, *revision);
+        let changes = &manifest.file_changes;
+        results::stage_report(
+            &mut files,
+            ranked,
+            (&mut runs.journal, replications),
+            &ReportContext { provenance, warnings, changes, design, first_runs },
+            figures.size,
+            |files, name, svg| figures.stage_conversion(files, name, svg),
+        )?;
+    }
+    publish(&folder, files, &[])?;
+    let render = || [results.to_text(ranked) + &render_warnings(warnings), results.to_json(ranked)];
+    AnswerFile::of_study(&folder, manifest.request.as_ref()).save(*revision, &render, status)?;
+    if lacks_differences {
+        let note = format!(
+            "has a {DIFFERENCES_FILE} that faxsim did not write, or that was edited; it is unchanged"
+        );
+        note_about(&folder, &note);
+    }
+    Ok(())
+}
+
+/// Makes the staged `files` the only answer in `folder`, together with those that are already `written`.
+pub(in crate::cli) fn publish(
+    folder: &Path,
+    files: ResultFiles<'_>,
+    written: &[&Path],
+) -> Result<(), Failure> {
+    if publish_answer(folder, files, written)? {
+        let note = format!("keeps its edited {}, which shows earlier results", page::FILE);
+        note_about(folder, &note);
+    }
+    Ok(())
+}
+
+fn note_about(folder: &Path, note: &str) {
+    scenario_notes::print_new(&[format!("{} {note}", folder.display())]);
+}
+
+/// Returns what [`write_results`] writes for a report with these `options`.
+pub(in crate::cli) fn report_outputs(options: FigureOptions) -> Outputs {
+    Outputs::Report(options.format.map(FigureFormat::extension))
 }
 
 /// Formats the line that shows where a report was written.
 pub(in crate::cli) fn report_location(folder: &Path) -> String {
-    let page = folder.join(crate::report::page::FILE);
+    let page = folder.join(page::FILE);
     format!("Plots and report: {}\n", page.display())
 }

@@ -103,6 +103,10 @@ impl KeyedRun for RunSpec<'_> {
         self.scenario.seed
     }
 
+    fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunObservation, RunStopped> {
         Ok(self.simulate_with(&[], should_continue)?.0)
     }

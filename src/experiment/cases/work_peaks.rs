@@ -114,6 +114,10 @@ impl KeyedRun for WorkPeaks {
         SEEDS[0]
     }
 
+    fn scenario(&self) -> &Scenario {
+        &self.0
+    }
+
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
         let first = Measured::by(|| self.observe(SEEDS[0], should_continue))?;
         let mut observe = |seed: u64| {

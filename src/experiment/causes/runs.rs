@@ -73,6 +73,10 @@ impl KeyedRun for CauseRun {
         self.0.seed
     }
 
+    fn scenario(&self) -> &Scenario {
+        &self.0
+    }
+
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
         match simulation::try_run(&self.0, &mut (), &mut |_| should_continue()) {
             Ok(run) => Ok(Some(Tally::new(&run.results(&self.0)))),

@@ -5,6 +5,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::engine::chance;
+use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 
 /// The result of a run.
@@ -37,6 +38,9 @@ pub(crate) trait KeyedRun: Sync {
     fn case_key(&self) -> String;
 
     fn seed(&self) -> u64;
+
+    /// Returns the site that is simulated, which tells whose code the output depends on.
+    fn scenario(&self) -> &Scenario;
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped>;
 

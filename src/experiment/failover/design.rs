@@ -25,6 +25,7 @@ use crate::record::metrics::MetricSpec;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{
     LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile, display_policy_name,
 };
@@ -513,6 +514,51 @@ impl<'a> FailoverDesign<'a> {
         self.cases.len()
     }
 
+    /// Returns the number of cases that are variations of the study. Only those of earlier releases
+    /// include the remedies.
+    const fn study_case_count(&self) -> usize {
+        if self.has_auxiliary_runs { self.failure_case_count } else { self.cases.len() }
+    }
+
+    /// Returns the variation of [`Self::study_plan`] that has the runs with this `number`, if any has.
+    pub(crate) fn variation_of(&self, number: usize) -> Option<usize> {
+        let (case, is_auxiliary) = self.case_of(number);
+        let count = self.study_case_count();
+        (case < count).then_some(if is_auxiliary { case + count } else { case })
+    }
+
+    /// The inverse of [`Self::variation_of`].
+    pub(crate) const fn number_of(&self, variation: usize) -> usize {
+        match variation.checked_sub(self.study_case_count()) {
+            Some(case) => self.auxiliary_of(case),
+            None => variation,
+        }
+    }
+
+    /// Returns the scenario of a variation of [`Self::study_plan`].
+    pub(crate) fn scenario_of_variation(&self, variation: usize) -> Cow<'_, Scenario> {
+        self.scenario(variation % self.study_case_count()).expect("only valid cases are run")
+    }
+
+    pub(crate) fn policy_names(&self) -> Vec<&'static str> {
+        self.policies.iter().map(|cases| cases.policy).collect()
+    }
+
+    /// Returns a hash of all that the runs of [`Self::study_plan`] depend on.
+    pub(crate) fn content_hash(&self) -> String {
+        let mut policy_hashes = Vec::new();
+        for PolicyCases { baseline, failures, .. } in &self.policies {
+            let site = self.scenario(baseline[0]).expect("the baseline was validated");
+            // A failure's scenario is the site with these parts down. Pairs are too many to parse here.
+            let mut failed = Vec::new();
+            for (index, cases) in failures {
+                failed.push((&self.failures[*index].parts, cases));
+            }
+            policy_hashes.push(hash_of(&[&SimulatedSite(&site), baseline, &failed]));
+        }
+        hash_of(&[&policy_hashes, &self.measurements])
+    }
+
     /// Describes the cases as the variations of a study, so that a journal can store their runs.
     pub(crate) fn study_plan(&self) -> StudyPlan {
         let variation = |(number, case): (u32, &Case)| Variation {
@@ -524,8 +570,9 @@ impl<'a> FailoverDesign<'a> {
             let prefix = if time == 0 { String::new() } else { format!("outage{}:", time + 1) };
             measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
         });
-        let mut variations: Vec<_> = (1..).zip(&self.cases).map(variation).collect();
-        for index in (0..self.cases.len()).filter(|_| self.has_auxiliary_runs) {
+        let cases = &self.cases[..self.study_case_count()];
+        let mut variations: Vec<_> = (1..).zip(cases).map(variation).collect();
+        for index in (0..cases.len()).filter(|_| self.has_auxiliary_runs) {
             let Variation { name, set } = variations[index].clone();
             variations.push(Variation { name: format!("auxiliary runs of {name}"), set });
         }

@@ -13,6 +13,7 @@ use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
+use crate::scenario::content_hash::{Content, HasContent};
 use crate::statistics::estimate::{Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
@@ -41,6 +42,19 @@ pub(crate) struct Measurement {
     recovery_probe: usize,
     /// The [`FURTHER_COUNTS`], unless the runs lack them.
     pub(crate) further_counts: &'static [&'static str],
+}
+
+impl HasContent for Measurement {
+    fn write_to(&self, out: &mut Content) {
+        let values: &[&dyn HasContent] = &[
+            &self.outage,
+            &self.probes(),
+            &self.criteria.probes,
+            &self.criteria.checked_probes(),
+            &self.further_counts,
+        ];
+        values.write_to(out);
+    }
 }
 
 impl Measurement {

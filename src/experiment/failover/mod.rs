@@ -3,7 +3,7 @@
 //! the runs.
 //!
 //! - `failures` chooses which parts fail.
-//! - `design` numbers the resulting scenarios, called cases.
+//! - `design` numbers the resulting scenarios, called cases. A `keyed_case` is saved by its content.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
 //! - `proposal` lists the remedies, and searches for the cheapest changes with which the targets hold in every failure.
@@ -12,6 +12,7 @@ mod baselines;
 mod design;
 pub(crate) mod failures;
 mod harm;
+mod keyed_case;
 mod measurement;
 pub(crate) mod proposal;
 mod splicing;
@@ -20,6 +21,7 @@ use std::ops::Range;
 
 pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery, RemedyChoice};
 use self::design::{Cases, PolicyCases, RemedyCases};
+pub(crate) use self::keyed_case::KeyedCase;
 pub(crate) use self::measurement::{Measurement, RunValues};
 use super::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
 use super::evaluation::{CaseRun, Evaluator, Judge, Measured, RunLimit, RunSource};

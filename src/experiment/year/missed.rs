@@ -177,6 +177,10 @@ impl KeyedRun for YearRun<'_> {
         self.0.seed
     }
 
+    fn scenario(&self) -> &Scenario {
+        self.0
+    }
+
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
         let run = simulation::try_run(self.0, &mut (), &mut |_| should_continue())?;
         let results = run.results(self.0);

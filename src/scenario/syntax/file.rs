@@ -8,6 +8,7 @@ use std::path::{self, Path};
 use super::error::ScenarioError;
 use crate::call_logs::decode_utf16;
 use crate::image;
+use crate::user_files::inputs::{self, InputKind};
 
 /// Maximum size of a scenario file, in megabytes.
 pub(in crate::scenario) const MAX_SCENARIO_MB: u64 = 64;
@@ -23,6 +24,8 @@ pub(in crate::scenario) fn read_text(
     max_mb: u64,
 ) -> Result<(String, String), ScenarioError> {
     let name = path.display().to_string();
+    // The first record of a file decides its kind.
+    inputs::record(path, InputKind::Scenario);
     let octets = read_octets(path, file_kind, missing_hint, max_mb)
         .map_err(|message| ScenarioError::new(&name, message))?;
     if let Some(format) = image::detect_format(&octets).filter(|_| str::from_utf8(&octets).is_err())
@@ -51,6 +54,7 @@ pub(in crate::scenario) fn read_octets(
     if is_device(path) {
         return Err("Windows reserves this name for a device; use another file name".to_owned());
     }
+    inputs::record(path, InputKind::Data);
     read_limited(path, max_mb.saturating_mul(1_000_000)).map_err(|error| match error.kind() {
         // Windows reports a directory as "access denied" or "not found", so test the path itself.
         _ if path.is_dir() => format!("this is a directory; expected {file_kind} file"),

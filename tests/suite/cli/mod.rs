@@ -184,6 +184,8 @@ struct CommandOutput {
     policy_notes: usize,
     /// The scenarios that `test` names as not checked.
     unchecked: Vec<String>,
+    /// The number of saved runs that the command says it has used.
+    saved_runs: Option<usize>,
 }
 
 impl From<Output> for CommandOutput {
@@ -195,7 +197,14 @@ impl From<Output> for CommandOutput {
         let (unchecked, others): (Vec<&str>, Vec<&str>) = others
             .into_iter()
             .partition(|line| line.starts_with("note: not checked: ") && line.contains(".toml "));
+        let (saved_run_notes, others): (Vec<&str>, Vec<&str>) = others
+            .into_iter()
+            .partition(|line| line.starts_with("note: used ") && line.contains(" saved run"));
+        assert!(saved_run_notes.len() <= 1, "{saved_run_notes:?}");
         Self {
+            saved_runs: saved_run_notes
+                .first()
+                .and_then(|line| line.split(' ').nth(2)?.parse().ok()),
             unchecked: unchecked
                 .iter()
                 .filter_map(|line| line.split(' ').nth(3))

@@ -160,9 +160,9 @@ fn shards_of_different_revisions_are_not_merged() {
     // metrics. Merging verifies such a journal by repeating some of its runs.
     edit_study_file(&folder, "journal-0-of-2.csv", |journal| {
         let (header, runs) = journal.split_once('\n').expect("the journal has a header");
-        // The header starts with three cells that are not metric names. A row has two cells that
+        // The header starts with five cells that are not metric names. A row has two cells that
         // identify the run, followed by all metrics for each policy.
-        let metric_names: Vec<_> = header.split(',').skip(3).collect();
+        let metric_names: Vec<_> = header.split(',').skip(5).collect();
         let requested_metrics = ["delivered", "delivery_time.mean"];
         let columns = requested_metrics.map(|it| {
             metric_names.iter().position(|name| *name == it).expect("the journal has the metric")

@@ -28,12 +28,13 @@ const LAYERS: [(&str, &[&str]); 30] = [
     ("station", &["units", "ids", "storage", "protocol", "systems"]),
     ("statistics", &["units"]),
     ("record", &["units", "ids", "protocol", "network", "statistics"]),
-    ("call_logs", &["units"]),
+    ("call_logs", &["units", "user_files"]),
     (
         "scenario",
         &[
             "units",
             "ids",
+            "user_files",
             "engine",
             "settings",
             "network",

@@ -15,13 +15,13 @@ use crate::analysis::failover::CaseOptions;
 use crate::analysis::store::study::restart_note;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
-use crate::cli::help_footer;
 use crate::cli::options::arguments::load_for_study;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
-use crate::cli::study::output::report_location;
+use crate::cli::study::output::{publish, report_location};
 use crate::cli::study::{StudyArguments, shard};
+use crate::cli::{help_footer, interrupts};
 use crate::experiment::design::path_of;
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
@@ -32,6 +32,7 @@ use crate::report::page;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;
+use crate::study_store::result_files::ResultFiles;
 use crate::study_store::shard::Shard;
 use crate::user_files::staging::is_read_only;
 
@@ -208,6 +209,7 @@ impl Failover {
                 _,
             >>(
             )?;
+            analysis.note_saved_runs();
             return shard::print_done(shard, &format!("{count} runs"), folder);
         }
         let is_current = studies[0].runs.journal.revision() == REVISION;
@@ -227,7 +229,7 @@ impl Failover {
                 file.write(analysis.site(), &saved.overrides(), saved.is_confirmed())?;
             }
         }
-        self.present(&analysis, &command, (result, saved.as_ref()), format)
+        self.present(&analysis, &command, (result, saved.as_ref()), &files, format)
     }
 
     /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
@@ -282,15 +284,16 @@ impl Failover {
             .iter()
             .cloned()
             .chain(report.map(|folder| folder.join(name_in_report(name))));
-        paths.map(|path| ProposedFile::new(path, &self.files[0])).collect()
+        paths.map(ProposedFile::new).collect()
     }
 
-    /// Prints `result`, and writes it to the folder.
+    /// Prints `result`, and writes it to the folder. The `proposals` have been written.
     fn present(
         &self,
         analysis: &Analysis,
         command: &Command,
         (mut result, saved): (analysis::Failover, Option<&SavedProposal>),
+        proposals: &[ProposedFile],
         format: OutputFormat,
     ) -> Result<(), Failure> {
         let shown = saved.filter(|_| self.propose.is_some() || self.report.is_some());
@@ -310,14 +313,22 @@ impl Failover {
             )]);
         }
         if let Some(folder) = folder {
-            output::write_data(folder, &result, saved)?;
+            let _deferral = interrupts::defer_exit();
+            let mut files = ResultFiles::open(folder)?;
+            output::stage_data(&mut files, &result, saved)?;
+            if self.report.is_some() && (saved.is_none() || !folder.join(page::FILE).exists()) {
+                output::stage_page(
+                    &mut files,
+                    analysis,
+                    &result,
+                    command,
+                    self.figures.resolve()?,
+                )?;
+            }
+            let proposals: Vec<_> = proposals.iter().map(|file| file.path.as_path()).collect();
+            publish(folder, files, &proposals)?;
         }
         screen::print(&text)?;
-        if let Some(folder) = folder.and(self.report.as_ref())
-            && (saved.is_none() || !folder.join(page::FILE).exists())
-        {
-            output::write_page(folder, analysis, &result, command, self.figures.resolve()?)?;
-        }
         finished?;
         let render = || [output::text(&result, result.findings(), false), result.render_json()];
         AnswerFile::of(analysis, command).save(result.findings().revision, &render, &status)?;

@@ -1,11 +1,8 @@
 //! Writes the findings of `faxsim failover` to the console and to its folder.
 
-use std::path::Path;
-
 use crate::analysis::{Analysis, Failover};
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
-use crate::cli::interrupts;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
 use crate::record::failover::FailoverFindings;
@@ -15,7 +12,6 @@ use crate::report::failover::{csv, render_brief, render_text, render_warnings};
 use crate::report::origin::Command;
 use crate::report::page::failover::ComparisonView;
 use crate::report::{json, page};
-use crate::study_store::ownership::remove_further_parts;
 use crate::study_store::result_files::ResultFiles;
 
 /// Formats `result` for standard output, with any proposal that an earlier model has `saved`.
@@ -60,25 +56,23 @@ pub(super) fn text(result: &Failover, findings: &FailoverFindings, is_brief: boo
     }
 }
 
-pub(super) fn write_data(
-    folder: &Path,
+pub(super) fn stage_data(
+    files: &mut ResultFiles<'_>,
     result: &Failover,
     saved: Option<&SavedProposal>,
 ) -> Result<(), Failure> {
-    let _deferral = interrupts::defer_exit();
-    let mut files = ResultFiles::open(folder)?;
     files.stage(csv::FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
     files.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
     files.stage_bytes(
         json::failover::FILE,
         render(result, saved, OutputFormat::Json, false).as_bytes(),
     )?;
-    Ok(files.publish()?)
+    Ok(())
 }
 
-/// Writes the page, its charts, and the data of any comparison.
-pub(super) fn write_page(
-    folder: &Path,
+/// Stages the page, its charts, and the data of any comparison.
+pub(super) fn stage_page(
+    results: &mut ResultFiles<'_>,
     analysis: &Analysis,
     result: &Failover,
     command: &Command,
@@ -104,20 +98,17 @@ pub(super) fn write_page(
             command,
         )
     };
-    let _deferral = interrupts::defer_exit();
-    let mut results = ResultFiles::open(folder)?;
     if let Some(ComparisonView { comparison, figures }) = &view {
         results.stage(csv::COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
             .stage(csv::COMPARED_BACKLOG_FILE, &mut |out| csv::compared_backlog(comparison, out))?;
         for figure in figures {
-            options.stage_conversion(&mut results, &figure.name, &figure.svg)?;
+            options.stage_conversion(results, &figure.name, &figure.svg)?;
             results.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;
         }
     }
     for (name, text) in files {
         results.stage_bytes(&name, text.as_bytes())?;
     }
-    remove_further_parts(folder, &mut results)?;
-    Ok(results.publish()?)
+    Ok(())
 }

@@ -1,8 +1,8 @@
 //! The copies of the user's scenario that get the proposed changes.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use crate::cli::exit::{Failure, usage};
+use crate::cli::exit::Failure;
 use crate::cli::output::output_file::OutputFile;
 use crate::scenario::LoadedScenario;
 use crate::study_store::proposed_file;
@@ -14,13 +14,7 @@ pub(super) struct ProposedFile {
 
 impl ProposedFile {
     /// Fails if `path` cannot be written, so that no search is wasted.
-    pub(super) fn new(path: PathBuf, scenario: &Path) -> Result<Self, Failure> {
-        if path.exists() && path.canonicalize().ok() == scenario.canonicalize().ok() {
-            return Err(usage(format_args!(
-                "{} is the scenario itself; choose another name for the proposal",
-                path.display()
-            )));
-        }
+    pub(super) fn new(path: PathBuf) -> Result<Self, Failure> {
         let file = Self { path };
         file.stage()?;
         Ok(file)

@@ -14,7 +14,7 @@ use crate::experiment::evaluation::{
 };
 use crate::experiment::excerpts::ExcerptPlan;
 use crate::experiment::failover::design::{FailoverDesign, FailureQuery};
-use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, RunValues};
+use crate::experiment::failover::{Analysis, DEFAULT_REPLICATIONS, KeyedCase, RunValues};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
@@ -58,6 +58,10 @@ impl KeyedRun for SearchRun<'_> {
 
     fn seed(&self) -> u64 {
         self.replication.into()
+    }
+
+    fn scenario(&self) -> &Scenario {
+        self.case.scenario
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunValues, RunStopped> {
@@ -120,6 +124,7 @@ impl ScreeningCase {
         };
         let case = CaseRuns {
             key: hash_of(&[&SimulatedSite(&scenario), outage, &probes, &self.first_seed]),
+            scenario: &scenario,
             simulate: &simulate,
         };
         let mut source = |stage: &str, runs: &[CaseRun]| {
@@ -405,6 +410,7 @@ impl<'a, 's> Runs<'a, 's> {
         if let Some(peaks) = WorkPeaks::of(&loaded.scenario).filter(|_| request.at.is_none()) {
             let case = CaseRuns {
                 key: peaks.case_key(),
+                scenario: peaks.scenario(),
                 simulate: &|_, should_continue| peaks.simulate(should_continue),
             };
             request.work_peaks =
@@ -419,6 +425,7 @@ impl<'a, 's> Runs<'a, 's> {
 /// The runs of one case, which differ in their seeds.
 struct CaseRuns<'r> {
     key: String,
+    scenario: &'r Scenario,
     simulate: Simulate<'r>,
 }
 
@@ -443,7 +450,8 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
         let (design, mut rows) = (self.design, Vec::new());
         let complete_runs = self.runs.replications.unwrap_or(DEFAULT_REPLICATIONS);
         for runs in runs.chunk_by(|first, next| first.0 == next.0) {
-            let (number, (case, is_auxiliary)) = (runs[0].0, design.case_of(runs[0].0));
+            let number = runs[0].0;
+            let (case, _) = design.case_of(number);
             let (first_column, probes) =
                 (design.columns(case).start, &design.criteria(case).probes);
             let simulate = |replication: u32, should_continue: &mut dyn FnMut() -> bool| {
@@ -454,20 +462,9 @@ impl RunSource<(usize, u32), RunValues, SearchError> for ConfirmingRuns<'_, '_, 
                 }
                 Ok(values)
             };
-            let (scenario, measurement) = (
-                design.scenario(case).expect("only valid cases are run"),
-                design.measurement(case),
-            );
-            let key = hash_of(&[
-                &SimulatedSite(&scenario),
-                &measurement.outage,
-                &measurement.probes(),
-                probes,
-                &first_column,
-                &complete_runs,
-                &is_auxiliary,
-            ]);
-            let case = CaseRuns { key, simulate: &simulate };
+            let KeyedCase { key, scenario, .. } = KeyedCase::new(design, number);
+            let key = hash_of(&[&key, &complete_runs]);
+            let case = CaseRuns { key, scenario: &scenario, simulate: &simulate };
             rows.extend(
                 self.runs
                     .source

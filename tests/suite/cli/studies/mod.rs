@@ -7,5 +7,6 @@ mod figures;
 mod page;
 mod ranking;
 mod regressions;
+mod saved_runs;
 mod study_records;
 mod worse_sites;

@@ -1,0 +1,155 @@
+//! Decides which runs of earlier commands may be used, and counts them.
+//!
+//! A run is certain to be right only if this build made it without a node. A protocol that a user has
+//! compiled in is the likeliest code to have changed, so its runs of other builds are refused. Of any
+//! other runs, a sample is repeated.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::ordering::CompactMap;
+use crate::scenario::Scenario;
+use crate::study_store::builds::Build;
+use crate::study_store::revisions::evenly_spaced;
+use crate::systems;
+
+/// The code that a run exercises. A sample has some runs of every subject.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RunSubject {
+    policies: Vec<&'static str>,
+    /// The kinds of parts that fail.
+    failures: BTreeSet<&'static str>,
+    /// The first of the policies that a node implements.
+    node: Option<&'static str>,
+    /// The first of the policies that a user has compiled in.
+    custom_protocol: Option<&'static str>,
+}
+
+impl RunSubject {
+    /// Returns the subject of a run of each of `scenarios`.
+    pub(crate) fn of(scenarios: &[Scenario]) -> Self {
+        let mut subject = Self::default();
+        for scenario in scenarios {
+            let policy = scenario.policy();
+            subject.policies.push(scenario.rules);
+            subject.failures.extend(scenario.active_faults().map(|fault| fault.part.noun()));
+            if policy.program().is_some() {
+                subject.node.get_or_insert(policy.name());
+            }
+            if systems::added().iter().any(|entry| entry.name() == policy.name()) {
+                subject.custom_protocol.get_or_insert(policy.name());
+            }
+        }
+        subject
+    }
+
+    /// Returns the number of runs, which is one for each policy.
+    pub(super) const fn run_count(&self) -> usize {
+        self.policies.len()
+    }
+}
+
+/// The saved runs that one sample stands for.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct SampleGroup {
+    subject: RunSubject,
+    build: Build,
+    /// The file, if the runs have a node. Its code may differ between the machines of a study.
+    node_file: Option<PathBuf>,
+}
+
+/// A saved run that is to be used.
+pub(super) struct SavedRun<'r> {
+    pub(super) subject: &'r RunSubject,
+    pub(super) build: Build,
+    pub(super) file: &'r Path,
+}
+
+impl SavedRun<'_> {
+    /// Returns the error for a repetition with other results.
+    pub(super) fn difference_error(&self) -> AnalysisError {
+        let cause = match (self.subject.node, self.build.is_current()) {
+            (Some(node), true) => format!("the node `{node}` or a file that it uses has changed"),
+            (Some(node), false) => format!("faxsim or the node `{node}` has changed"),
+            (None, _) => "another build of faxsim made them".to_owned(),
+        };
+        self.refusal(&format!("that now give other results: {cause}"))
+    }
+
+    fn refusal(&self, description: &str) -> AnalysisError {
+        invalid(format_args!(
+            "{} has runs {description}; repeat the command that made them with --force, delete that \
+             file, or choose another folder",
+            self.file.display()
+        ))
+    }
+}
+
+/// What a command has done with saved runs.
+#[derive(Default)]
+pub(super) struct SavedRuns {
+    /// Whether this process runs a shard. Samples of every other shard's file would outweigh its own work.
+    pub(super) is_shard: bool,
+    /// The number of runs of each group so far.
+    group_sizes: CompactMap<SampleGroup, usize>,
+    pub(super) used: usize,
+    pub(super) repeated: usize,
+    pub(super) has_discarded: bool,
+}
+
+/// Returns whether a run of `build` may need a check, whatever its subject.
+pub(super) fn may_be_outdated(build: Build) -> bool {
+    !build.is_current() || systems::has_programs()
+}
+
+impl SavedRuns {
+    /// Returns the indices of those of `runs` that must be repeated. Each run is passed here once, and
+    /// those of one case are neighbours. Fails if no sample could justify their use.
+    pub(super) fn choose_sample(
+        &mut self,
+        runs: &[SavedRun<'_>],
+    ) -> Result<Vec<usize>, AnalysisError> {
+        let mut groups = CompactMap::<SampleGroup, Vec<usize>>::new();
+        for (index, run @ SavedRun { subject, build, file }) in runs.iter().enumerate() {
+            if build.is_current() && subject.node.is_none() {
+                continue;
+            }
+            if let Some(name) = subject.custom_protocol
+                && !build.is_current()
+            {
+                return Err(run.refusal(&format!("of `{name}` from another build of this program")));
+            }
+            let node_file = (subject.node.is_some() && !self.is_shard).then(|| file.to_path_buf());
+            let group = SampleGroup { subject: (*subject).clone(), build: *build, node_file };
+            groups.entry(group).or_default().push(index);
+        }
+        let mut sample = Vec::new();
+        for (group, members) in groups {
+            let size = self.group_sizes.entry(group).or_default();
+            let count = sample_size(*size + members.len()) - sample_size(*size);
+            *size += members.len();
+            sample.extend(evenly_spaced(&members, count));
+        }
+        Ok(sample)
+    }
+
+    /// Returns the line on standard error, unless the folder had no runs for the command.
+    pub(super) fn summary(&self) -> Option<String> {
+        let noun = if self.used == 1 { "run" } else { "runs" };
+        let mut line = format!("used {} saved {noun}", self.used);
+        if self.repeated > 0 {
+            line = format!("{line}; a sample of {} gave the same results again", self.repeated);
+        }
+        if self.has_discarded {
+            line.push_str("; --force has discarded those that may be outdated");
+        }
+        (self.used > 0 || self.has_discarded).then_some(line)
+    }
+}
+
+/// Returns the number of repetitions for a group of `runs`: one more each time that they double. Changed
+/// code shifts the times in nearly every run that reaches it, so more would add little.
+const fn sample_size(runs: usize) -> usize {
+    (usize::BITS - runs.leading_zeros()) as usize
+}

@@ -1,0 +1,66 @@
+//! A case of a failure analysis whose runs are found by what they simulate, and not by its number. The
+//! remedies are kept so, because prices and sizes change their list.
+
+use std::borrow::Cow;
+
+use super::{FailoverDesign, RunValues};
+use crate::experiment::evaluation::{KeyedRun, ShouldContinue};
+use crate::scenario::Scenario;
+use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::simulation::RunStopped;
+
+pub(crate) struct KeyedCase<'d> {
+    design: &'d FailoverDesign<'d>,
+    /// The number of the case, or of its auxiliary runs.
+    number: usize,
+    pub(super) key: String,
+    pub(super) scenario: Cow<'d, Scenario>,
+}
+
+impl<'d> KeyedCase<'d> {
+    pub(crate) fn new(design: &'d FailoverDesign<'d>, number: usize) -> Self {
+        let (case, is_auxiliary) = design.case_of(number);
+        let scenario = design.scenario(case).expect("only valid cases are run");
+        let key = hash_of(&[
+            &SimulatedSite(&scenario),
+            design.measurement(case),
+            &design.criteria(case).probes,
+            &design.columns(case).start,
+            &is_auxiliary,
+        ]);
+        Self { design, number, key, scenario }
+    }
+
+    pub(crate) const fn run(&self, replication: u32) -> KeyedCaseRun<'_> {
+        KeyedCaseRun { case: self, replication }
+    }
+}
+
+pub(crate) struct KeyedCaseRun<'c> {
+    case: &'c KeyedCase<'c>,
+    replication: u32,
+}
+
+impl KeyedRun for KeyedCaseRun<'_> {
+    type Output = RunValues;
+
+    fn case_key(&self) -> String {
+        self.case.key.clone()
+    }
+
+    fn seed(&self) -> u64 {
+        self.replication.into()
+    }
+
+    fn scenario(&self) -> &Scenario {
+        &self.case.scenario
+    }
+
+    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunValues, RunStopped> {
+        let KeyedCase { design, number, .. } = self.case;
+        let mut values = design.run((*number, self.replication), should_continue)?;
+        // The key does not cover the columns of later outage times.
+        values.truncate(design.columns(design.case_of(*number).0).end);
+        Ok(values)
+    }
+}

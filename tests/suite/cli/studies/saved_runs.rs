@@ -1,0 +1,572 @@
+//! A folder never answers for code or files that have changed, keeps its runs after any other edit, and
+//! shows one answer.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::fs::{self, OpenOptions};
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use regex_lite::Regex;
+
+use crate::cli::{CommandOutput, TestDir, file_names};
+use crate::support::size::quick_or_full;
+use crate::support::{programs, tools};
+
+const RING: &str = include_str!("../../../../examples/node.py");
+const NODE: &str = "ring=python3 node.py";
+
+/// A busy server beside an idle one, so that a policy has faxes to hand over.
+const SITE: &str = "policy = 'patent'\nlength = '40 min'\nservers.fax = { count = 2, lines = 1 }\n\
+    clients.desk.server = 'fax1'\ntraffic = [{ name = 'sent', from = 'desk', rate = '50 /h' }]\n\
+    targets = ['outgoing.delivery_time.mean <= 10 min']\n";
+
+/// A command of each kind that saves runs.
+const COMMANDS: [&str; 4] = [
+    "compare office.toml --replications 2 --metric outgoing.delivery_time.mean,offered",
+    "failover office.toml --replications 2 --at 5min --for 20min --part fax1.modem",
+    "plan office.toml --replications 3 --choose fax.lines=1..3",
+    "plan office.toml --replications 3",
+];
+
+fn write(dir: &TestDir, name: &str, contents: impl AsRef<[u8]>) {
+    let path = dir.path(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, contents).unwrap();
+}
+
+fn read(dir: &TestDir, name: &str) -> String {
+    fs::read_to_string(dir.path(name)).unwrap()
+}
+
+fn has_runs(name: &str) -> bool {
+    name.starts_with("journal-") || name.ends_with("-runs.jsonl")
+}
+
+/// Returns the contents of those files in `folder` whose names are `selected`.
+fn files_in(dir: &TestDir, folder: &str, selected: fn(&str) -> bool) -> BTreeMap<String, String> {
+    let mut files = BTreeMap::new();
+    for name in file_names(&dir.path(folder)).into_iter().filter(|name| selected(name)) {
+        files.insert(name.clone(), read(dir, &format!("{folder}/{name}")));
+    }
+    files
+}
+
+/// The runs depend on the build, and searches collect the answers to all their requests.
+fn results_in(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
+    files_in(dir, folder, |name| {
+        !has_runs(name) && !["answers.json", "result-hashes.json"].contains(&name)
+    })
+}
+
+/// Returns a copy of `program` that behaves alike, but is another file.
+fn other_build(dir: &TestDir, program: &Path) -> PathBuf {
+    let copy = dir.path("other-build").join(program.file_name().unwrap());
+    fs::create_dir_all(copy.parent().unwrap()).unwrap();
+    fs::copy(program, &copy).unwrap();
+    OpenOptions::new().append(true).open(&copy).unwrap().write_all(b"\0").unwrap();
+    copy
+}
+
+fn run_with(dir: &TestDir, program: &Path, command_line: &str) -> CommandOutput {
+    loop {
+        match dir.command_for(program, command_line.split_whitespace()).output() {
+            // A process that another test is starting may still hold the new copy open.
+            Err(error) if error.kind() == std::io::ErrorKind::ExecutableFileBusy => {}
+            output => return output.unwrap().into(),
+        }
+    }
+}
+
+/// Returns the site with a node whose limit is in a module that no fingerprint finds.
+fn site_with_node() -> Option<TestDir> {
+    let dir = TestDir::new(&SITE.replace("patent", "ring"));
+    install_node(&dir);
+    set_node_limit(&dir, 0);
+    tools::is_installed("python3").then_some(dir)
+}
+
+fn install_node(dir: &TestDir) {
+    let source = RING.replace("request[\"settings\"][\"queue\"]", "QUEUE");
+    // Python's cache would miss an edit within the same second.
+    let imports = "import sys\nsys.dont_write_bytecode = True\nfrom pkg.sub.limits import QUEUE\n";
+    write(dir, "node.py", source.replace("import sys\n", imports));
+}
+
+/// With a negative `limit`, no server takes over a fax.
+fn set_node_limit(dir: &TestDir, limit: i32) {
+    write(dir, "pkg/sub/limits.py", format!("QUEUE = {limit}\n"));
+}
+
+fn run_node(dir: &TestDir, command_line: &str) -> CommandOutput {
+    dir.run(command_line.split_whitespace().chain(["--node", NODE]))
+}
+
+fn call_log(random: &mut ChaCha8Rng, calls: u32) -> String {
+    let mut log = "start,duration,direction,caller,callee,result\n".to_owned();
+    for call in 0..calls {
+        let second = random.random_range(0..60);
+        let duration = random.random_range(50..200);
+        let own = 4_155_550_100_u64 + u64::from(call % 2);
+        writeln!(
+            log,
+            "2026-03-02 09:{call:02}:{second:02},{duration},outgoing,{own},2025550100,completed"
+        )
+        .unwrap();
+    }
+    log
+}
+
+/// Returns a PBM image whose top `noisy_rows` are random.
+fn page_image(random: &mut ChaCha8Rng, noisy_rows: usize) -> Vec<u8> {
+    let mut pixels = vec![0_u8; 216 * 400];
+    pixels[..216 * noisy_rows].fill_with(|| random.random());
+    [b"P4\n1728 400\n", &pixels[..]].concat()
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Input {
+    Traffic,
+    Log,
+    LogInOption,
+    LogInStudyTable,
+    MappingInOption,
+    Image,
+    ImageInOption,
+    NodeModule,
+    Prices,
+    PriceInOption,
+    Sizes,
+    Title,
+    Comment,
+}
+
+const INPUTS: [Input; 13] = [
+    Input::Traffic,
+    Input::Log,
+    Input::LogInOption,
+    Input::LogInStudyTable,
+    Input::MappingInOption,
+    Input::Image,
+    Input::ImageInOption,
+    Input::NodeModule,
+    Input::Prices,
+    Input::PriceInOption,
+    Input::Sizes,
+    Input::Title,
+    Input::Comment,
+];
+
+impl Input {
+    const fn is_simulated(self) -> bool {
+        !matches!(
+            self,
+            Self::Prices | Self::PriceInOption | Self::Sizes | Self::Title | Self::Comment
+        )
+    }
+
+    /// Writes a project, with this input in its first form or `edited`. Returns the options that
+    /// `command` needs.
+    fn write_project(self, dir: &TestDir, command: &str, seed: u64, edited: bool) -> String {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        let policy = ["conventional", "patent", "hardened"][random.random_range(0..3)];
+        let rate =
+            random.random_range(45..70) + if edited && self == Self::Traffic { 20 } else { 0 };
+        let mut site = SITE.replace("50 /h", &format!("{rate} /h"));
+        write(dir, "first.csv", call_log(&mut random, 12));
+        write(dir, "first.pbm", page_image(&mut random, 5));
+        write(dir, "next.csv", call_log(&mut random, if edited { 35 } else { 15 }));
+        write(dir, "next.pbm", page_image(&mut random, if edited { 300 } else { 20 }));
+        let voice = if edited { "{ caller = '4155550101', is = 'voice' }, " } else { "" };
+        write(dir, "first.map", "rules = [{ is = 'fax' }]\n");
+        write(dir, "next.map", format!("rules = [{voice}{{ is = 'fax' }}]\n"));
+
+        let replay = |log: &str| {
+            let traffic = format!("traffic = [{{ name = 'week', log = '{log}' }}]");
+            format!(
+                "policy = 'patent'\nservers.fax = {{ count = 2, lines = 1 }}\n{traffic}\ntargets = ['outgoing.delivery_time.mean <= 10 min']\n"
+            )
+        };
+        let with_image = |image: &str| {
+            let site = site.replace(" }]\n", ", documents = 'bill' }]\n");
+            format!("{site}pages.scan.file = '{image}'\ndocuments.bill.pages = ['scan']\n")
+        };
+        let option = |key: &str, extension: &str| {
+            if command.starts_with("compare") {
+                format!("--vary {key}=first.{extension},next.{extension}")
+            } else {
+                format!("--set {key}=next.{extension}")
+            }
+        };
+        let mut options = String::new();
+        match self {
+            Self::Log => site = replay("next.csv"),
+            Self::LogInStudyTable if command.starts_with("compare") => {
+                site = replay("first.csv")
+                    + "study.vary = [{ path = 'week.log', values = ['first.csv', 'next.csv'] }]\n";
+            }
+            Self::LogInOption | Self::LogInStudyTable => {
+                site = replay("first.csv");
+                options = option("week.log", "csv");
+            }
+            Self::MappingInOption => {
+                site = replay("first.csv");
+                options = option("week.mapping", "map");
+            }
+            Self::Image => site = with_image("next.pbm"),
+            Self::ImageInOption => {
+                site = with_image("first.pbm");
+                options = option("pages.scan.file", "pbm");
+            }
+            Self::NodeModule => {
+                install_node(dir);
+                set_node_limit(dir, if edited { -1 } else { 0 });
+                site = site.replace("patent", "ring");
+            }
+            Self::Prices if edited => site += "design = { line-cost = 20, server-cost = 7 }\n",
+            Self::PriceInOption if edited => options = "--set design.line-cost=20".to_owned(),
+            Self::Sizes if edited => site += "design.sizes = { lines = [1, 4, 8] }\n",
+            Self::Title if edited => site = format!("title = 'Head office'\n{site}"),
+            Self::Comment if edited => site = format!("# Checked.\n\n{site}"),
+            _ => {}
+        }
+        write(dir, "office.toml", site.replace("patent", policy));
+        options
+    }
+}
+
+/// The output without the name of the folder.
+fn answer(output: &CommandOutput, folder: &str) -> (i32, String) {
+    (output.code, output.stdout.replace(folder, "DIR"))
+}
+
+fn check_edit(input: Input, command: &str, seed: u64) {
+    let dir = TestDir::new("");
+    let has_page = !command.starts_with("plan") && seed % 2 == 1;
+    let run = |options: &str, folder: &str, force: &str| {
+        let output = if has_page { "--report" } else { "--out" };
+        let line = format!("{command} {options} --json {output} {folder} {force}");
+        if input == Input::NodeModule { run_node(&dir, &line) } else { dir.faxsim(&line) }
+    };
+    let context = format!("{input:?}, seed {seed}: {command}");
+    let first = run(&input.write_project(&dir, command, seed, false), "saved-folder", "");
+    assert_ne!(first.code, 2, "{context}: {first:?}");
+    let before = files_in(&dir, "saved-folder", |_| true);
+
+    let options = input.write_project(&dir, command, seed, true);
+    let expected = answer(&run(&options, "empty-folder", ""), "empty-folder");
+    let mut second = run(&options, "saved-folder", "");
+    if input.is_simulated() {
+        assert_ne!(answer(&first, "saved-folder"), expected, "{context}: the edit has no effect");
+    } else {
+        let runs = files_in(&dir, "saved-folder", has_runs);
+        assert!(second.saved_runs > Some(0), "{context}: {second:?}");
+        for (name, text) in before.iter().filter(|(name, _)| has_runs(name)) {
+            // Other prices or sizes may lead to other remedies and designs.
+            let may_grow = name == "design-runs.jsonl";
+            assert!(runs[name] == *text || may_grow && runs[name].starts_with(text), "{context}");
+        }
+    }
+    if input.is_simulated() && second.code == 2 {
+        assert!(second.stderr.contains("--force"), "{context}: {second:?}");
+        assert!(
+            files_in(&dir, "saved-folder", |_| true) == before,
+            "{context}: a file has changed"
+        );
+        second = run(&options, "saved-folder", "--force");
+    }
+    assert_eq!(answer(&second, "saved-folder"), expected, "{context}: {}", second.stderr);
+    assert_eq!(results_in(&dir, "saved-folder"), results_in(&dir, "empty-folder"), "{context}");
+}
+
+#[test]
+fn second_command_answers_as_in_an_empty_folder_or_refuses() {
+    let has_python = tools::is_installed("python3");
+    let inputs = INPUTS.into_iter().filter(|input| has_python || *input != Input::NodeModule);
+    for (index, input) in inputs.enumerate() {
+        for seed in 0..quick_or_full(1, 4) {
+            // At the quick size, the commands take turns.
+            let commands =
+                COMMANDS.iter().cycle().skip(index).take(quick_or_full(2, COMMANDS.len()));
+            for command in commands {
+                check_edit(input, command, index as u64 + 100 * seed + seed % 2);
+            }
+        }
+    }
+}
+
+/// Changes the mean delivery times, and other fractions, in all saved runs of `folder`.
+fn falsify_runs(dir: &TestDir, folder: &str) {
+    let decimal = Regex::new(r"(\d\.\d)\d{4,}").unwrap();
+    // The log of `plan` has the bits of each number.
+    let first_bits = Regex::new(r#"("values":\[46\d{4})\d{13}"#).unwrap();
+    for (name, text) in files_in(dir, folder, has_runs) {
+        let text = decimal.replace_all(&text, "$1");
+        write(
+            dir,
+            &format!("{folder}/{name}"),
+            &*first_bits.replace_all(&text, "${1}0000000000000"),
+        );
+    }
+}
+
+#[test]
+fn same_build_repeats_no_saved_run_even_with_force() {
+    for command in COMMANDS {
+        let dir = TestDir::new(SITE);
+        let first = dir.faxsim(&format!("{command} --json --out saved"));
+        assert_eq!(first.saved_runs, None);
+        // A repetition would expose or replace these values.
+        falsify_runs(&dir, "saved");
+        let runs = files_in(&dir, "saved", has_runs);
+        for force in ["", "--force"] {
+            let again = dir.faxsim(&format!("{command} --json --out saved {force}"));
+            assert!(
+                again.code == first.code && again.stdout != first.stdout,
+                "{command}: {again:?}"
+            );
+            assert!(again.saved_runs > Some(0));
+            assert!(files_in(&dir, "saved", has_runs) == runs, "{command} {force}");
+        }
+    }
+}
+
+#[test]
+fn note_counts_the_saved_runs_that_were_used() {
+    let dir = TestDir::new(SITE);
+    let compare = "compare office.toml --policy conventional,patent --vary load=1,2 --out saved";
+    dir.faxsim(&format!("{compare} --replications 3")).expect_success();
+    // Each replication has two policies at two loads.
+    for (replications, saved) in [(2, 2), (5, 3), (5, 5)] {
+        let output = dir.faxsim(&format!("{compare} --replications {replications}"));
+        assert_eq!(output.saved_runs, Some(4 * saved));
+    }
+    assert_eq!(dir.faxsim("merge saved").saved_runs, Some(20));
+    for command in &COMMANDS[1..] {
+        let dir = TestDir::new(SITE);
+        dir.faxsim(&format!("{command} --out saved"));
+        let files = files_in(&dir, "saved", has_runs);
+        // A search along one key has each run of its journal in its log too.
+        let log = files.get_key_value("plan-runs.jsonl");
+        let counted = files.iter().filter(|file| log.is_none_or(|log| log == *file));
+        let runs = counted.map(|(_, text)| text.lines().count() - 1).sum();
+        assert_eq!(
+            dir.faxsim(&format!("{command} --out saved")).saved_runs,
+            Some(runs),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn another_build_uses_the_runs_that_it_reproduces() {
+    let dir = TestDir::new(SITE);
+    let other = other_build(&dir, programs::faxsim_path().as_ref());
+    for (index, command) in COMMANDS.iter().enumerate() {
+        let folder = format!("saved{index}");
+        let line = format!("{command} --json --out {folder}");
+        let first = dir.faxsim(&line);
+        let before = files_in(&dir, &folder, |_| true);
+        let again = run_with(&dir, &other, &line);
+        assert_eq!((again.code, &again.stdout), (first.code, &first.stdout), "{again:?}");
+        assert!(again.saved_runs > Some(0) && files_in(&dir, &folder, |_| true) == before);
+
+        // The runs now look like those of a build with other code.
+        falsify_runs(&dir, &folder);
+        let refusal = run_with(&dir, &other, &line).expect_error(2);
+        assert!(refusal.contains("another build of faxsim made them"), "{refusal}");
+        let forced = run_with(&dir, &other, &format!("{line} --force"));
+        assert_eq!((&forced.stdout, forced.saved_runs), (&first.stdout, Some(0)), "{command}");
+        for (name, text) in files_in(&dir, &folder, |name| !has_runs(name)) {
+            assert_eq!(text, before[&name], "{command}: {name} depends on the build");
+        }
+    }
+}
+
+#[test]
+fn sample_covers_each_policy_and_each_kind_of_failure() {
+    let dir = TestDir::new(SITE);
+    let other = other_build(&dir, programs::faxsim_path().as_ref());
+    let line = "failover office.toml --policy conventional,patent --replications 2 --at 5min \
+                --for 20min --out saved";
+    dir.faxsim(line);
+    let journal = read(&dir, "saved/journal-0-of-1.csv");
+    let manifest: serde_json::Value = read(&dir, "saved/study.json").parse().unwrap();
+    for (policy, part) in [("patent", ".unit'"), ("conventional", ".storage'"), ("patent", "fax2'")]
+    {
+        let mut changed = String::new();
+        for row in journal.lines() {
+            let variation = row.split(',').next().unwrap().parse().unwrap_or(usize::MAX);
+            let options = manifest["variations"][variation - 1]["set"].to_string();
+            let is_affected =
+                options.contains(&format!("rules={policy}")) && options.contains(part);
+            let row = if is_affected { row.replace(",0,0,", ",0,1,") } else { row.to_owned() };
+            writeln!(changed, "{row}").unwrap();
+        }
+        assert_ne!(changed, journal, "{policy}, {part}");
+        write(&dir, "saved/journal-0-of-1.csv", changed);
+        assert!(run_with(&dir, &other, line).expect_error(2).contains("other results"));
+    }
+}
+
+#[test]
+fn each_build_answers_for_the_runs_that_it_added() {
+    let dir = TestDir::new(SITE);
+    let other = other_build(&dir, programs::faxsim_path().as_ref());
+    let compare = "compare office.toml --policy patent --out saved";
+    // The later runs must have this column too, although their command does not name it.
+    dir.faxsim(&format!("{compare} --replications 2 --metric within(7min)")).expect_success();
+    run_with(&dir, &other, &format!("{compare} --replications 4 --metric offered"))
+        .expect_success();
+    let last = format!("{compare} --replications 4 --metric within(7min)");
+    let expected = dir.faxsim(&last.replace("saved", "empty")).expect_success();
+    assert_eq!(dir.faxsim(&last).expect_success(), expected);
+    assert_eq!(dir.faxsim(&format!("{last} --force")).saved_runs, Some(0));
+}
+
+#[test]
+fn compiled_protocol_is_reused_only_by_its_build() {
+    let dir = TestDir::new(&SITE.replace("patent", "ring"));
+    let program = programs::example("own-protocol");
+    let other = other_build(&dir, &program);
+    for (index, command) in COMMANDS.iter().enumerate() {
+        let line = format!("{command} --json --out saved{index}");
+        let first = run_with(&dir, &program, &line);
+        assert!(run_with(&dir, &program, &line).saved_runs > Some(0));
+        let refusal = run_with(&dir, &other, &line).expect_error(2);
+        assert!(refusal.contains("runs of `ring` from another build"), "{refusal}");
+        let forced = run_with(&dir, &other, &format!("{line} --force"));
+        assert_eq!((forced.stdout, forced.saved_runs), (first.stdout, Some(0)));
+    }
+    run_with(&dir, &program, "merge saved0").expect_error(2);
+    // A program without the protocol can still show what one build has made.
+    assert!(dir.faxsim("merge saved0").stderr.contains("those of the code that made the runs"));
+    let built_in = "compare office.toml --policy patent --replications 2 --out built-in";
+    run_with(&dir, &program, built_in).expect_success();
+    assert_eq!(run_with(&dir, &other, built_in).saved_runs, Some(2));
+}
+
+#[test]
+fn merge_accepts_shards_of_different_builds_whose_samples_agree() {
+    let dir = TestDir::new(SITE);
+    let other = other_build(&dir, programs::faxsim_path().as_ref());
+    for (index, command) in COMMANDS[..2].iter().enumerate() {
+        let (whole, parts) = (format!("whole{index}"), format!("parts{index}"));
+        let code = dir.faxsim(&format!("{command} --out {whole}")).code;
+        dir.faxsim(&format!("{command} --out {parts} --shard 0/2")).expect_success();
+        run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")).expect_success();
+        assert_eq!(dir.faxsim(&format!("merge {parts}")).code, code);
+        assert_eq!(results_in(&dir, &parts), results_in(&dir, &whole));
+        falsify_runs(&dir, &parts);
+        let refusal = dir.faxsim(&format!("merge {parts}")).expect_error(2);
+        assert!(refusal.contains("journal-1-of-2.csv has runs that now give other"), "{refusal}");
+    }
+}
+
+#[test]
+fn forced_shard_discards_only_its_own_journal() {
+    let Some(dir) = site_with_node() else { return };
+    let compare = "compare office.toml --policy ring --metric takeovers --replications 4";
+    let shard = |options: &str| run_node(&dir, &format!("{compare} --out parts --shard {options}"));
+    shard("0/2").expect_success();
+    shard("1/2").expect_success();
+    set_node_limit(&dir, -1);
+    assert!(shard("0/2").expect_error(2).contains("the node `ring`"));
+    let second_journal = read(&dir, "parts/journal-1-of-2.csv");
+    shard("0/2 --force").expect_success();
+    assert_eq!(read(&dir, "parts/journal-1-of-2.csv"), second_journal);
+    assert!(run_node(&dir, "merge parts").expect_error(2).contains("journal-1-of-2.csv"));
+
+    let first_journal = read(&dir, "parts/journal-0-of-2.csv");
+    shard("1/2 --force").expect_success();
+    assert_eq!(read(&dir, "parts/journal-0-of-2.csv"), first_journal);
+    run_node(&dir, "merge parts").expect_success();
+    run_node(&dir, &format!("{compare} --out whole")).expect_success();
+    assert_eq!(results_in(&dir, "parts"), results_in(&dir, "whole"));
+}
+
+#[test]
+fn changed_log_gets_no_merge_and_no_answer_of_another_revision() {
+    let dir = TestDir::new("");
+    let options = Input::LogInOption.write_project(&dir, COMMANDS[0], 1, false);
+    let line = format!("{} {options} --out saved", COMMANDS[0]);
+    dir.faxsim(&line);
+    let revision = faxsim::record::revision::REVISION;
+    let answers = read(&dir, "saved/answers.json");
+    let of_other_revision = answers.replace(&format!(": {revision},\n"), ": 9999,\n");
+    write(&dir, "saved/answers.json", of_other_revision);
+    assert!(dir.faxsim(&line).stderr.contains("saved answer"));
+    Input::LogInOption.write_project(&dir, COMMANDS[0], 1, true);
+    assert!(dir.faxsim(&line).expect_error(2).contains("different logs"));
+    write(&dir, "saved/answers.json", answers);
+    assert!(dir.faxsim("merge saved").expect_error(2).contains("has changed since"));
+}
+
+#[test]
+fn folder_shows_only_the_last_answer() {
+    let compare = "compare office.toml --policy conventional,patent";
+    let failover = "failover office.toml --at 5min --for 20min --part fax1.modem";
+    let requests = [
+        (compare, "--replications 2", "--replications 4 --metric calls.busy"),
+        (failover, "--replications 2", "--replications 3"),
+    ];
+    for (command, first, second) in requests {
+        for output in ["--report", "--out"] {
+            let dir = TestDir::new(SITE);
+            dir.faxsim(&format!("{command} {first} --report saved"));
+            // The same request keeps its page.
+            dir.faxsim(&format!("{command} {first} --out saved"));
+            assert!(dir.path("saved/index.html").exists());
+            write(&dir, "saved/notes.txt", "mine");
+            dir.faxsim(&format!("{command} {second} {output} saved"));
+            dir.faxsim(&format!("{command} {second} {output} empty"));
+            write(&dir, "empty/notes.txt", "mine");
+            assert_eq!(results_in(&dir, "saved"), results_in(&dir, "empty"), "{command} {output}");
+        }
+    }
+}
+
+#[test]
+fn edited_page_of_an_earlier_request_stays_with_a_note() {
+    let dir = TestDir::new(SITE);
+    dir.faxsim(&format!("{} --report saved", COMMANDS[0])).expect_success();
+    let edited = read(&dir, "saved/index.html").replace("</h1>", "</h1>note");
+    write(&dir, "saved/index.html", &edited);
+    let output = dir.faxsim(&format!("{} --out saved", COMMANDS[0].replace(" 2 ", " 3 ")));
+    assert!(output.code == 0 && output.stderr.contains("shows earlier results"), "{output:?}");
+    assert_eq!(read(&dir, "saved/index.html"), edited);
+}
+
+#[test]
+fn no_command_deletes_or_replaces_its_input() {
+    let report = format!("{} --report saved", COMMANDS[1]);
+    let proposal = "saved/proposed.toml";
+    let cases = [
+        (&*report, "plan saved/proposed.toml --replications 2 --out saved --force", proposal),
+        (&report, "compare saved/proposed.toml --replications 2 --report saved --force", proposal),
+        (
+            &report,
+            "failover saved/proposed.toml --replications 2 --propose saved/proposed.toml",
+            proposal,
+        ),
+        (
+            &report,
+            "failover saved/office.toml office.toml --replications 2 --out saved --force",
+            "saved/office.toml",
+        ),
+        ("run office.toml --out saved", "run replay.toml --out saved --force", "saved/xferfaxlog"),
+    ];
+    for (first, second, input) in cases {
+        let dir = TestDir::new(SITE);
+        dir.faxsim(first);
+        write(&dir, "office.toml", SITE.replace("50 /h", "60 /h"));
+        let (network, _) = SITE.split_once("traffic").unwrap();
+        write(&dir, "replay.toml", format!("{network}traffic = [{{ log = 'saved/xferfaxlog' }}]"));
+        let original = read(&dir, input);
+        let output = dir.faxsim(second);
+        assert!(output.code != 2 || output.stderr.contains("is an input"), "{second}: {output:?}");
+        assert_eq!(read(&dir, input), original, "{second}");
+    }
+}
