@@ -346,12 +346,15 @@ impl StudyManifest {
         if self.content == existing.content && self.is_search() == existing.is_search() {
             return None;
         }
+        // The fingerprint of a file also covers its logs.
+        let has_same_texts = self.files().eq(existing.files())
+            || !self.text_hashes.is_empty() && self.text_hashes == existing.text_hashes;
         Some(match self.incompatibility(existing) {
             // The cases of a failure analysis follow from its scenario.
             Some(DIFFERENT_VARIATIONS) if self.failover.is_some() => DIFFERENT_SCENARIO,
             Some(difference) => difference,
             None if self.is_search() != existing.is_search() => "a different command",
-            None if !self.files().eq(existing.files()) => DIFFERENT_SCENARIO,
+            None if !has_same_texts => DIFFERENT_SCENARIO,
             None => "different logs, mappings or images",
         })
     }

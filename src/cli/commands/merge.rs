@@ -114,7 +114,7 @@ impl Merge {
         if design.as_ref().is_some_and(|design| manifest.differs_from(design)) {
             return Err(refuse(
                 "has runs of a scenario, log, image or node that has changed since; restore it, or \
-                 rerun the shards with --force",
+                 repeat the study's commands with --force",
             ));
         }
         // A search measures its runs in another way.

@@ -201,13 +201,17 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
         ));
     }
     // An empty command marks an unfinished folder, which any command may replace.
-    match origin {
-        Some(origin)
-            if !force && !origin.command.words.is_empty() && !command.repeats(&origin.command) =>
-        {
-            refuse(
-                "contains the output of a different command; choose another folder or use --force",
-            )
+    let earlier = origin.map(|origin| origin.command).filter(|earlier| !earlier.words.is_empty());
+    match earlier {
+        Some(earlier) if !force && !command.repeats(&earlier) => {
+            let source = if earlier.words == command.words {
+                "this command from before its input was edited"
+            } else {
+                "a different command"
+            };
+            refuse(&format!(
+                "contains the output of {source}; choose another folder or use --force"
+            ))
         }
         _ => Ok(()),
     }
