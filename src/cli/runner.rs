@@ -11,6 +11,7 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::exit::{Exit, Failure};
 use super::interrupts;
 pub(super) use super::interrupts::is_interrupted;
+use super::output::progress_lines;
 pub(super) use crate::analysis::store::thread_count;
 use crate::experiment::in_order;
 use crate::external;
@@ -155,13 +156,15 @@ pub(super) fn install_panic_hook() {
     });
 }
 
-/// A progress bar that counts finished items. Shown on standard error if that is a terminal.
+/// A progress bar that counts finished items. If standard error is no terminal, it gets lines instead.
 pub(super) struct CountProgress {
     started: Instant,
     bar: ProgressBar,
     /// Ensures that the draw target is set only once, so that the threads do not contend for the
     /// bar's lock.
     reveal: Once,
+    /// The task, if the number of items is unknown.
+    task: Option<&'static str>,
 }
 
 impl CountProgress {
@@ -169,15 +172,16 @@ impl CountProgress {
     pub(super) fn new(count: usize, label: &str) -> Self {
         let bar = ProgressBar::hidden();
         bar.set_length(count as u64);
+        bar.set_message(label.to_owned());
         let label = label.replace('{', "{{").replace('}', "}}");
         let style = format!("{{wide_bar}} {{pos}} of {{len}} {label}, {{eta}} left");
         bar.set_style(ProgressStyle::with_template(&style).expect("the template is valid"));
-        Self { started: Instant::now(), bar, reveal: Once::new() }
+        Self { started: Instant::now(), bar, reveal: Once::new(), task: None }
     }
 
     /// Creates a hidden counter for the runs of a `task` that cannot tell how many it needs.
-    pub(super) fn open_ended(task: &str) -> Self {
-        let progress = Self::new(0, "");
+    pub(super) fn open_ended(task: &'static str) -> Self {
+        let progress = Self { task: Some(task), ..Self::new(0, "") };
         let style = format!("{{spinner}} {task}: {{pos}} {{msg}}, {{elapsed}}");
         progress
             .bar
@@ -193,6 +197,16 @@ impl CountProgress {
     pub(super) fn show_if_due(&self) {
         if self.started.elapsed() >= PROGRESS_DELAY {
             self.reveal.call_once(|| self.bar.set_draw_target(ProgressDrawTarget::stderr()));
+        }
+        progress_lines::print_if_due(&|| self.describe());
+    }
+
+    fn describe(&self) -> String {
+        let position = self.bar.position();
+        let label = self.bar.message();
+        match self.task {
+            Some(task) => format!("{task}: {position} {label}"),
+            None => format!("{position} of {} {label}", self.bar.length().unwrap_or(position)),
         }
     }
 
@@ -257,6 +271,7 @@ impl TimeProgress {
         let [now_text, end_text] = [now, self.end].map(|at| format::span(at.as_secs_f64()));
         self.bar.set_message(format!("{now_text} of {end_text}{remaining}"));
         self.bar.set_position(now.as_nanos());
+        progress_lines::print_if_due(&|| format!("{now_text} of {end_text} simulated"));
     }
 
     pub(super) fn clear(&self) {

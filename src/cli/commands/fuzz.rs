@@ -11,6 +11,7 @@ use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::progress_lines;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::{checker_findings, counterexample_files, screen};
 use crate::cli::{file_name, help_footer, load, option_args, runner};
@@ -253,6 +254,7 @@ impl Fuzz {
                 .map_or(String::new(), |remaining| format!("{} left", HumanDuration(remaining)));
             bar.set_message(remaining + &failed);
             bar.set_position(so_far.runs);
+            progress_lines::print_if_due(&|| format!("{} runs{failed}", so_far.runs));
             !runner::is_interrupted()
                 && time_limit.is_none_or(|time_limit| started.elapsed() < time_limit)
         });

@@ -6,6 +6,7 @@ pub(super) mod counterexample_files;
 pub(super) mod folder;
 pub(super) mod job_file;
 pub(super) mod output_file;
+pub(super) mod progress_lines;
 pub(super) mod recipes;
 pub(super) mod reporting;
 pub(super) mod scenario_notes;

@@ -178,7 +178,7 @@ fn interrupt(child: std::process::Child) -> CommandOutput {
 struct CommandOutput {
     code: i32,
     stdout: String,
-    /// Without the notes that the other fields have.
+    /// Without the lines of progress, and the notes that the other fields have.
     stderr: String,
     /// The number of notes that `policy` is not set. [`OFFICE`] omits it, so that tests can add it.
     policy_notes: usize,
@@ -193,6 +193,7 @@ impl From<Output> for CommandOutput {
         let stderr = String::from_utf8(output.stderr).unwrap();
         let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
             .split_inclusive('\n')
+            .filter(|line| !line.starts_with("progress: "))
             .partition(|line| line.starts_with("note: ") && line.contains("`policy` is not set"));
         let (unchecked, others): (Vec<&str>, Vec<&str>) = others
             .into_iter()

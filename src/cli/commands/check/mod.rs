@@ -17,6 +17,7 @@ use super::mutants;
 use crate::analysis::policies::resolve;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::options::policy_names::PolicyNameParser;
+use crate::cli::output::progress_lines;
 use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::{checker_findings, screen};
 use crate::cli::{file_name, help_footer, option_args, runner};
@@ -236,6 +237,7 @@ impl Check {
             let violation_note = if violation_count > 0 { ", violation found" } else { "" };
             bar.set_message(format!("{states} states, depth {depth}{violation_note}"));
             bar.tick();
+            progress_lines::print_if_due(&|| bar.message());
             // With a mutant, one violation is enough.
             !runner::is_interrupted() && (self.mutant.is_none() || violation_count == 0)
         };

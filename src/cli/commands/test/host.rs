@@ -8,6 +8,7 @@ use indicatif::ProgressBar;
 use crate::cli::exit::Failure;
 use crate::cli::load;
 use crate::cli::output::counterexample_files;
+use crate::cli::output::progress_lines;
 use crate::cli::runner::{self, ConsoleDriver};
 use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::Progress;
@@ -49,6 +50,7 @@ impl Host for TestHost<'_> {
         let spinner = ProgressBar::new_spinner().with_message(description);
         Box::new(move || {
             spinner.tick();
+            progress_lines::print_if_due(&|| spinner.message());
             !runner::is_interrupted()
         })
     }
