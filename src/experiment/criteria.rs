@@ -29,8 +29,6 @@ pub(crate) struct Targets {
     /// For the site without a failure in a failure analysis: the times of the outages with which it is
     /// compared. Targets must hold in these and in each peak hour; those of a command, only there.
     pub(crate) compared_windows: Option<Vec<Window>>,
-    /// The number of default targets that follow the user's.
-    pub(crate) added_defaults: usize,
     /// If an outage is tried at several times, the highest of their [loads](Criteria::loads).
     pub(crate) highest_loads: Vec<f64>,
     /// Adds the checks of a period as an earlier release did.
@@ -54,7 +52,6 @@ impl Targets {
             claims,
             origin,
             compared_windows: None,
-            added_defaults: 0,
             highest_loads: Vec::new(),
             released_checks: None,
         }
@@ -117,7 +114,7 @@ pub(crate) struct TargetCheck {
     pub(crate) loss_probes: Option<LossProbes>,
     /// Whether it applies only in the cases whose [repair hour](Scenario::repair_hour) is its window.
     pub(crate) is_of_repair: bool,
-    /// Whether the same outage has over twice the faxes of the target at another time.
+    /// Whether the target has over twice the faxes in another hour, or in the same outage at another time.
     pub(crate) is_minor: bool,
     /// Whether it has only the faxes of one source, which schedules at least [`LARGE_BATCH`] at once.
     pub(crate) is_of_large_batch: bool,
@@ -218,8 +215,7 @@ impl Criteria {
         if has_whole_run && targets.are_default() {
             outages.extend(scenario.scheduled_outages().into_iter().take(MAX_OUTAGES));
         }
-        let (defaults, windows) =
-            (Targets::new(Vec::new(), TargetOrigin::Default), TargetWindows::new(scenario));
+        let windows = TargetWindows::new(scenario);
         for (target, claim) in targets.claims.iter().enumerate() {
             for &outage in &outages {
                 for window in windows.of_outage(claim, outage) {
@@ -227,13 +223,13 @@ impl Criteria {
                 }
             }
             if has_whole_run {
-                let is_added = target + targets.added_defaults >= targets.claims.len();
-                for probe in
-                    windows.of_run(claim, if is_added { &defaults } else { targets }, period)
-                {
+                for probe in windows.of_run(claim, targets, period) {
                     self.add_check(target, &probe.metric, probe.window);
                 }
             }
+        }
+        if has_whole_run {
+            self.mark_minor_hours(scenario);
         }
     }
 
@@ -317,9 +313,22 @@ impl Criteria {
         Some(peaks)
     }
 
-    /// Marks the checks of large batches, and makes that of an hour minor if its target has over twice the
-    /// faxes in another.
+    /// Marks the checks of large batches, and the [minor hours](Self::mark_minor_hours) of an outage.
     pub(super) fn prepare_for_screening(&mut self, scenario: &Scenario) {
+        for check in 0..self.checks.len() {
+            let source = FaxScope::of_metric(scenario, &self.probe_of(check).metric).source;
+            let traffic = source.map(|source| &scenario.traffic[source]);
+            self.checks[check].is_of_large_batch = !has_uneven_runs(scenario)
+                && traffic.is_some_and(|traffic| {
+                    matches!(traffic.arrivals, Arrivals::At { .. })
+                        && traffic.batch.mean() >= LARGE_BATCH
+                });
+        }
+        self.mark_minor_hours(scenario);
+    }
+
+    /// Makes the check of an hour minor if its target has over twice the faxes in another.
+    fn mark_minor_hours(&mut self, scenario: &Scenario) {
         let mut loads = Vec::new();
         for check in 0..self.checks.len() {
             let WindowedMetric { metric, window } = self.probe_of(check);
@@ -329,12 +338,6 @@ impl Criteria {
             let hour = window.or(busy_hour.filter(|_| is_of_busy_hour));
             let hour = hour.filter(|hour| hour.length() == HOUR && is_diluted_by_time(metric));
             loads.push(hour.map(|hour| scope.faxes_in(hour)));
-            let source = scope.source.map(|source| &scenario.traffic[source]);
-            self.checks[check].is_of_large_batch = !has_uneven_runs(scenario)
-                && source.is_some_and(|traffic| {
-                    matches!(traffic.arrivals, Arrivals::At { .. })
-                        && traffic.batch.mean() >= LARGE_BATCH
-                });
         }
         for (check, load) in loads.iter().enumerate() {
             let others = self.checks_of(self.checks[check].target).filter_map(|other| loads[other]);

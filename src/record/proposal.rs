@@ -23,8 +23,19 @@ pub(crate) struct Proposal {
     pub(crate) servers_that_fail_faxes: Vec<String>,
     /// Whether parts fail only at a time that the user gave.
     pub(crate) has_chosen_time: bool,
-    /// The gain from `hardened`, if it is large and the site may not use that policy.
-    pub(crate) hardened_gain: Option<PolicyGain>,
+    pub(crate) existing_carriers: Option<CarrierAlternative>,
+}
+
+/// A design without the new trunks, in which the existing ones deliver all numbers as those would have to.
+/// Only screening has judged it.
+#[derive(Clone, Debug)]
+pub(crate) struct CarrierAlternative {
+    /// The trunks that would deliver further numbers.
+    pub(crate) trunks: Vec<String>,
+    pub(crate) numbers: Vec<String>,
+    /// The `--set` options that let them.
+    pub(crate) set: Vec<String>,
+    pub(crate) cost: f64,
 }
 
 impl Proposal {
@@ -329,15 +340,4 @@ impl PriceList {
     pub(crate) const fn of(&self, item: Item) -> f64 {
         self.prices[item as usize]
     }
-}
-
-/// The respect in which another policy would do much better.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum PolicyGain {
-    /// It meets the targets in these failures, which the proposal misses or assumes away.
-    Survives(Vec<String>),
-    /// It does as well without the new parts.
-    NoNewParts,
-    /// It does as well without any purchase.
-    NoPurchase,
 }

@@ -1,19 +1,16 @@
-//! Runs the analyses that follow the ranking: the advice on batches, the search for a design, and the
-//! capacity check.
+//! Runs the analyses that follow the ranking: the advice on batches, and the search for a design.
 
 use super::request::{CaseOptions, FailoverRequest};
 use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
-use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, Situation, missing_targets, plan_capacity};
+use crate::experiment::capacity::Situation;
 use crate::experiment::cases::{Outage, RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::failover::FailureQuery;
-use crate::experiment::failover::proposal::{SearchError, SearchRun, add_changes, propose};
+use crate::experiment::failover::proposal::{SearchError, SearchRun, propose};
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
-use crate::record::decision::{CapacityCheck, Decision};
+use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
 use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
@@ -43,20 +40,11 @@ impl FailoverRequest {
         let proposal =
             propose((query, design), self.replications, findings.main(), &mut source, &report)
                 .map_err(invalid)?;
-        // The page gives one number of lines for each set of targets.
-        let is_sized = proposal.has_sizes()
-            && missing_targets(&site.scenario, &query.targets.claims).is_empty();
-        let capacity = match failure {
-            Some(error) => Err(error),
-            None if self.wants_page && !is_sized => {
-                self.check_capacity(query, site, findings, store)
-            }
-            None => Ok(None),
-        };
-        let capacity =
-            if let Err(AnalysisError::Cancelled(_)) = capacity { None } else { capacity? };
+        match failure {
+            None | Some(AnalysisError::Cancelled(_)) => {}
+            Some(error) => return Err(error),
+        }
         Ok(Decision {
-            capacity,
             options: self.confirming_options(&proposal),
             proposal,
             file: file.to_owned(),
@@ -99,47 +87,6 @@ impl FailoverRequest {
         options.parts.retain(|part| !proposal.assumed_redundant().contains(part));
         (options.parts.is_empty() == self.options.parts.is_empty())
             .then(|| self.option_words(&options).collect())
-    }
-
-    /// Answers as `faxsim plan` does for the first policy, without the scenario's own incidents.
-    /// Targets that ignore busy or waiting calls would make one line enough, so the default targets
-    /// stand in for those that are missing.
-    fn check_capacity(
-        &self,
-        analysis: &FailureQuery<'_>,
-        loaded: &LoadedScenario,
-        findings: &FailoverFindings,
-        mut store: &RunStore,
-    ) -> Result<Option<CapacityCheck>, AnalysisError> {
-        let loaded = without_incidents(loaded, findings)?;
-        let Ok(resource) = SizedResource::from_scenario(&loaded.scenario) else { return Ok(None) };
-        let mut targets = analysis.targets.clone();
-        let added = missing_targets(&loaded.scenario, &targets.claims);
-        targets.claims.extend(added.iter().filter_map(|target| loaded.claim(target).ok()));
-        // The added targets hold where they do in `faxsim plan`.
-        targets.added_defaults = added.len();
-        targets.compared_windows = analysis.compared_windows(&findings.outages);
-        let limit = RunLimit::new(self.replications, &loaded.scenario);
-        let request = CapacityRequest::new(
-            &loaded,
-            resource,
-            vec![(SituationKind::Baseline, targets)],
-            limit,
-        );
-        let Ok(request) = request else { return Ok(None) };
-        let request = CapacityRequest { wants_curves: false, wants_headroom: false, ..request };
-        let mut plan = plan_capacity(&request, &mut store)?;
-        add_changes(&mut plan, &loaded);
-        let assessment = &plan.situations[0].at_current_capacity;
-        // Near a limit, other runs may decide otherwise. The verdict of the analysis stands.
-        let own = assessment
-            .targets
-            .iter()
-            .take(analysis.targets.claims.len())
-            .filter(|result| result.applies);
-        let verdict = own.map(|result| result.verdict).min_by_key(|verdict| verdict.rank());
-        let is_usable = !assessment.is_vacuous() && verdict == findings.main().baseline.verdict();
-        Ok(is_usable.then_some(CapacityCheck { plan, added_target_count: added.len() }))
     }
 }
 

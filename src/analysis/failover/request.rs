@@ -22,8 +22,6 @@ pub struct FailoverRequest {
     pub(crate) replications: Option<u32>,
     /// The name of the file for a proposal, if one is wanted.
     pub(crate) proposed_file: Option<String>,
-    /// Whether a proposal comes with the capacity check of its page.
-    pub(crate) wants_page: bool,
     /// Whether shards must have made the first runs.
     pub(crate) is_merge: bool,
     /// Whether no output has the remedies.

@@ -1,7 +1,7 @@
 //! Adds runs to one design until it is clear whether it meets its targets in all cases. A check is
 //! one target in one time window.
 
-use super::judge::{AMPLE_SLACK, Evidence, Judge};
+use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
 use super::run_source::{CaseRun, Extent, RunSource};
 use crate::experiment::criteria::Criteria;
@@ -102,6 +102,33 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             targets.filter(|&target| results[target].verdict == TargetVerdict::No).collect();
     }
 
+    /// Like [`Self::decide`], but starts with only `first` runs, and stops as soon as every check is
+    /// [plain](Evidence::plain_verdict). This is for a search whose result other runs confirm.
+    pub(crate) fn decide_early<E>(
+        &mut self,
+        first: u32,
+        (source, purpose): Runs<'_, R, E>,
+    ) -> Result<(), E> {
+        let first_checkpoint = self.judge.first_checkpoint();
+        let early = [first, 2 * first].into_iter().filter(|&count| count < first_checkpoint);
+        for (step, count) in early.chain(self.judge.checkpoints()).enumerate() {
+            self.extend(count, (source, purpose))?;
+            if step == 0 {
+                self.skip_quiet_checks();
+            }
+            self.settle_plain_checks();
+            if count >= first_checkpoint {
+                self.update_verdicts();
+            }
+            if self.cases().into_iter().all(|case| self.open_checks(case).next().is_none()) {
+                break;
+            }
+        }
+        self.update_verdicts();
+        self.skip_quiet_checks();
+        Ok(())
+    }
+
     /// Leaves out the checks that show [only noise](Evidence::is_only_noise), for a search whose result other
     /// runs confirm.
     pub(crate) fn skip_quiet_checks(&mut self) {
@@ -117,25 +144,19 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         }
     }
 
-    /// Decides the checks of large batches if all runs so far are far from the limit, for a search whose
-    /// result other runs confirm. Such a batch fares much the same in every run.
-    pub(crate) fn settle_plain_batches(&mut self) {
+    /// Decides the checks that are far from their limits.
+    fn settle_plain_checks(&mut self) {
         for case in self.cases() {
             for check in 0..self.criteria.checks.len() {
-                if !self.criteria.checks[check].is_of_large_batch
-                    || self.verdicts[case][check] != TargetVerdict::Undecided
-                {
+                if self.verdicts[case][check] != TargetVerdict::Undecided {
                     continue;
                 }
-                let slacks: Vec<_> = self.runs[case]
-                    .chunks(1)
-                    .map(|run| self.evidence_from(check, run).slack())
-                    .collect();
-                if slacks.iter().all(|&slack| slack >= AMPLE_SLACK) {
-                    self.verdicts[case][check] = TargetVerdict::Yes;
-                } else if slacks.iter().all(|&slack| slack <= -1.0) {
-                    self.verdicts[case][check] = TargetVerdict::No;
-                }
+                let runs = self.runs[case].chunks(1);
+                let slacks: Vec<_> =
+                    runs.map(|run| self.evidence_from(check, run).slack()).collect();
+                let is_large_batch = self.criteria.checks[check].is_of_large_batch;
+                self.verdicts[case][check] =
+                    self.evidence(case, check).plain_verdict(&slacks, is_large_batch);
             }
         }
     }

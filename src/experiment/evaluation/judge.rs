@@ -54,6 +54,18 @@ const MINOR_CHECK_RUNS: usize = 60;
 /// permitted mean passes that test with a probability of 1 %.
 const QUIET_FAILURES: f64 = 0.25;
 
+/// A value with this slack is under a quarter of what its limit allows.
+const PLAIN_SLACK: f64 = 0.75;
+/// Such a value is plain once the target allows this many failures in its runs,
+const PLAIN_FAILURES: f64 = 6.0;
+/// or after this many runs that allow `MINOR_CHECK_FAILURES`.
+const PLAIN_RUNS: usize = 20;
+
+/// Beyond this slack, a value is over four times what its limit allows.
+pub(crate) const GROSS_SLACK: f64 = -3.0;
+/// Fewer failures than this may be a single unlucky burst.
+const MIN_GROSS_FAILURES: f64 = 6.0;
+
 /// This many equal values are significant in any test.
 const ENOUGH_VALUES: f64 = 20.0;
 
@@ -114,6 +126,28 @@ impl Evidence<'_> {
             || self.is_quiet()
                 && !self.is_exact
                 && -self.slack() * allowed <= 1.0 + 2.0 * allowed.sqrt()
+    }
+
+    /// Returns the verdict if the value is so far from its limit that a search needs no test. `slacks` has
+    /// the slack of each run. A large batch fares much the same in every run.
+    pub(super) fn plain_verdict(&self, slacks: &[f64], is_large_batch: bool) -> TargetVerdict {
+        let slack = self.slack();
+        let allowed = self.allowed_failures();
+        let is_gross = slack <= GROSS_SLACK
+            && allowed.is_none_or(|allowed| (1.0 - slack) * allowed >= MIN_GROSS_FAILURES);
+        if (is_large_batch || is_gross) && slacks.iter().all(|&own| own <= -1.0) {
+            return TargetVerdict::No;
+        }
+        let has_even_runs = self.days.is_none() && !self.has_random_surges;
+        let has_enough_runs = has_even_runs && allowed >= Some(PLAIN_FAILURES)
+            || self.runs >= PLAIN_RUNS
+                && allowed.is_none_or(|allowed| allowed >= MINOR_CHECK_FAILURES);
+        if slack >= PLAIN_SLACK && has_enough_runs
+            || is_large_batch && slacks.iter().all(|&own| own >= AMPLE_SLACK)
+        {
+            return TargetVerdict::Yes;
+        }
+        TargetVerdict::Undecided
     }
 
     /// Returns whether nothing has failed among so many calls or faxes that even a sample with one

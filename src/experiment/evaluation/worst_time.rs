@@ -43,10 +43,6 @@ impl TimeChoice {
         Self { first: (0..count).collect(), doubtful: Vec::new() }
     }
 
-    pub(crate) fn only(time: usize) -> Self {
-        Self { first: vec![time], doubtful: Vec::new() }
-    }
-
     /// Chooses the worst time for each target, or its busiest if it is clearly met at all, and the
     /// most harmful times.
     pub(crate) fn new(pilots: &[Pilot]) -> Self {

@@ -43,7 +43,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
         ChangeKind::PairedBalancer { name, lan, domains, trunks } => format!(
             "Give the load balancer {name} a redundant partner{}{}{}.",
             clause(" on", lan.as_slice()), clause(", which does not fail with", domains),
-            clause(". Either of the two must be able to carry", trunks)
+            clause(". Either must be able to carry", trunks)
         ),
         ChangeKind::SecondCopy => "Keep two copies of each fax instead of one, whenever a peer can store the second.".to_owned(),
         ChangeKind::AcceptOneCopy => "Accept faxes with one copy while no peer can store a second, instead of turning them away.".to_owned(),

@@ -2,12 +2,11 @@
 
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
-use crate::record::capacity::{CapacityPlan, TargetResult};
-use crate::record::decision::Decision;
+use crate::record::capacity::TargetResult;
 use crate::record::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity::{TargetLabels, format_approx, verdict};
-use crate::report::format::{self, join_with_and};
+use crate::report::capacity::{TargetLabels, format_approx};
+use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
 use crate::units::Span;
@@ -33,63 +32,20 @@ pub(in crate::report) fn opening(findings: &FailoverFindings) -> [String; 2] {
     [verdict, sentences.join(" ")]
 }
 
-/// Says whether the site has enough lines or channels while nothing fails.
-pub(in crate::report) fn describe_capacity(
-    findings: &FailoverFindings,
-    decision: Option<&Decision>,
-) -> String {
-    let Some(check) = decision.and_then(|it| it.capacity.as_ref()) else {
-        let verdict = match findings.main().baseline.verdict() {
-            Some(TargetVerdict::Yes) => "the site meets the targets",
-            Some(TargetVerdict::No) => "the site misses a target",
-            Some(TargetVerdict::Undecided) => {
-                "it is inconclusive whether the site meets the targets"
-            }
-            None => "no traffic that the targets cover is offered",
-        };
-        let value = findings.main().baseline.worst_target().and_then(TargetResult::value_and_limit);
-        let value = value.map(|value| format!(": {value}")).unwrap_or_default();
-        let window =
-            super::baseline_window(findings).map(|window| format!(" {window}")).unwrap_or_default();
-        return format!("Without a failure, {verdict}{window}{value}.");
+/// Says whether the site meets its targets while nothing fails.
+pub(in crate::report) fn describe_capacity(findings: &FailoverFindings) -> String {
+    let baseline = &findings.main().baseline;
+    let verdict = match baseline.verdict() {
+        Some(TargetVerdict::Yes) => "the site meets the targets",
+        Some(TargetVerdict::No) => "the site misses a target",
+        Some(TargetVerdict::Undecided) => "it is inconclusive whether the site meets the targets",
+        None => "no traffic that the targets cover is offered",
     };
-    let sentence = describe_plan(&check.plan);
-    let added = check.added_targets();
-    if added.is_empty() {
-        return sentence;
-    }
-    let mut described = Vec::new();
-    for result in added {
-        let labels = TargetLabels::new(&result.target);
-        let missed_with = result.mean.filter(|_| result.verdict == TargetVerdict::No);
-        let value = missed_with
-            .map(|it| format!(" (missed, with {})", labels.format_value(&result.target, it.value)));
-        described.push(labels.requirement() + &value.unwrap_or_default());
-    }
-    let noun = if added.len() == 1 { "target" } else { "targets" };
-    let is_missed = added.iter().any(|it| it.verdict == TargetVerdict::No);
-    let caveat = if is_missed { " The changes aim only at your own targets." } else { "" };
-    format!(
-        "To size the lines, faxsim adds its default {noun}: {}. {sentence}{caveat}",
-        join_with_and(&described)
-    )
-}
-
-fn describe_plan(plan: &CapacityPlan) -> String {
-    let (situation, statement) = (&plan.situations[0], verdict::headline(plan).concat());
-    let (first, rest) = statement.trim_end_matches('.').split_at(1);
-    let has_equal_trunks = plan.trunks.iter().all(|trunk| trunk.floor == 0);
-    let need = match (situation.at_current_capacity.verdict, has_equal_trunks) {
-        // The need of the smallest trunk depends on the others.
-        (TargetVerdict::Yes, false) => {
-            return "Without a failure, the trunks have enough channels.".to_owned();
-        }
-        (TargetVerdict::Yes, true) => {
-            format!(": {}", verdict::describe_needed(plan, situation).join(", "))
-        }
-        _ => String::new(),
-    };
-    format!("Without a failure, {}{rest}{need}.", first.to_lowercase())
+    let value = baseline.worst_target().and_then(TargetResult::value_and_limit);
+    let value = value.map(|value| format!(": {value}")).unwrap_or_default();
+    let window =
+        super::baseline_window(findings).map(|window| format!(" {window}")).unwrap_or_default();
+    format!("Without a failure, {verdict}{window}{value}.")
 }
 
 /// Returns the assumptions of the site and of any `changed` one, each as a subject and its sentences.

@@ -13,7 +13,7 @@ use crate::record::failover::{
     DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
 };
 use crate::record::metrics;
-use crate::record::proposal::{Change, ChangeKind, Item, Miss, PolicyGain, Proposal};
+use crate::record::proposal::{CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::format::{self, join_with_and, shell_quote};
@@ -122,7 +122,8 @@ fn has_pairs(findings: &FailoverFindings) -> bool {
 }
 
 pub(in crate::report) fn remarks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
-    [added_harms(findings, proposal), open_risks(findings, proposal)].concat()
+    let alternative = Vec::from_iter(describe_existing_carriers(proposal));
+    [alternative, added_harms(findings, proposal), open_risks(findings, proposal)].concat()
 }
 
 /// Returns sentences on what the changes make worse.
@@ -265,23 +266,28 @@ fn describe_open_failures(
     sentences
 }
 
-/// Returns the line on `hardened`, if the proposal uses it or it would do much better.
+/// Returns the line on `hardened`, if the proposal uses it.
 pub(in crate::report) fn policy_note(proposal: &Proposal) -> Option<String> {
-    if let Some(ChangeKind::Policy { to, .. }) = proposal.changes.first().map(|change| &change.kind)
-        && to.starts_with("hardened")
-    {
-        return Some(ABOUT_HARDENED.to_owned());
+    match &proposal.changes.first()?.kind {
+        ChangeKind::Policy { to, .. } if to.starts_with("hardened") => {
+            Some(ABOUT_HARDENED.to_owned())
+        }
+        _ => None,
     }
-    let gain = match proposal.hardened_gain.as_ref()? {
-        PolicyGain::Survives(failures) => format!(
-            " with two copies of each fax would probably also survive the failure of {}",
-            names(failures)
-        ),
-        PolicyGain::NoNewParts => " would probably do as well without the new parts".to_owned(),
-        PolicyGain::NoPurchase => " would probably do as well without any purchase".to_owned(),
-    };
+}
+
+/// Says that the existing carriers could stand in for the new trunks.
+pub(in crate::report) fn describe_existing_carriers(proposal: &Proposal) -> Option<String> {
+    let CarrierAlternative { trunks, numbers, set, cost } = proposal.existing_carriers.as_ref()?;
+    let options: Vec<_> =
+        set.iter().map(|option| format!("--set {}", shell_quote(option))).collect();
     Some(format!(
-        "The policy `hardened`{gain}. {ABOUT_HARDENED} To allow it, list it in `[design] policies`."
+        "The existing carriers would probably do without a new trunk, at an additional cost of {}, if {} \
+         could deliver the calls for {}. To check that, repeat this command with `{}`.",
+        amount(*cost),
+        names(trunks),
+        names(numbers),
+        options.join(" ")
     ))
 }
 

@@ -266,7 +266,6 @@ impl Failover {
             options: CaseOptions { at, duration, parts, pairs, rules, targets, set },
             replications: self.replications,
             proposed_file: None,
-            wants_page: self.report.is_some(),
             is_merge,
             skips_remedies: !(self.all || self.json || has_folder) && self.options.parts.is_empty(),
         }

@@ -1,13 +1,16 @@
-//! Decides whether a candidate is good enough in a failure.
+//! Decides whether a candidate is good enough in a case.
 //!
 //! Distances from a limit are slacks: 1 is flawless, 0 is at the limit, and -1 is twice the failures
 //! that the target allows.
 
-use super::SearchError;
+use super::binding::Case;
 use super::candidate::Candidate;
-use super::runs::Runs;
+use super::screening::{Effort, Screening};
+use super::{Search, SearchError};
+use crate::experiment::evaluation::judge::GROSS_SLACK;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
+use crate::record::failover::Impact;
 use crate::record::proposal::Miss;
 use crate::record::sizing::TargetVerdict;
 
@@ -15,78 +18,81 @@ use crate::record::sizing::TargetVerdict;
 const PROMISING_SLACK: f64 = 0.15;
 /// A value with this slack is inconclusive for lack of traffic, which no change can remedy.
 const FLAWLESS_SLACK: f64 = 0.9;
-/// A few runs measure a miss beyond this slack well enough.
-pub(super) const GROSS_SLACK: f64 = -3.0;
 
-/// A case in which the targets must hold.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Goal {
-    /// `None` for the site without a failure.
-    pub(super) failure: Option<String>,
-    /// The index of the only outage time that is screened. `None` for the worst of all.
-    pub(super) time: Option<usize>,
-    /// Whether the runs of confirmation decide, because they have contradicted the screening.
-    pub(super) needs_confirmation: bool,
-}
-
-impl Goal {
-    pub(super) const fn screened(failure: Option<String>) -> Self {
-        Self { failure, time: None, needs_confirmation: false }
-    }
-
-    pub(super) fn miss(&self, result: TargetResult) -> Miss {
-        Miss { failure: self.failure.clone(), result }
-    }
-}
-
-/// The slack that may be given up for a saving.
+/// What a candidate may give up, compared with a dearer one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Tolerance {
-    /// For a setting, a line or a channel.
+    /// For a setting, a line or a channel. Each target must be clearly met, or served about as well.
     Small,
-    /// For a purchase, which must at least cut a miss by a third.
+    /// Like `Small`, but a value that promises to pass is enough. This is for a saving that justifies the
+    /// runs of a close confirmation.
+    Promising,
+    /// Like `Promising`, for a purchase. That must at least cut a miss by a third.
     Large,
 }
 
 impl Tolerance {
+    /// Returns the slack that may be given up, if the dearer candidate has this `slack`.
     pub(super) fn at(self, slack: f64) -> f64 {
         match self {
             _ if slack >= PROMISING_SLACK => 0.2 * slack,
-            Self::Small => 0.25 * (1.0 - slack),
+            Self::Small | Self::Promising => 0.25 * (1.0 - slack),
             Self::Large => 0.5 * (2.0 - slack),
         }
     }
 }
 
-fn is_met(result: &TargetResult) -> bool {
+pub(super) fn is_met(result: &TargetResult) -> bool {
     !result.applies || result.verdict == TargetVerdict::Yes
 }
 
-impl Runs<'_, '_> {
+impl Search<'_, '_> {
+    pub(super) fn screen(
+        &mut self,
+        candidate: &Candidate,
+        case: &Case,
+        effort: Effort,
+    ) -> Result<Screening, SearchError> {
+        self.screener.screen(candidate, case, effort, &mut self.runs)
+    }
+
+    /// Returns the slack of `target` for both candidates, with the same traffic.
+    pub(super) fn paired_slacks(
+        &mut self,
+        [first, second]: [&Candidate; 2],
+        case: &Case,
+        target: usize,
+        effort: Effort,
+    ) -> Result<[f64; 2], SearchError> {
+        let first = self.screen(first, case, effort)?.results[target].slack;
+        let second = self.screen(second, case, effort)?.results[target].slack;
+        Ok([first, second])
+    }
+
     /// Returns the targets that `candidate` cannot be expected to meet, each with its index.
     pub(super) fn unmet(
         &mut self,
         candidate: &Candidate,
-        goal: &Goal,
+        case: &Case,
     ) -> Result<Vec<(usize, TargetResult)>, SearchError> {
+        if case.in_structure(&candidate.structure).is_none() {
+            return Ok(Vec::new());
+        }
+        if case.needs_confirmation() {
+            let impact =
+                self.confirmer.impact(candidate, case.failure.as_deref(), &mut self.runs)?;
+            return Ok(self.unconfirmed(&impact));
+        }
         let mut unmet = Vec::new();
-        let results = if goal.needs_confirmation {
-            self.confirm(candidate, goal.failure.as_deref())?
-        } else {
-            self.screen(candidate, goal)?.results
-        };
-        for (target, mut result) in
-            results.into_iter().enumerate().filter(|(_, result)| !is_met(result))
-        {
+        let results = self.screen(candidate, case, Effort::Verdict)?.results;
+        for (target, mut result) in results.into_iter().enumerate() {
+            if is_met(&result) {
+                continue;
+            }
             if result.verdict == TargetVerdict::Undecided {
-                if !goal.needs_confirmation {
-                    result = self.measure(candidate, goal, target, self.screening_limit)?;
-                }
-                // With a given number of runs, an inconclusive target need not be close to its limit.
-                let is_final = goal.needs_confirmation && self.replications.is_none();
-                if result.mean.is_none()
-                    || result.slack >= if is_final { FLAWLESS_SLACK } else { PROMISING_SLACK }
-                {
+                let all_runs = Effort::Runs(self.screener.limit);
+                result = self.screen(candidate, case, all_runs)?.results.swap_remove(target);
+                if result.mean.is_none() || result.slack >= PROMISING_SLACK {
                     continue;
                 }
             }
@@ -95,41 +101,86 @@ impl Runs<'_, '_> {
         Ok(unmet)
     }
 
-    /// Returns a target that `candidate` neither clearly meets, nor serves about as well as `reference`.
+    /// Returns the targets that a design must yet meet, given its `impact` in confirmation.
+    pub(super) fn unconfirmed(&self, impact: &Impact) -> Vec<(usize, TargetResult)> {
+        // With a given number of runs, an inconclusive target need not be close to its limit.
+        let least_slack =
+            if self.confirmer.replications.is_none() { FLAWLESS_SLACK } else { PROMISING_SLACK };
+        let mut unmet: Vec<_> = impact.targets.iter().cloned().enumerate().collect();
+        unmet.retain(|(_, result)| {
+            let is_excused = result.verdict == TargetVerdict::Undecided
+                && (result.mean.is_none() || result.slack >= least_slack);
+            !is_met(result) && !is_excused
+        });
+        unmet
+    }
+
+    /// Returns a target that `candidate` neither meets in `case`, nor serves about as well as `reference`.
     /// So a target that no design meets still keeps what can be gained for it.
     pub(super) fn shortfall(
         &mut self,
         candidate: &Candidate,
         reference: &Candidate,
-        goal: &Goal,
+        case: &Case,
         tolerance: Tolerance,
     ) -> Result<Option<Miss>, SearchError> {
-        if goal.needs_confirmation {
-            for (target, result) in self.unmet(candidate, goal)? {
-                if self.unmet(reference, goal)?.iter().all(|(other, _)| *other != target) {
-                    return Ok(Some(goal.miss(result)));
-                }
-            }
-            return Ok(None);
+        if case.needs_confirmation() {
+            return self.confirmed_shortfall(candidate, reference, case);
         }
-        let own = self.screen(candidate, goal)?;
-        let mut open: Vec<_> =
-            own.results.into_iter().enumerate().filter(|(_, result)| !is_met(result)).collect();
+        let Some(result) = self.worse_target(candidate, reference, case, tolerance)? else {
+            return Ok(None);
+        };
+        let miss = case.miss(result);
+        let is_excused = miss.result.verdict == TargetVerdict::Undecided
+            && match tolerance {
+                Tolerance::Small => self.site_meets(&miss),
+                Tolerance::Promising | Tolerance::Large => self.unmet(candidate, case)?.is_empty(),
+            };
+        Ok((!is_excused).then_some(miss))
+    }
+
+    fn confirmed_shortfall(
+        &mut self,
+        candidate: &Candidate,
+        reference: &Candidate,
+        case: &Case,
+    ) -> Result<Option<Miss>, SearchError> {
+        for (target, result) in self.unmet(candidate, case)? {
+            if self.unmet(reference, case)?.iter().all(|(other, _)| *other != target) {
+                return Ok(Some(case.miss(result)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns a target that screening finds neither clearly met by `candidate`, nor about as near as with
+    /// `reference`.
+    fn worse_target(
+        &mut self,
+        candidate: &Candidate,
+        reference: &Candidate,
+        case: &Case,
+        tolerance: Tolerance,
+    ) -> Result<Option<TargetResult>, SearchError> {
+        let own = self.screen(candidate, case, Effort::Verdict)?;
+        let mut open: Vec<_> = own.results.into_iter().enumerate().collect();
+        open.retain(|(_, result)| !is_met(result));
         open.stable_sort_by_key(|(target, result)| (result.verdict.rank(), *target));
         for (target, result) in open {
-            let best = self.screen(reference, goal)?.results.into_iter().nth(target);
+            let best =
+                self.screen(reference, case, Effort::Verdict)?.results.into_iter().nth(target);
             let Some(best) = best.filter(|best| !is_met(best) || result.slack >= best.slack / 2.0)
             else {
-                return Ok(Some(goal.miss(result)));
+                return Ok(Some(result));
             };
             // The first runs show a large difference, and all of them a small one.
-            for runs in [own.runs, self.screening_limit] {
+            for runs in [own.runs, self.screener.limit] {
                 let [slack, best_slack] =
-                    self.paired_slacks([candidate, reference], goal, target, runs)?;
-                let is_final = runs == self.screening_limit || best.slack < GROSS_SLACK;
-                if best_slack - slack > tolerance.at(best_slack) + if is_final { 0.0 } else { 1.0 }
-                {
-                    return Ok(Some(goal.miss(result)));
+                    self.paired_slacks([candidate, reference], case, target, Effort::Runs(runs))?;
+                let is_final = runs == self.screener.limit || best.slack < GROSS_SLACK;
+                let doubt = if is_final { 0.0 } else { 1.0 };
+                if best_slack - slack > tolerance.at(best_slack) + doubt {
+                    return Ok(Some(result));
                 }
                 if is_final {
                     break;
@@ -139,53 +190,40 @@ impl Runs<'_, '_> {
         Ok(None)
     }
 
-    /// Returns the first [shortfall](Self::shortfall) in any of `goals`.
-    pub(super) fn first_shortfall(
+    /// Returns the first of `cases` with a [shortfall](Self::shortfall). That is mostly the very first, so
+    /// only the others are prepared together.
+    pub(super) fn first_rejection(
         &mut self,
         candidate: &Candidate,
         reference: &Candidate,
-        goals: &[Goal],
-    ) -> Result<Option<Miss>, SearchError> {
-        for goal in goals {
-            if let Some(miss) = self.shortfall(candidate, reference, goal, Tolerance::Small)? {
-                return Ok(Some(miss));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Like [`Self::first_shortfall`], but a value that promises to pass is enough. This is for a
-    /// saving that justifies the runs of a close confirmation.
-    pub(super) fn first_clear_shortfall(
-        &mut self,
-        candidate: &Candidate,
-        reference: &Candidate,
-        goals: &[Goal],
+        cases: &[Case],
         tolerance: Tolerance,
-    ) -> Result<Option<Miss>, SearchError> {
-        for goal in goals {
-            if let Some(miss) = self.shortfall(candidate, reference, goal, tolerance)?
-                && (miss.result.verdict == TargetVerdict::No
-                    || !self.unmet(candidate, goal)?.is_empty())
-            {
-                return Ok(Some(miss));
+    ) -> Result<Option<(Case, Miss)>, SearchError> {
+        for (index, case) in cases.iter().enumerate() {
+            if index == 1 {
+                self.screener.prepare(candidate, &cases[1..], Effort::Verdict, &mut self.runs)?;
+            }
+            if let Some(miss) = self.shortfall(candidate, reference, case, tolerance)? {
+                return Ok(Some((case.clone(), miss)));
             }
         }
         Ok(None)
     }
 
-    /// Returns the slack of `target` for both candidates, with the same traffic.
-    pub(super) fn paired_slacks(
-        &mut self,
-        candidates: [&Candidate; 2],
-        goal: &Goal,
-        target: usize,
-        runs: u32,
-    ) -> Result<[f64; 2], SearchError> {
-        let mut slacks = [0.0; 2];
-        for (slack, candidate) in slacks.iter_mut().zip(candidates) {
-            *slack = self.measure(candidate, goal, target, runs)?.slack;
-        }
-        Ok(slacks)
+    /// Returns the impact of `failure`, or of none, on the unchanged site.
+    pub(super) fn original_impact(&self, failure: Option<&str>) -> Option<&Impact> {
+        failure.map_or(Some(&self.findings.baseline), |name| self.findings.impact_of(name))
+    }
+
+    /// Returns the result of the unchanged site for the target and failure of `miss`.
+    pub(super) fn original_result(&self, miss: &Miss) -> Option<&TargetResult> {
+        let targets = &self.original_impact(miss.failure.as_deref())?.targets;
+        targets.iter().find(|result| result.target == miss.result.target)
+    }
+
+    /// Returns whether the unchanged site meets the target of `miss`. A mere doubt of screening then
+    /// justifies no change.
+    fn site_meets(&self, miss: &Miss) -> bool {
+        self.original_result(miss).is_some_and(|result| result.verdict == TargetVerdict::Yes)
     }
 }

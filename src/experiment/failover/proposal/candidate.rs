@@ -1,6 +1,7 @@
 //! A candidate design: the structure that some actions give the site, and its lines and channels.
 
 use std::rc::Rc;
+use std::slice;
 
 use super::actions::{self, Action, Edit};
 use super::reservations::reserved;
@@ -14,6 +15,8 @@ use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 /// The user's site, without faults.
 pub(super) struct Site {
     pub(super) loaded: LoadedScenario,
+    /// The options by which `loaded` differs from the user's site.
+    pub(super) set: Vec<String>,
     /// The parts to fail. If empty, all are tried.
     pub(super) chosen_parts: Vec<String>,
     /// The size below which no new server or trunk goes, if the targets ignore some of its calls.
@@ -22,6 +25,8 @@ pub(super) struct Site {
 
 /// The site after some actions.
 pub(super) struct Structure {
+    /// The options of its [`Site`].
+    site_set: Vec<String>,
     /// Includes those that do not apply to this structure.
     pub(super) actions: Vec<Action>,
     pub(super) edits: Vec<(Action, Edit)>,
@@ -61,8 +66,14 @@ impl Structure {
             }
         }
         let graph = NetworkGraph::approximate(&loaded);
-        let mut structure =
-            Self { actions, edits, loaded, failures: Vec::new(), groups: Vec::new() };
+        let mut structure = Self {
+            site_set: site.set.clone(),
+            actions,
+            edits,
+            loaded,
+            failures: Vec::new(),
+            groups: Vec::new(),
+        };
         structure.list_failures(site, &graph);
         structure.list_groups(site, &graph);
         Rc::new(structure)
@@ -243,12 +254,27 @@ impl Candidate {
         group.parts.iter().map(|part| self.sizes[part]).max().unwrap_or(group.least)
     }
 
-    /// Returns the largest size of any part of `groups`, which may be of another structure, above its least.
-    pub(super) fn largest_added(&self, groups: &[SizeGroup]) -> Option<u32> {
-        let sizes = groups
-            .iter()
-            .filter_map(|group| Some((*self.sizes.get(&group.parts[0])?, group.least)));
-        sizes.filter(|(size, least)| size > least).map(|(size, _)| size).max()
+    /// Returns this candidate with no part of `groups` larger than `cap`, as far as they can be.
+    pub(super) fn capped(&self, groups: &[SizeGroup], cap: u32) -> Self {
+        let mut capped = self.clone();
+        for group in groups.iter().filter(|group| self.size_of(group) > cap) {
+            capped = capped.resized(slice::from_ref(group), group.below(cap + 1));
+        }
+        capped
+    }
+
+    /// Returns another `structure` with the sizes of this candidate. A further part gets the size of its model.
+    pub(super) fn as_start_of(&self, structure: &Rc<Structure>) -> Self {
+        let mut start = self.with_structure(structure);
+        for part in structure.actions.iter().filter_map(Action::new_part) {
+            let group = structure.groups.iter().find(|group| group.parts.contains(&part.name));
+            if let Some(group) = group.filter(|_| !self.sizes.contains_key(&part.name))
+                && let Some(&size) = self.sizes.get(&part.model)
+            {
+                start = start.resized(slice::from_ref(group), size);
+            }
+        }
+        start
     }
 
     pub(super) fn scenario(&self) -> Scenario {
@@ -283,8 +309,8 @@ impl Candidate {
 
     /// Returns the `--set` options that turn the site into this candidate.
     pub(super) fn options(&self) -> Vec<String> {
-        let mut set: Vec<_> =
-            self.structure.edits.iter().flat_map(|(_, edit)| edit.set.clone()).collect();
+        let mut set = self.structure.site_set.clone();
+        set.extend(self.structure.edits.iter().flat_map(|(_, edit)| edit.set.clone()));
         for (group, size) in self.enlargements() {
             set.extend(self.size_options(&group, size));
         }

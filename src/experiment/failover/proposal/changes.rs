@@ -2,21 +2,54 @@
 
 use std::slice;
 
-use super::acceptance::{Goal, Tolerance};
-use super::actions::{Action, Edit, without};
+use super::acceptance::Tolerance;
+use super::actions::{Edit, without};
+use super::binding::Case;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::{Search, SearchError};
 use crate::experiment::design::path_of;
 use crate::ordering::StableSort as _;
-use crate::record::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss, PolicyGain};
+use crate::record::failover::PolicyFindings;
+use crate::record::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss};
 use crate::record::sizing::TargetVerdict;
 
+/// A change, and the design that lacks only this change.
+pub(super) struct ListedChange {
+    pub(super) change: Change,
+    pub(super) reverted: Candidate,
+}
+
 impl Search<'_, '_> {
-    /// Returns each change of `design`, without a reason, and the design that lacks only this change.
+    /// Returns the changes of `design` with their reasons. `outcome` has its failures.
+    pub(super) fn explained_changes(
+        &mut self,
+        design: &Candidate,
+        outcome: &PolicyFindings,
+    ) -> Result<Vec<Change>, SearchError> {
+        let mut changes = Vec::new();
+        for ListedChange { mut change, reverted } in self.list_changes(design)? {
+            change.reason = self.reason(&change.kind, &reverted, design)?;
+            if let ChangeKind::NewPart(part) = &mut change.kind {
+                for moved in
+                    outcome.failures.iter().flat_map(|failure| &failure.impact.moved_numbers)
+                {
+                    if moved.trunk == part.name {
+                        part.numbers.push(moved.number.clone());
+                    }
+                }
+                part.numbers.stable_sort();
+                part.numbers.dedup();
+            }
+            changes.push(change);
+        }
+        Ok(changes)
+    }
+
+    /// Returns each change of `design`, without a reason.
     pub(super) fn list_changes(
         &self,
         design: &Candidate,
-    ) -> Result<Vec<(Change, Candidate)>, SearchError> {
+    ) -> Result<Vec<ListedChange>, SearchError> {
         let (structure, mut steps) = (&design.structure, Vec::new());
         let (new, enlarged): (Vec<_>, Vec<_>) =
             design.enlargements().into_iter().partition(|(group, _)| group.owned == 0);
@@ -67,8 +100,9 @@ impl Search<'_, '_> {
         Ok(changes)
     }
 
-    /// Returns the reason for a `change` of `design`. That for a size is the failure that needs so many.
-    pub(super) fn reason(
+    /// Returns the miss of the case that rejects the removal of a `change` from `design`. The reason for a size is
+    /// the failure that needs so many.
+    fn reason(
         &mut self,
         change: &ChangeKind,
         reverted: &Candidate,
@@ -77,25 +111,28 @@ impl Search<'_, '_> {
         if let ChangeKind::Redundant { parts, .. } = change {
             return Ok(self.incurable.get(&parts[0]).cloned());
         }
-        let mut goals = self.goals(&reverted.structure);
+        let mut cases = self.binding.of(&reverted.structure);
+        self.sort_by_original_slack(&mut cases);
         if let ChangeKind::Capacity { parts, to, .. } = change
             && let Some(group) =
                 design.structure.groups.iter().find(|group| group.parts.contains(&parts[0]))
         {
             let smaller = design
                 .resized(&[SizeGroup { parts: parts.clone(), ..group.clone() }], group.below(*to));
-            let deciding = self.first_new_shortfall(&smaller, design, &goals)?;
-            if let Some(Miss { failure, .. }) = deciding {
-                goals.stable_sort_by_key(|goal| goal.failure != failure);
+            let limiting = self.binding.of(&design.structure);
+            let rejection = self.first_rejection(&smaller, design, &limiting, Tolerance::Small)?;
+            if let Some((deciding, _)) = rejection {
+                cases.stable_sort_by_key(|case| *case != deciding);
             }
         }
         // Without a new part, the others are too small even on an ordinary day, but larger ones would cure that.
         if let ChangeKind::NewPart(part) = change {
-            goals.stable_sort_by_key(|goal| {
-                (goal.failure.as_ref() != Some(&part.model), goal.failure.is_none())
+            cases.stable_sort_by_key(|case| {
+                (case.failure.as_ref() != Some(&part.model), case.failure.is_none())
             });
         }
-        let Some(mut miss) = self.clearest_miss(reverted, design, goals)? else { return Ok(None) };
+        cases.stable_sort_by_key(Case::needs_confirmation);
+        let Some(mut miss) = self.clearest_miss(reverted, design, &cases)? else { return Ok(None) };
         // Without its only change, the site has the results that the page shows for it.
         if reverted.options().is_empty()
             && let Some(result) = self.original_result(&miss)
@@ -110,11 +147,13 @@ impl Search<'_, '_> {
         &mut self,
         reverted: &Candidate,
         design: &Candidate,
-        goals: Vec<Goal>,
+        cases: &[Case],
     ) -> Result<Option<Miss>, SearchError> {
         let mut reason: Option<Miss> = None;
-        for goal in goals {
-            let Some(miss) = self.first_new_shortfall(reverted, design, &[goal])? else { continue };
+        for case in cases {
+            let Some(miss) = self.shortfall(reverted, design, case, Tolerance::Small)? else {
+                continue;
+            };
             if miss.result.verdict == TargetVerdict::No {
                 return Ok(Some(miss));
             }
@@ -123,72 +162,6 @@ impl Search<'_, '_> {
             }
         }
         Ok(reason)
-    }
-
-    /// Returns what `hardened` would gain over `design`, unless the user has decided for or against it.
-    pub(super) fn hardened_gain(
-        &mut self,
-        design: &Candidate,
-    ) -> Result<Option<PolicyGain>, SearchError> {
-        let site = &self.site.loaded;
-        if design.structure.loaded.scenario.is_hardened()
-            || site.permits("rules=hardened")
-            || !site.permits("rules")
-        {
-            return Ok(None);
-        }
-        self.runs.stage = "trying another policy";
-        let mut actions = design.structure.applied();
-        actions.retain(|action| !matches!(action, Action::Policy(_)));
-        actions.push(Action::Policy("hardened"));
-        let survived = self.survived_with(design, &actions)?;
-        if !survived.is_empty() {
-            return Ok(Some(PolicyGain::Survives(survived)));
-        }
-        actions.retain(|action| !action.is_purchase());
-        let structure = Structure::new(&self.site, actions);
-        let goals = self.goals(&structure);
-        for (gain, other) in [
-            (PolicyGain::NoPurchase, Candidate::new(&structure, 0)),
-            (PolicyGain::NoNewParts, design.with_structure(&structure)),
-        ] {
-            if other.cost(&self.prices) < design.cost(&self.prices) / 2.0
-                && self.runs.first_shortfall(&other, design, &goals)?.is_none()
-            {
-                return Ok(Some(gain));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns the failures that `design` misses or assumes away, but survives with other `actions` and
-    /// a second copy.
-    fn survived_with(
-        &mut self,
-        design: &Candidate,
-        actions: &[Action],
-    ) -> Result<Vec<String>, SearchError> {
-        let mut actions = [actions, &[Action::SecondCopy]].concat();
-        actions.retain(|action| !matches!(action, Action::AssumeRedundant(_, "disk")));
-        let (other, mut names) =
-            (design.with_structure(&Structure::new(&self.site, actions)), Vec::new());
-        for alike in &other.structure.failures {
-            let name = &alike[0].names[0];
-            let goal = Goal::screened(Some(name.clone()));
-            if (design.structure.failure(name).is_none()
-                || !self.runs.unmet(design, &goal)?.is_empty())
-                && self.runs.unmet(&other, &goal)?.is_empty()
-            {
-                names.extend(alike.iter().map(|failure| failure.names[0].clone()));
-            }
-        }
-        let goals = self.goals(&design.structure);
-        if !names.is_empty()
-            && self.runs.first_clear_shortfall(&other, design, &goals, Tolerance::Small)?.is_some()
-        {
-            names.clear();
-        }
-        Ok(names)
     }
 }
 
@@ -219,9 +192,9 @@ fn position(change: &ChangeKind, structure: &Structure) -> (u8, usize, bool) {
 }
 
 /// Assumptions about parts of one kind become one change.
-fn add_change(changes: &mut Vec<(Change, Candidate)>, change: Change, reverted: Candidate) {
+fn add_change(changes: &mut Vec<ListedChange>, change: Change, reverted: Candidate) {
     if let ChangeKind::Redundant { parts: added, kind: added_kind } = &change.kind {
-        for (known, _) in changes.iter_mut() {
+        for ListedChange { change: known, .. } in changes.iter_mut() {
             if let ChangeKind::Redundant { parts, kind } = &mut known.kind
                 && kind == added_kind
             {
@@ -229,5 +202,5 @@ fn add_change(changes: &mut Vec<(Change, Candidate)>, change: Change, reverted: 
             }
         }
     }
-    changes.push((change, reverted));
+    changes.push(ListedChange { change, reverted });
 }

@@ -1,47 +1,63 @@
 //! Searches for the cheapest permitted changes with which the targets hold in every single failure.
 //!
-//! 1. `structure` chooses among the `actions`, `reservations` and `new_parts`, with ample capacity. A structural miss
-//!    is gross, so a few runs show it.
-//! 2. `sizing` lowers lines and channels against the failures that limit them, and `reservation_sizing`
-//!    further, by keeping the right number of each part for callers. The settings that the sized design does not need are then dropped.
-//! 3. The design is confirmed in every failure, with `runs` that the search has not used. A failure
-//!    that misses becomes a goal of its own, and the search is repeated, mostly from saved runs.
+//! A *case* is a failure at a time. Few cases decide a design, so the search tries its candidates only in a
+//! list of `binding` ones, as constraint generation does in optimisation. [`Search::find_design`] is that loop:
 //!
-//! `acceptance` judges a `candidate`, and `changes` describes the result. `remedies` picks from the same
-//! actions those that may help in one failure, and `bottlenecks` those for a plan.
+//! 1. `repair` adds the cheapest of the `actions`, `reservations` and `new_parts` that helps, until the binding
+//!    cases pass with ample lines and channels.
+//! 2. `sizing` finds the least lines and channels with which they pass. Short runs try that design in every case.
+//! 3. `cheapen` swaps and drops while the binding cases pass, with the help of `reservation_sizing`.
+//! 4. `confirmation` tries the result in every case, with other seeds and full confidence.
+//!
+//! Any `missed_cases` of steps 2 and 4 become binding, and the loop is repeated, mostly from known runs.
+//!
+//! `screening` makes the short `runs` of a `candidate`, and `acceptance` judges them. `changes` describes the
+//! result, and `carriers` an alternative to its new trunks. `remedies` picks from the same actions those that may
+//! help in one failure, and `bottlenecks` those for a plan.
 
 mod acceptance;
 mod actions;
+mod binding;
 mod bottlenecks;
 mod candidate;
+mod carriers;
 mod changes;
+mod cheapen;
+mod confirmation;
+mod missed_cases;
 mod new_parts;
 mod remedies;
+mod repair;
 mod reservation_sizing;
 mod reservations;
 mod runs;
+mod screening;
 mod sizing;
-mod structure;
 
-use self::acceptance::{GROSS_SLACK, Goal, Tolerance};
+use std::rc::Rc;
+
+use self::acceptance::Tolerance;
 use self::actions::Action;
+use self::binding::{BindingCases, Case};
 pub(crate) use self::bottlenecks::{add_changes, change_for};
 use self::candidate::{Candidate, Site, Structure};
+use self::confirmation::Confirmer;
 pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
-use self::runs::{Runs, SearchRuns};
+use self::runs::{SearchRuns, SearchSource};
+use self::screening::Screener;
 use super::design::{FailoverDesign, FailureQuery};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
-use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::capacity::TargetResult;
-use crate::record::failover::{Impact, PolicyFindings};
-use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
+use crate::ordering::CompactMap;
+use crate::record::failover::PolicyFindings;
+use crate::record::proposal::{Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_policy_name};
 
-/// The number of times that confirmation may reject a design.
-const MAX_REJECTIONS: usize = 6;
+/// Each design has its own outage times, so new cases could appear without end. The last design stands then,
+/// with whatever verdict confirmation gives it.
+const MAX_ROUNDS: usize = 16;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SearchError {
@@ -63,7 +79,7 @@ pub(crate) fn propose(
     (request, design): (&FailureQuery<'_>, &FailoverDesign<'_>),
     replications: Option<u32>,
     findings: &PolicyFindings,
-    source: SearchRuns<'_>,
+    source: SearchSource<'_>,
     on_unreachable: MissReporter<'_>,
 ) -> Result<Proposal, SearchError> {
     let mut findings = findings.clone();
@@ -87,7 +103,7 @@ pub(crate) fn propose(
         has_listed_sizes: loaded.design.sizes.is_some(),
         allows_queue: loaded.design.allows_queue(),
         has_chosen_time: request.at.is_some(),
-        hardened_gain: None,
+        existing_carriers: None,
     };
     if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {
         return Ok(Proposal { outcome: Some(findings), ..proposal });
@@ -97,7 +113,8 @@ pub(crate) fn propose(
     let erlang_size = sizing::erlang_size(&loaded.scenario, &outages);
     let counts_all_calls = missing_targets(&loaded.scenario, &request.targets.claims).is_empty();
     let least_new_size = if counts_all_calls { 1 } else { erlang_size };
-    let site = Site { loaded, chosen_parts: request.parts.clone(), least_new_size };
+    let site =
+        Site { loaded, set: Vec::new(), chosen_parts: request.parts.clone(), least_new_size };
     let set = [&request.set[..], &proposal.set].concat();
     let request = FailureQuery {
         set,
@@ -114,17 +131,17 @@ pub(crate) fn propose(
         prices: proposal.prices.clone(),
         erlang_size,
         ample_size: sizing::ample_sizes(erlang_size)[0],
-        sizing_goals: Vec::new(),
-        needed_for: CompactMap::new(),
-        runs: Runs::new(request, design, replications, source),
-        rejections: Vec::new(),
+        binding: BindingCases::default(),
+        screener: Screener::new(design, replications),
+        confirmer: Confirmer::new(request, replications),
+        runs: SearchRuns { source, stage: "" },
         incurable: CompactMap::new(),
         on_unreachable: Some(on_unreachable),
     };
     match search.complete(&mut proposal) {
         Err(SearchError::Stopped) => {
             let changes = search.list_changes(&search.best_so_far)?;
-            proposal.changes = changes.into_iter().map(|(change, _)| change).collect();
+            proposal.changes = changes.into_iter().map(|listed| listed.change).collect();
         }
         result => result?,
     }
@@ -144,32 +161,22 @@ fn price_list(options: &DesignOptions) -> PriceList {
     })
 }
 
-/// The goals in which a candidate is tried.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Coverage {
-    /// Those that have decided a size or a purchase. They can only rule a candidate out.
-    Known,
-    All,
-}
-
 struct Search<'a, 's> {
     site: Site,
-    /// Those of the unchanged site.
+    /// The failover results of the unchanged site.
     findings: PolicyFindings,
     prices: PriceList,
     /// The lines that all calls would need together, by Erlang B.
     erlang_size: u32,
     /// The lines and channels with which structures are compared.
     ample_size: u32,
-    /// The goals that have decided a size, or are likely to.
-    sizing_goals: Vec<Goal>,
-    /// The goal that last showed a purchase to be needed. It is the first to try again.
-    needed_for: CompactMap<Action, Goal>,
-    runs: Runs<'a, 's>,
-    /// The goals in which confirmation has rejected a design.
-    rejections: Vec<Goal>,
+    binding: BindingCases,
+    screener: Screener,
+    confirmer: Confirmer<'a>,
+    runs: SearchRuns<'s>,
     /// For each part that is assumed redundant, what its failure misses despite all other changes.
     incurable: CompactMap<String, Miss>,
+    /// The design that an interrupted search reports.
     best_so_far: Candidate,
     /// Taken at its only use.
     on_unreachable: Option<MissReporter<'s>>,
@@ -178,115 +185,63 @@ struct Search<'a, 's> {
 impl Search<'_, '_> {
     /// Fills in `proposal`, and leaves its design in `best_so_far`.
     fn complete(&mut self, proposal: &mut Proposal) -> Result<(), SearchError> {
-        let design = loop {
-            let design = self.best_design()?;
-            if self.rule_out_harm(&design)? {
-                continue;
-            }
-            self.best_so_far = design.clone();
-            match self.rejection(&design)? {
-                Some(goal) if self.rejections.len() < MAX_REJECTIONS => {
-                    // Chance does not hide a gross miss from screening, but another outage time does.
-                    if self
-                        .runs
-                        .unmet(&design, &goal)?
-                        .iter()
-                        .any(|(_, result)| result.slack < GROSS_SLACK)
-                    {
-                        self.add_times_of(&design)?;
-                    }
-                    self.rejections.push(goal);
-                }
-                _ => break design,
-            }
-        };
-        let outcome = self.runs.findings(&design)?;
+        let design = self.find_design()?;
+        let outcome = self.confirmer.findings(&design, &mut self.runs)?;
         self.runs.stage = "finding the reasons";
-        for (mut change, reverted) in self.list_changes(&design)? {
-            change.reason = self.reason(&change.kind, &reverted, &design)?;
-            if let ChangeKind::NewPart(part) = &mut change.kind {
-                let moved =
-                    outcome.failures.iter().flat_map(|failure| &failure.impact.moved_numbers);
-                part.numbers.extend(
-                    moved
-                        .filter(|moved| moved.trunk == part.name)
-                        .map(|moved| moved.number.clone()),
-                );
-                part.numbers.stable_sort();
-                part.numbers.dedup();
-            }
-            proposal.changes.push(change);
-        }
-        proposal.hardened_gain = self.hardened_gain(&design)?;
+        proposal.changes = self.explained_changes(&design, &outcome)?;
+        proposal.existing_carriers = self.carrier_alternative(&design, &proposal.changes)?;
         proposal.outcome = Some(outcome);
         Ok(())
     }
 
-    /// Returns the best design under any permitted policy. The site's own wins a tie.
-    fn best_design(&mut self) -> Result<Candidate, SearchError> {
-        let mut ample = self.choose_structure(None)?;
-        // The search buys capacity to approach an unreachable target, so it needs the worst times of the larger site.
-        if self.grade(&ample)?[0] > 0 && self.add_times_of(&ample)? {
-            ample = self.choose_structure(None)?;
-        }
-        let mut policies = self.site.loaded.design.policies.clone().unwrap_or_default();
-        policies
-            .retain(|&policy| policy != self.findings.policy && self.site.loaded.permits("rules"));
-        self.report_unreachable(&ample, &policies)?;
-        let (mut grade, mut best) = (self.grade(&ample)?, self.cheapest(ample)?);
-        for policy in policies {
-            if grade == [0, 0] && best.cost(&self.prices) == 0.0 {
+    /// Returns the cheapest design that was found to pass every case that any design can pass.
+    fn find_design(&mut self) -> Result<Candidate, SearchError> {
+        let mut missed = self.missed_by_site();
+        // There is one structure for each permitted policy.
+        let mut structures = self.free_structures();
+        for _ in 0..MAX_ROUNDS {
+            for case in missed.iter().rev() {
+                self.binding.put_first(case);
+            }
+            for structure in &mut structures {
+                *structure = self.repair(structure)?;
+            }
+            self.report_unreachable(&structures)?;
+            let sized = self.size_best(&structures)?;
+            let screened = sized[0].design.clone();
+            missed = self.missed_in_screening(&screened)?;
+            if !missed.is_empty() {
+                continue;
+            }
+            let design = self.cheapen(sized)?;
+            self.best_so_far = design.clone();
+            if self.rule_out_harm(&design)? {
+                structures = self.free_structures();
+                continue;
+            }
+            missed = self.missed_by(&design, &screened)?;
+            if missed.is_empty() {
                 break;
             }
-            let ample = self.choose_structure(Some(policy))?;
-            let other_grade = self.grade(&ample)?;
-            if other_grade <= grade {
-                let other = self.cheapest(ample)?;
-                if other_grade < grade || other.cost(&self.prices) < best.cost(&self.prices) {
-                    (grade, best) = (other_grade, other);
-                }
-            }
         }
-        self.without_needless_settings(&best)
+        Ok(self.best_so_far.clone())
     }
 
-    /// Like [`Runs::add_times_of`]. What was decided at a single time no longer counts, since another may be worse.
-    fn add_times_of(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
-        let has_new = self.runs.add_times_of(candidate)?;
-        if has_new {
-            (self.needed_for, self.sizing_goals) = (CompactMap::new(), Vec::new());
-        }
-        Ok(has_new)
-    }
-
-    /// Reports the misses of `ample`, or those under the one of the other `policies` that has fewest.
-    fn report_unreachable(
-        &mut self,
-        ample: &Candidate,
-        policies: &[&'static str],
-    ) -> Result<(), SearchError> {
+    /// Reports the misses of the one of `structures` that has fewest, the first time that it is called.
+    fn report_unreachable(&mut self, structures: &[Rc<Structure>]) -> Result<(), SearchError> {
         let Some(report) = self.on_unreachable.take() else { return Ok(()) };
-        let mut misses = self.misses(ample)?;
-        for &policy in policies {
-            if !misses.is_empty() {
-                let other = self.choose_structure(Some(policy))?;
-                misses = std::cmp::min_by_key(misses, self.misses(&other)?, Vec::len);
-            }
+        let mut misses_by_structure = Vec::new();
+        for structure in structures {
+            let mut misses = self.open_targets(structure)?;
+            misses.retain(|miss| miss.result.verdict == TargetVerdict::No);
+            misses.dedup_by(|next, first| next.failure == first.failure);
+            misses_by_structure.push(misses);
         }
-        if !misses.is_empty() {
-            report(&misses);
+        let fewest = misses_by_structure.into_iter().min_by_key(Vec::len).unwrap_or_default();
+        if !fewest.is_empty() {
+            report(&fewest);
         }
         Ok(())
-    }
-
-    fn misses(&mut self, candidate: &Candidate) -> Result<Vec<Miss>, SearchError> {
-        let mut misses = Vec::new();
-        for goal in self.goals(&candidate.structure) {
-            let mut unmet =
-                self.runs.unmet(candidate, &goal)?.into_iter().map(|(_, result)| goal.miss(result));
-            misses.extend(unmet.find(|miss| miss.result.verdict == TargetVerdict::No));
-        }
-        Ok(misses)
     }
 
     /// If `design` is much worse than the unchanged site while nothing fails, keeps the keys that are to
@@ -295,24 +250,15 @@ impl Search<'_, '_> {
         // Retries over another trunk would hide the harm from the targets, but not undo it for callers.
         let plain = actions::without(&design.structure.actions, &Action::RetryOnNextTrunk);
         let design = &design.with_structure(&Structure::new(&self.site, plain));
-        let (unchanged, normal) =
-            (Candidate::new(&Structure::new(&self.site, Vec::new()), 0), [Goal::screened(None)]);
-        let is_harmful = |runs: &mut Runs<'_, '_>, candidate: &Candidate| {
-            let miss =
-                runs.first_clear_shortfall(candidate, &unchanged, &normal, Tolerance::Large)?;
-            Ok::<_, SearchError>(miss.is_some_and(|miss| miss.result.verdict == TargetVerdict::No))
-        };
-        if !is_harmful(&mut self.runs, design)? {
+        if !self.is_harmful(design)? {
             return Ok(false);
         }
-        for (change, reverted) in self.list_changes(design)? {
+        for listed in self.list_changes(design)? {
             // A key that is still permitted can be kept, so the search is repeated only so often.
-            let key = change
-                .keys
-                .into_iter()
-                .find(|key| key.before.is_some() && self.site.loaded.permits(&key.path));
+            let mut keys = listed.change.keys.into_iter();
+            let key = keys.find(|key| key.before.is_some() && self.site.loaded.permits(&key.path));
             if let Some(key) = key
-                && !is_harmful(&mut self.runs, &reverted)?
+                && !self.is_harmful(&listed.reverted)?
             {
                 self.site.loaded.design.keep.get_or_insert_default().push(key.path.clone());
                 return Ok(!self.site.loaded.permits(&key.path));
@@ -321,128 +267,9 @@ impl Search<'_, '_> {
         Ok(false)
     }
 
-    /// Counts the failures with unmet targets, and the assumptions. Less is better.
-    fn grade(&mut self, ample: &Candidate) -> Result<[usize; 2], SearchError> {
-        let mut unmet = 0;
-        for goal in self.goals(&ample.structure) {
-            let alike =
-                goal.failure.as_ref().map_or(1, |name| ample.structure.failures_like(name).len());
-            unmet += alike * self.runs.unmet(ample, &goal)?.len();
-        }
-        let actions = ample.structure.applied();
-        Ok([
-            unmet,
-            actions.iter().filter(|action| matches!(action, Action::AssumeRedundant(..))).count(),
-        ])
-    }
-
-    /// Returns a new goal in which `design` misses a target that screening has found within reach.
-    fn rejection(&mut self, design: &Candidate) -> Result<Option<Goal>, SearchError> {
-        self.runs.stage = "confirming the design";
-        // The closest results come first, so that a rejection wastes few runs.
-        let mut order = Vec::new();
-        for goal in
-            self.goals(&design.structure).into_iter().filter(|goal| !goal.needs_confirmation)
-        {
-            let results = self.runs.screen(design, &goal)?.results;
-            let slacks = results.iter().filter(|result| result.applies).map(|result| result.slack);
-            order.push((slacks.fold(f64::MAX, f64::min), goal));
-        }
-        order.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        let ample = Candidate::new(&design.structure, self.ample_size);
-        for (_, screened) in order {
-            let failures = match &screened.failure {
-                Some(name) => design
-                    .structure
-                    .failures_like(name)
-                    .iter()
-                    .map(|failure| Some(failure.names[0].clone()))
-                    .collect(),
-                None => vec![None],
-            };
-            for failure in failures {
-                let goal = Goal { failure, time: None, needs_confirmation: true };
-                for (target, _) in self.runs.unmet(design, &goal)? {
-                    if !self.rejections.contains(&goal)
-                        && self
-                            .runs
-                            .unmet(&ample, &screened)?
-                            .iter()
-                            .all(|(other, _)| *other != target)
-                    {
-                        return Ok(Some(goal));
-                    }
-                }
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns one goal for each set of failures that are alike. Those that the unchanged site misses by
-    /// most come first, after the site without a failure if that misses too.
-    fn goals(&self, structure: &Structure) -> Vec<Goal> {
-        let names = structure.failures.iter().map(|alike| Some(alike[0].names[0].clone()));
-        let mut goals = Vec::new();
-        for goal in names.chain([None]).map(Goal::screened) {
-            let slack = self
-                .original_impact(goal.failure.as_deref())
-                .and_then(Impact::worst_target)
-                .map_or(0.0, |result| result.slack);
-            goals
-                .push((if goal.failure.is_none() && slack < 0.0 { f64::MIN } else { slack }, goal));
-        }
-        goals.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        // The failure of a part that is yet to be bought must not count against buying it.
-        let mut rejections = self.rejections.clone();
-        rejections.retain(|goal| {
-            goal.failure.as_deref().and_then(|name| structure.failure(name)).is_some()
-                || goal.failure.is_none()
-        });
-        goals.into_iter().map(|(_, goal)| goal).chain(rejections).collect()
-    }
-
-    /// Returns those of the [goals](Self::goals) that have decided a size, each at the times at which it did.
-    fn known_goals(&self, structure: &Structure) -> Vec<Goal> {
-        let mut known = Vec::new();
-        for goal in self.goals(structure) {
-            let is_same = |other: &&Goal| Goal { time: None, ..(*other).clone() } == goal;
-            known.extend(self.sizing_goals.iter().filter(is_same).cloned());
-        }
-        known
-    }
-
-    fn original_impact(&self, failure: Option<&str>) -> Option<&Impact> {
-        failure.map_or(Some(&self.findings.baseline), |name| self.findings.impact_of(name))
-    }
-
-    /// Returns the result of the unchanged site for the target and failure of `miss`.
-    fn original_result(&self, miss: &Miss) -> Option<&TargetResult> {
-        self.original_impact(miss.failure.as_deref())?
-            .targets
-            .iter()
-            .find(|result| result.target == miss.result.target)
-    }
-
-    /// Returns whether screening only doubts a target that the unchanged site meets. That justifies no
-    /// change, unless confirmation agrees.
-    fn is_chance(&self, miss: &Miss) -> bool {
-        miss.result.verdict == TargetVerdict::Undecided
-            && self.original_result(miss).is_some_and(|result| result.verdict == TargetVerdict::Yes)
-    }
-
-    /// Like [`Runs::first_shortfall`], without those that may be [chance](Self::is_chance).
-    fn first_new_shortfall(
-        &mut self,
-        candidate: &Candidate,
-        reference: &Candidate,
-        goals: &[Goal],
-    ) -> Result<Option<Miss>, SearchError> {
-        for goal in goals {
-            let miss = self.runs.shortfall(candidate, reference, goal, Tolerance::Small)?;
-            if miss.as_ref().is_some_and(|miss| goal.needs_confirmation || !self.is_chance(miss)) {
-                return Ok(miss);
-            }
-        }
-        Ok(None)
+    fn is_harmful(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
+        let unchanged = Candidate::new(&Structure::new(&self.site, Vec::new()), 0);
+        let miss = self.shortfall(candidate, &unchanged, &Case::NO_FAILURE, Tolerance::Large)?;
+        Ok(miss.is_some_and(|miss| miss.result.verdict == TargetVerdict::No))
     }
 }

@@ -14,8 +14,9 @@ use crate::scenario::{LoadedScenario, Scenario};
 
 /// The keys that describe the role of a model, rather than its make.
 const SERVER_ROLE: [&str; 3] = ["peers", "proxy", "own-lines"];
-const TRUNK_ROLE: [&str; 4] =
-    ["other-traffic", "other-call-time", "incoming-only", "outgoing-only"];
+/// Without `numbers`, a new trunk can deliver all. Its change names those that it must.
+const TRUNK_ROLE: [&str; 5] =
+    ["other-traffic", "other-call-time", "incoming-only", "outgoing-only", "numbers"];
 
 /// The most LANs that are tried for a trunk in one place, or for the partner of a load balancer.
 const MAX_LANS: usize = 3;
@@ -300,7 +301,7 @@ fn trunks(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
     let (scenario, mut parts) = (&site.scenario, Vec::new());
     let all: Vec<_> = (0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())).collect();
     for place in places(scenario, &all, failed) {
-        // Only a copy of the failed trunk is sure to deliver its numbers.
+        // Only a copy of the failed trunk is sure to reach the servers of its numbers.
         let is_remote =
             |index| !scenario.has_listed_numbers() && !is_trunk_of(scenario, index, &place);
         let rank = |index: &usize| (is_remote(*index), !failed.contains(&all[*index]));

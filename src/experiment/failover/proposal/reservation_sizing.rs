@@ -3,7 +3,7 @@
 
 use std::slice;
 
-use super::acceptance::{Goal, Tolerance};
+use super::acceptance::Tolerance;
 use super::actions::Action;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::sizing::MIN_SAVING;
@@ -85,30 +85,20 @@ impl Search<'_, '_> {
         Ok(None)
     }
 
-    /// Tries the goals that have decided a size before all others, and remembers a new one.
+    /// Returns the first miss of `candidate` in the binding cases.
     fn first_miss(
         &mut self,
         candidate: &Candidate,
         sized: &Candidate,
     ) -> Result<Option<Miss>, SearchError> {
-        let mut goals: Vec<Goal> =
-            [self.known_goals(&candidate.structure), self.goals(&candidate.structure)].concat();
-        goals.stable_sort_by_key(|goal| goal.needs_confirmation);
-        for goal in goals {
-            if let Some(miss) = self.runs.first_clear_shortfall(
-                candidate,
-                sized,
-                slice::from_ref(&goal),
-                Tolerance::Small,
-            )? {
-                let goal = self.runs.narrow(&goal, candidate, &miss)?;
-                if !self.sizing_goals.contains(&goal) {
-                    self.sizing_goals.push(goal);
-                }
-                return Ok(Some(miss));
-            }
-        }
-        Ok(None)
+        let cases = self.binding.of(&candidate.structure);
+        let Some((case, miss)) =
+            self.first_rejection(candidate, sized, &cases, Tolerance::Promising)?
+        else {
+            return Ok(None);
+        };
+        self.binding.put_first(&case);
+        Ok(Some(miss))
     }
 
     /// Returns `design` with these `reservations` instead of its own.

@@ -1,18 +1,16 @@
-//! Finds the fewest lines and channels for a structure. A size that screening cannot decide counts as
-//! too small: it takes the most runs, and saves little.
+//! Finds the least lines and channels of a structure, starting from Erlang's figure.
 
 use std::rc::Rc;
 use std::slice;
 
-use super::acceptance::{Goal, Tolerance};
-use super::actions::Action;
-use super::candidate::{Candidate, SizeGroup, Structure, sized_parts};
-use super::{Coverage, Search, SearchError};
+use super::acceptance::Tolerance;
+use super::binding::Case;
+use super::candidate::{Candidate, SizeGroup, Structure};
+use super::screening::Effort;
+use super::{Search, SearchError};
 use crate::call_logs::Direction;
-use crate::experiment::sizing;
 use crate::ordering::StableSort as _;
 use crate::record::proposal::Item;
-use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::traffic_load::call_times::CallSource;
@@ -21,6 +19,9 @@ use crate::units::Span;
 
 /// A smaller saving is within the precision of the sizes.
 pub(super) const MIN_SAVING: f64 = 0.03;
+
+/// The steps by which a design grows, each in tenths of the largest part of its kind. Ample sizes follow.
+const GROWTH_TENTHS: [u32; 6] = [1, 2, 4, 6, 10, 10];
 
 /// The most lines that a server can have.
 const MAX_SIZE: u32 = 10_000;
@@ -77,263 +78,196 @@ pub(super) fn ample_sizes(erlang_size: u32) -> [u32; 3] {
         .map(|size| size.min(MAX_SIZE))
 }
 
+/// A design, and the cases that have decided its sizes.
+pub(super) struct SizedDesign {
+    pub(super) design: Candidate,
+    pub(super) limiting: Vec<Case>,
+}
+
 impl Search<'_, '_> {
-    /// Returns the cheapest design with the structure of `ample`, or with reservations, shared trunks or parts
-    /// that save more lines and channels than they cost.
-    pub(super) fn cheapest(&mut self, mut ample: Candidate) -> Result<Candidate, SearchError> {
+    /// Returns the least sizes with which `structure` does about as well in the binding cases as with ample ones.
+    pub(super) fn size(&mut self, structure: &Rc<Structure>) -> Result<SizedDesign, SearchError> {
         self.runs.stage = "sizing lines and channels";
-        let limiting = self.limiting_goals(&ample, self.goals(&ample.structure))?;
-        self.add_sizing_goals(&ample.structure, &limiting);
-        let mut best = self.size(&ample, f64::INFINITY, Coverage::All)?;
+        let limiting = self.likely_limits(structure)?;
+        let mut start = Candidate::new(structure, 0);
+        if !limiting.is_empty() {
+            for groups in self.groups_by_kind(structure) {
+                start = start.resized(&groups, self.estimate(&groups));
+            }
+        }
+        let sized = self.size_within(start, limiting, f64::INFINITY)?;
+        Ok(sized.expect("every design is within that budget"))
+    }
+
+    /// Sizes `design` for the `limiting` cases, and adds any other that rejects the result. Further cases only
+    /// make it dearer, so this returns `None` as soon as it costs the `budget` or more.
+    pub(super) fn size_within(
+        &mut self,
+        mut design: Candidate,
+        mut limiting: Vec<Case>,
+        budget: f64,
+    ) -> Result<Option<SizedDesign>, SearchError> {
+        let structure = Rc::clone(&design.structure);
+        let ample = self.ample(&structure);
         loop {
-            self.best_so_far = best.clone();
-            let (before, goals) = (ample.clone(), self.goals(&ample.structure));
-            let sized_before = best.clone();
-            let reservations = self.reservations(&before.structure).into_iter().rev();
-            let free = reservations.chain(self.with_shared_trunks(&before.structure));
-            for structure in free.chain(self.purchases(&before.structure, &limiting)) {
-                if structure.cost(&self.prices) - before.structure.cost(&self.prices)
-                    >= best.cost(&self.prices)
-                {
-                    break;
-                }
-                let budget = (1.0 - MIN_SAVING) * best.cost(&self.prices);
-                if self.alternative(&structure, &sized_before, budget, Coverage::Known)?.is_some()
-                    && let Some([other, sized]) =
-                        self.alternative(&structure, &sized_before, budget, Coverage::All)?
-                    && self.runs.first_shortfall(&other, &before, &goals)?.is_none()
-                    && self.grade(&other)? <= self.grade(&before)?
-                {
-                    (ample, best) = (other, sized);
-                }
+            design = self.grow(&design, &mut limiting)?;
+            design = self.shrink(design, &mut limiting)?;
+            if design.cost(&self.prices) >= budget {
+                return Ok(None);
             }
-            if ample.structure.actions == before.structure.actions {
-                return self.with_sized_reservations(&best);
-            }
+            let mut others = self.binding.of(&structure);
+            others.retain(|case| !limiting.contains(case));
+            // A case that may well pass with the least sizes justifies no purchase.
+            let is_least = design.options() == Candidate::new(&structure, 0).options();
+            let tolerance = if is_least { Tolerance::Promising } else { Tolerance::Small };
+            let Some((case, _)) = self.first_rejection(&design, &ample, &others, tolerance)? else {
+                return Ok(Some(SizedDesign { design, limiting }));
+            };
+            self.binding.put_first(&case);
+            limiting.insert(0, case);
         }
     }
 
-    /// Returns `structure`, which extends that of `before`, without the purchases that it makes needless:
-    /// with ample sizes, and with the least. Returns `None` if it does worse, or costs the `budget` or more.
-    fn alternative(
-        &mut self,
-        structure: &Rc<Structure>,
-        before: &Candidate,
-        budget: f64,
-        coverage: Coverage,
-    ) -> Result<Option<[Candidate; 2]>, SearchError> {
-        let mut added = structure.applied();
-        added.retain(|action| !before.structure.actions.contains(action));
-        let ample = self.without_needless_purchases(
-            Candidate::new(structure, self.ample_size),
-            &added,
-            coverage,
-        )?;
-        let known = self.known_goals(&ample.structure);
-        if self.least_cost(&ample, &added, before) >= budget
-            || self.runs.first_clear_shortfall(&ample, before, &known, Tolerance::Large)?.is_some()
-        {
-            return Ok(None);
-        }
-        let sized = self.size(&ample, budget, coverage)?;
-        Ok((sized.cost(&self.prices) < budget).then_some([ample, sized]))
-    }
-
-    /// Returns a bound on the cost of the structure of `other`, which is that of `sized` with the `added`
-    /// actions. A server saves only lines, and a trunk only channels. At best, the parts are then equal, and
-    /// all but one of them have Erlang's figure together, or as many as are enough in `sized`.
-    fn least_cost(&self, other: &Candidate, added: &[Action], sized: &Candidate) -> f64 {
-        let (least, prices) = (Candidate::new(&other.structure, 0), &self.prices);
-        let bought: Vec<_> =
-            added.iter().filter_map(Action::new_part).map(|part| part.item).collect();
-        let only_adds =
-            sized.structure.actions.iter().all(|action| other.structure.actions.contains(action));
-        if bought.is_empty() || !only_adds || self.site.loaded.design.sizes.is_some() {
-            return least.cost(prices);
-        }
-        let mut cost = other.structure.cost(prices);
-        for (item, owner) in [(Item::Line, Item::Server), (Item::Channel, Item::Trunk)] {
-            let [present, parts] =
-                [sized, other].map(|candidate| sizes_of(&candidate.scenario(), item));
-            let (total, mut saved) = (present.iter().sum::<u32>(), 0.0);
-            if parts.len() > 1 && (bought.contains(&owner) || bought.contains(&Item::Bridge)) {
-                let needed = self.erlang_size.min(total - present.iter().max().unwrap_or(&0));
-                saved = f64::from(total)
-                    - f64::from(needed) * parts.len() as f64 / (parts.len() - 1) as f64;
-            }
-            cost += least
-                .cost_of(item, prices)
-                .max(sized.cost_of(item, prices) - saved * prices.of(item));
-        }
-        cost
-    }
-
-    /// Returns those of `goals` that need more lines or channels than the site has, each at its worst time,
-    /// and the worst first.
-    fn limiting_goals(
-        &mut self,
-        ample: &Candidate,
-        goals: Vec<Goal>,
-    ) -> Result<Vec<Goal>, SearchError> {
-        let (least, mut misses) = (Candidate::new(&ample.structure, 0), Vec::new());
-        for goal in goals {
-            if goal.needs_confirmation {
-                misses.push((f64::MAX, goal));
-            } else if let Some(miss) = self.runs.first_clear_shortfall(
-                &least,
-                ample,
-                slice::from_ref(&goal),
-                Tolerance::Small,
-            )? && !self.is_chance(&miss)
-            {
-                misses.push((miss.result.slack, self.runs.narrow(&goal, &least, &miss)?));
+    /// Returns the binding case that the least sizes miss by most, and the worst in which a part of each group fails.
+    fn likely_limits(&mut self, structure: &Rc<Structure>) -> Result<Vec<Case>, SearchError> {
+        let least = Candidate::new(structure, 0);
+        let ample = self.ample(structure);
+        let mut cases = self.binding.of(structure);
+        cases.retain(|case| !case.needs_confirmation());
+        self.screener.prepare(&least, &cases, Effort::Pilot, &mut self.runs)?;
+        let mut doubtful = Vec::new();
+        for case in cases {
+            let results = self.screen(&least, &case, Effort::Pilot)?.results;
+            let slack = results.iter().map(|result| result.slack).fold(0.0, f64::min);
+            if slack < 0.0 {
+                doubtful.push((slack, case));
             }
         }
-        misses.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        Ok(misses.into_iter().map(|(_, goal)| goal).collect())
-    }
-
-    /// Expects the size to depend on the first of the `limiting` goals, and on the first in which a part of
-    /// each group fails.
-    fn add_sizing_goals(&mut self, structure: &Structure, limiting: &[Goal]) {
-        let (scenario, mut groups) = (&structure.loaded.scenario, structure.groups.clone());
-        for goal in limiting {
-            let (failure, count) =
-                (goal.failure.as_ref().and_then(|name| structure.failure(name)), groups.len());
+        doubtful.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
+        let mut groups = structure.groups.clone();
+        let mut limiting = Vec::new();
+        for (_, case) in doubtful {
+            let failure = case.failure.as_ref().and_then(|name| structure.failure(name));
+            let mut other_groups = groups.clone();
             for part in failure.iter().flat_map(|failure| &failure.parts) {
-                let name = part.owner(scenario).to_owned();
-                groups.retain(|group| !group.parts.contains(&name));
+                let name = part.owner(&structure.loaded.scenario).to_owned();
+                other_groups.retain(|group| !group.parts.contains(&name));
             }
-            if groups.len() < count || *goal == limiting[0] {
-                self.sizing_goals.push(goal.clone());
+            if (limiting.is_empty() || other_groups.len() < groups.len())
+                && self.shortfall(&least, &ample, &case, Tolerance::Promising)?.is_some()
+            {
+                groups = other_groups;
+                limiting.push(case);
             }
         }
+        Ok(limiting)
     }
 
-    /// Sizes `ample` for the few goals that have decided a size so far, and adds any other that the result
-    /// misses. A result that costs the `budget` or more is not tried in those others.
-    fn size(
-        &mut self,
-        ample: &Candidate,
-        budget: f64,
-        coverage: Coverage,
-    ) -> Result<Candidate, SearchError> {
-        'sizing: loop {
-            let sized = self.size_for_known_goals(ample)?;
-            if sized.cost(&self.prices) >= budget || coverage == Coverage::Known {
-                return Ok(sized);
-            }
-            for goal in self.goals(&ample.structure) {
-                if !self.sizing_goals.contains(&goal)
-                    && let Some(miss) =
-                        self.runs.shortfall(&sized, ample, &goal, Tolerance::Small)?
-                {
-                    let goal = self.runs.narrow(&goal, &sized, &miss)?;
-                    if !self.sizing_goals.contains(&goal) {
-                        self.sizing_goals.push(goal);
-                        continue 'sizing;
-                    }
-                }
-            }
-            return Ok(sized);
-        }
-    }
-
-    /// A goal that the least sizes meet can still limit larger ones, because more lines let a batch take the
-    /// channels of callers.
-    fn size_for_known_goals(&mut self, ample: &Candidate) -> Result<Candidate, SearchError> {
-        let known = self.known_goals(&ample.structure);
-        let mut limiting = self.limiting_goals(ample, known.clone())?;
-        'sizing: loop {
-            let sized = self.size_for(ample, &limiting)?;
-            for goal in &known {
-                if !limiting.contains(goal)
-                    && let Some(miss) =
-                        self.runs.shortfall(&sized, ample, goal, Tolerance::Small)?
-                    && miss.result.verdict == TargetVerdict::No
-                {
-                    limiting.push(goal.clone());
-                    continue 'sizing;
-                }
-            }
-            return Ok(sized);
-        }
-    }
-
-    /// Gives all servers one size and all trunks another, since equal parts lose least in a failure.
-    /// Then lowers each group that needs less. The dearer kind comes first.
-    fn size_for(&mut self, ample: &Candidate, goals: &[Goal]) -> Result<Candidate, SearchError> {
-        let mut current = ample.clone();
-        let mut kinds = [Item::Line, Item::Channel].map(|item| {
-            let mut groups = ample.structure.groups.clone();
+    /// Returns the groups of servers and those of trunks, the dearer kind first. A kind may be missing.
+    fn groups_by_kind(&self, structure: &Structure) -> Vec<Vec<SizeGroup>> {
+        let mut items = [Item::Channel, Item::Line];
+        items.stable_sort_by(|&a, &b| self.prices.of(b).total_cmp(&self.prices.of(a)));
+        let mut kinds = Vec::new();
+        for item in items {
+            let mut groups = structure.groups.clone();
             groups.retain(|group| group.item == item);
-            groups
-        });
-        if self.prices.of(Item::Channel) >= self.prices.of(Item::Line) {
-            kinds.reverse();
+            kinds.extend((!groups.is_empty()).then_some(groups));
         }
-        for groups in kinds.iter().filter(|groups| !groups.is_empty()) {
-            let survivors =
-                groups.iter().map(|group| group.parts.len() as u32).sum::<u32>().div_ceil(2);
-            current = self.lowest(&current, groups, self.erlang_size / survivors, ample, goals)?;
+        kinds
+    }
+
+    /// Returns the size with which half of the parts of `groups` have Erlang's figure together.
+    fn estimate(&self, groups: &[SizeGroup]) -> u32 {
+        let parts: u32 = groups.iter().map(|group| group.parts.len() as u32).sum();
+        self.erlang_size / parts.div_ceil(2)
+    }
+
+    /// Returns whether `candidate` passes the `limiting` cases. One that rejects it moves to their front.
+    fn is_enough(
+        &mut self,
+        candidate: &Candidate,
+        limiting: &mut [Case],
+    ) -> Result<bool, SearchError> {
+        let ample = self.ample(&candidate.structure);
+        let rejection = self.first_rejection(candidate, &ample, limiting, Tolerance::Small)?;
+        let Some((rejecting, _)) = rejection else { return Ok(true) };
+        limiting.stable_sort_by_key(|case| (case.needs_confirmation(), *case != rejecting));
+        Ok(false)
+    }
+
+    /// Enlarges all parts of `design` by growing steps, until it passes the `limiting` cases. More lines alone
+    /// would let a batch take the channels of callers.
+    fn grow(
+        &mut self,
+        design: &Candidate,
+        limiting: &mut [Case],
+    ) -> Result<Candidate, SearchError> {
+        let mut grown = design.clone();
+        for tenths in GROWTH_TENTHS {
+            if self.is_enough(&grown, limiting)? {
+                return Ok(grown);
+            }
+            for groups in self.groups_by_kind(&design.structure) {
+                let largest = groups.iter().map(|group| grown.size_of(group)).max().unwrap_or(1);
+                let step = (largest * tenths).div_ceil(10);
+                for group in &groups {
+                    let size = (grown.size_of(group) + step).min(self.ample_size);
+                    grown = grown.resized(slice::from_ref(group), size);
+                }
+            }
+        }
+        Ok(self.ample(&design.structure))
+    }
+
+    /// Lowers the sizes of `design` as far as the `limiting` cases allow: first those of all servers and of all
+    /// trunks together, since equal parts lose least in a failure, and then those of each group that needs less.
+    fn shrink(
+        &mut self,
+        design: Candidate,
+        limiting: &mut [Case],
+    ) -> Result<Candidate, SearchError> {
+        let kinds = self.groups_by_kind(&design.structure);
+        let mut current = design;
+        for groups in &kinds {
+            current = self.lowest(&current, groups, limiting)?;
         }
         for group in kinds.iter().filter(|groups| groups.len() > 1).flatten() {
-            let (size, groups) = (current.size_of(group), slice::from_ref(group));
-            if size > group.least
-                && self
-                    .runs
-                    .first_shortfall(&current.resized(groups, group.below(size)), ample, goals)?
-                    .is_none()
-            {
-                current = self.lowest(
-                    &current.resized(groups, group.below(size)),
-                    groups,
-                    group.below(size) - 1,
-                    ample,
-                    goals,
-                )?;
-            }
+            current = self.lowest(&current, slice::from_ref(group), limiting)?;
         }
         Ok(current)
     }
 
-    /// Lowers the common size of `groups` as far as all `goals` allow. The first goal that needs more
-    /// than the least size starts from `guess`.
+    /// Returns `enough` with the lowest cap on the sizes of `groups` that the `limiting` cases allow.
     fn lowest(
         &mut self,
         enough: &Candidate,
         groups: &[SizeGroup],
-        mut guess: u32,
-        ample: &Candidate,
-        goals: &[Goal],
+        limiting: &mut [Case],
     ) -> Result<Candidate, SearchError> {
-        let mut size = groups.iter().map(|group| group.least).min().unwrap_or(1);
-        let most = groups.iter().map(|group| enough.size_of(group)).max().unwrap_or(size);
-        // An alternative mostly needs the sizes of the best design.
-        if let Some(known) = self.best_so_far.largest_added(groups) {
-            guess = known;
-        }
-        for goal in goals {
-            let mut is_enough = |size| -> Result<bool, SearchError> {
-                Ok(self
-                    .runs
-                    .shortfall(&enough.resized(groups, size), ample, goal, Tolerance::Small)?
-                    .is_none())
-            };
-            if size < most && !is_enough(size)? {
-                let start = if goal.needs_confirmation { size } else { std::mem::take(&mut guess) };
-                let (sizes, start) =
-                    (size as usize + 1..most as usize, start.min(most - 1).max(size + 1) as usize);
-                size = sizing::Search::least_size::<SearchError>(sizes, Some(start), &mut |size| {
-                    is_enough(size as u32)
-                })? as u32;
+        let mut caps = Vec::new();
+        for group in groups {
+            let mut size = enough.size_of(group);
+            while size > group.least {
+                size = group.below(size);
+                caps.push(size);
             }
         }
-        Ok(enough.resized(groups, size))
+        caps.stable_sort();
+        caps.dedup();
+        // The largest cap comes first, because it mostly fails. Then the caps are bisected.
+        let mut open = 0..caps.len();
+        let mut index = caps.len().saturating_sub(1);
+        let mut lowest = enough.clone();
+        while !open.is_empty() {
+            let candidate = enough.capped(groups, caps[index]);
+            if self.is_enough(&candidate, limiting)? {
+                open.end = index;
+                lowest = candidate;
+            } else {
+                open.start = index + 1;
+            }
+            index = open.start.midpoint(open.end);
+        }
+        Ok(lowest)
     }
-}
-
-/// Returns the lines of each server, or the channels of each trunk.
-fn sizes_of(scenario: &Scenario, item: Item) -> Vec<u32> {
-    sized_parts(scenario).filter(|&(_, own, _)| own == item).map(|(.., size)| size).collect()
 }

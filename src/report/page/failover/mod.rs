@@ -55,7 +55,7 @@ pub(crate) fn files(
         }
         (collapsible("Findings", "", &html! {
             p.statement { (prose(&headline)) " " (prose(&sentences.join(" "))) }
-            (summary::capacity(findings, decision))
+            (summary::capacity(findings))
             (summary::worst_failures(findings, decision))
         }))
         (collapsible("All failures", "", &html! {

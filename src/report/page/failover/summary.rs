@@ -19,8 +19,8 @@ use crate::scenario::Scenario;
 /// The number of failures that matter most.
 const MAX_ROWS: usize = 10;
 
-pub(super) fn capacity(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
-    html! { section { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings, decision))) } } }
+pub(super) fn capacity(findings: &FailoverFindings) -> Markup {
+    html! { section { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings))) } } }
 }
 
 /// `sites` are the present site and the proposed one.
@@ -52,6 +52,7 @@ pub(super) fn changes(
             @if !proposal.changes.is_empty() { div.order {
                 (price_list(proposal))
                 @if let Some(costs) = proposal::describe_site_costs(proposal, sites) { p.pale { (costs) } }
+                @if let Some(note) = proposal::describe_existing_carriers(proposal) { p { (prose(&note)) } }
                 @for harm in proposal::added_harms(findings, proposal) { p.harm { (harm) } }
             } }
         }

@@ -247,31 +247,21 @@ fn report_of_plan_does_not_replace_saved_runs() {
 }
 
 #[test]
-fn capacity_is_that_of_plan() {
-    let dir = TestDir::new(&site(2, 12, "failover = true"));
-    let output = dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
-    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
-    let needed = between(&plan, "Baseline  ", "  ").trim();
-    assert!(needed.contains("to spare"), "{plan}");
-    let page = read_page(&dir);
-    assert!(
-        page.contains(&format!("12 lines per server are enough: {needed}.")),
-        "{plan}\n{output:?}"
-    );
-}
-
-#[test]
-fn targets_that_ignore_busy_lines_do_not_make_one_line_enough() {
-    let dir = TestDir::new(&site(2, 12, "failover = true"));
-    let plan = dir.faxsim("plan office.toml --replications 40").stdout;
-    let needed = between(&plan, "Baseline  ", "  ").trim();
-    dir.faxsim(
-        "failover office.toml --part fax1 --target lost<0.1 --replications 40 --report page",
-    );
-    let capacity = read_page(&dir);
-    let capacity = between(&capacity, "<h2>Capacity</h2>", "</section>");
-    assert!(capacity.contains("adds its default targets: 99"), "{capacity}");
-    assert!(capacity.contains(&format!("enough: {needed}.")), "{capacity}");
+fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
+    for (lines, verdict, sentence) in
+        [(12, "met", "meets the targets"), (1, "missed", "misses a target")]
+    {
+        let dir = TestDir::new(&site(2, lines, "failover = true\ndesign.keep = ['servers']"));
+        dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
+        let plan = dir.faxsim("plan office.toml --replications 40 --json").json();
+        assert_eq!(plan["situations"][0]["verdict"], verdict);
+        let page = read_page(&dir);
+        let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
+        assert!(
+            capacity.contains(&format!("Without a failure, the site {sentence}")),
+            "{capacity}"
+        );
+    }
 }
 
 /// 4 erlangs are offered to incoming lines, and callers do not redial.
@@ -364,16 +354,12 @@ fn each_size_is_within_one_of_the_lowest_that_passes() {
 }
 
 #[test]
-fn page_keeps_the_scope_of_a_target_apart_from_the_default_targets() {
+fn page_names_the_scope_of_a_target() {
     let dir = TestDir::new(BRANCH);
     dir.faxsim(
         "failover office.toml --target hq.calls.busy<5% --part br --replications 10 --report page",
     );
-    let page = read_page(&dir);
-    let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
-    assert!(capacity.contains("of calls answered (missed, with"), "{capacity}");
-    assert!(capacity.contains("only at your own targets"), "{capacity}");
-    assert!(page.contains("of calls not blocked (hq)"));
+    assert!(read_page(&dir).contains("of calls not blocked (hq)"));
 }
 
 /// With failover, the faxes of the branch take the lines of callers who never redial.

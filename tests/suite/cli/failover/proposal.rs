@@ -160,12 +160,13 @@ fn policy_changes_only_if_it_is_listed() {
         (&file["rules"], &file["assume-redundant"]),
         (&json!("conventional"), &json!(["fax1.storage"]))
     );
-    assert!(proposal["policy_note"].as_str().unwrap().contains("not for sale"));
+    assert_eq!(proposal.get("policy_note"), Some(&Value::Null));
     assert_eq!(proposal["failures"], json!([]), "an assumption is no failure survived");
     assert!(!dir.faxsim(&format!("failover office.toml {options}")).stdout.contains("hardened"));
 
     let (proposal, file) = propose(&dir, &format!("{options} --set design.policies=['hardened']"));
     assert_eq!((&file["rules"], &file["assume-redundant"]), (&json!("hardened"), &Value::Null));
+    assert!(proposal["policy_note"].as_str().unwrap().contains("not for sale"));
     // Without this key, a lone survivor would lose no fax by accepting none.
     assert_eq!(file["settings"]["hardened"], json!({ "copies": 2, "accept-one-copy": true }));
     assert_eq!(proposal["failures"][0]["verdict"], "met");
@@ -349,7 +350,7 @@ fn only_an_unedited_proposal_is_replaced() {
     assert!(
         dir.faxsim(&format!("{command} --propose ./office.toml"))
             .expect_error(2)
-            .contains("itself")
+            .contains("is an input")
     );
     assert!(
         dir.faxsim("failover office.toml better.toml --propose c.toml")
@@ -364,9 +365,14 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
     let (dir, runs) = (fixture("idle-standby"), quick_or_full("--replications 10", ""));
     let command =
         format!("failover office.toml --part primary,pri {runs} --jobs 1 --json --report");
+    let log_length = |folder: &str| {
+        fs::metadata(dir.path(folder).join("design-runs.jsonl")).map_or(0, |log| log.len())
+    };
+    // The log starts with the runs of the remedies, which need no search.
+    dir.faxsim(&command.replace("--report", "--out unsearched"));
     let mut process = dir.command(command.split_whitespace().chain(["resumed"]));
     let mut child = process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    while !dir.path("resumed/design-runs.jsonl").exists() {
+    while log_length("resumed") <= log_length("unsearched") {
         assert!(child.try_wait().unwrap().is_none());
         std::thread::sleep(Duration::from_millis(1));
     }
@@ -415,4 +421,21 @@ fn plan_gives_the_hospital_numbers_beside_a_faster_health_check() {
         sizes["lines"], sizes["channels"]
     );
     assert_eq!(plan(&options)["verdict"], "met");
+}
+
+/// Each of the two trunks delivers only the number of its own server.
+#[test]
+fn one_new_trunk_delivers_all_numbers_and_the_existing_carriers_are_named() {
+    let dir = fixture("two-numbers");
+    let (proposal, file) = propose(&dir, "");
+    assert_eq!(proposal["verdict"], "met");
+    assert_eq!(file["trunks"].as_object().unwrap().len(), 3, "{proposal}");
+    assert!(proposal["changes"].to_string().contains("must deliver the calls for a and b"));
+
+    let remarks = proposal["remarks"].as_array().unwrap().iter().filter_map(Value::as_str);
+    let remark = remarks.into_iter().find(|remark| remark.contains("existing carriers")).unwrap();
+    let options = remark.split('`').nth(1).unwrap().replace('"', "");
+    let (alternative, file) = propose(&dir, &options);
+    assert_eq!(alternative["verdict"], "met");
+    assert_eq!(file["trunks"].as_object().unwrap().len(), 2, "{alternative}");
 }

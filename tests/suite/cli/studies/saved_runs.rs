@@ -226,7 +226,7 @@ impl Input {
                 site = site.replace("patent", "ring");
             }
             Self::Prices if edited => site += "design = { line-cost = 20, server-cost = 7 }\n",
-            Self::PriceInOption if edited => options = "--set design.line-cost=20".to_owned(),
+            Self::PriceInOption if edited => options.push_str("--set design.line-cost=20"),
             Self::Sizes if edited => site += "design.sizes = { lines = [1, 4, 8] }\n",
             Self::Title if edited => site = format!("title = 'Head office'\n{site}"),
             Self::Comment if edited => site = format!("# Checked.\n\n{site}"),
