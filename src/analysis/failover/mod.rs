@@ -6,7 +6,7 @@ mod study;
 
 pub(crate) use self::request::CaseOptions;
 pub use self::request::FailoverRequest;
-use self::study::FailureStudy;
+pub(crate) use self::study::FailureStudy;
 use super::Analysis;
 use super::error::{AnalysisError, invalid};
 use super::store::with_resume_hint;

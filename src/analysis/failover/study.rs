@@ -14,9 +14,10 @@ use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::evaluation::{Measured, RunSource, ShouldContinue};
 use crate::experiment::failover::{
-    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_runs, pilot_runs,
+    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
+    pilot_runs, settle_classes,
 };
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
@@ -24,6 +25,7 @@ use crate::released;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
+use crate::study_store::shard::Shard;
 
 /// More runs than this for pairs of failures get a warning.
 const MANY_RUNS: u64 = 50_000;
@@ -164,14 +166,29 @@ fn options_for(
 }
 
 impl FailureStudy<'_> {
-    /// Makes all pilot runs, on which the others depend, and those others that belong to one shard.
-    /// Returns their number.
-    pub(crate) fn run_shard(&mut self, request: &FailoverRequest) -> Result<usize, AnalysisError> {
-        let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
-        let runs = failure_runs(&self.design, request.replications, &mut source)?;
-        let runs = source.runs.own_share(runs);
-        source.prepare("failures", &runs)?;
-        Ok(runs.len())
+    /// Settles the classes of failures that belong to `shard`, under all policies and in all `studies`.
+    /// Returns the number of their runs.
+    pub(crate) fn run_shard(
+        studies: &mut [Self],
+        shard: Shard,
+        request: &FailoverRequest,
+    ) -> Result<usize, AnalysisError> {
+        let mut known = CompactSet::new();
+        let mut owned = Vec::new();
+        for class in studies.iter().flat_map(|study| failure_classes(&study.design)) {
+            let index = known.len() as u64;
+            if known.insert(class) && shard.contains(index) {
+                owned.push(class.to_vec());
+            }
+        }
+        drop(known);
+        let owned: Vec<_> = owned.iter().map(Vec::as_slice).collect();
+        let mut count = 0;
+        for Self { design, runs, .. } in studies {
+            let mut source = CaseRuns { design, runs };
+            count += settle_classes(design, &owned, request.replications, &mut source)?;
+        }
+        Ok(count)
     }
 
     pub(super) fn findings(

@@ -201,7 +201,7 @@ impl<'s> StudyRuns<'s> {
     }
 
     /// Returns those of `units` that belong to this process.
-    pub(crate) fn own_share<T>(&self, units: Vec<T>) -> Vec<T> {
+    pub(crate) fn own_share(&self, units: Vec<WorkUnit>) -> Vec<WorkUnit> {
         let shard = self.shard.unwrap_or(Shard::ALL);
         (0..).zip(units).filter_map(|(index, unit)| shard.contains(index).then_some(unit)).collect()
     }

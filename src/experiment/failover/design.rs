@@ -125,7 +125,7 @@ pub(super) struct PolicyCases {
 }
 
 impl PolicyCases {
-    /// Returns the position of an earlier failure whose results may stand for those at `position`.
+    /// Returns the position of an earlier failure whose sample includes the one at `position`.
     pub(super) fn lookalike_of(&self, position: usize) -> Option<usize> {
         *self.lookalikes.get(position)?
     }
@@ -152,6 +152,8 @@ struct Case {
     time: usize,
     /// The case of the same design and time in which nothing fails. It may be this one.
     baseline: usize,
+    /// The cases of the later lookalikes of its failure. Its runs fail them all in turn.
+    lookalikes: Vec<usize>,
     /// Parsed when first needed, and `None` inside if the options give no valid scenario. Pairs are
     /// too many to keep, so theirs is parsed for each run.
     scenario: Option<Box<OnceLock<Option<Scenario>>>>,
@@ -179,6 +181,7 @@ impl CaseList<'_> {
                     set,
                     time,
                     baseline,
+                    lookalikes: Vec::new(),
                     scenario: (parts.len() < 2).then(Box::default),
                     lead_in: Mutex::default(),
                 });
@@ -208,12 +211,22 @@ impl<'a> FailoverDesign<'a> {
         let names_part = |target: &MetricClaim| {
             MetricSpec::find(&target.measure).and_then(MetricSpec::placeholder).is_some()
         };
-        if request.parts.is_empty() && !request.targets.claims.iter().any(names_part) {
+        // Without random traffic, each part may have an exact result, which takes one run.
+        if request.parts.is_empty()
+            && !request.targets.claims.iter().any(names_part)
+            && !scenario.is_scripted()
+        {
             for policy in &mut design.policies {
                 let site = request.source.load(design.cases[policy.baseline[0]].set.clone())?;
                 let tried: Vec<_> =
                     policy.failures.iter().map(|(index, _)| &design.failures[*index]).collect();
                 policy.lookalikes = failures::first_lookalikes(&tried, &site);
+                for ((_, cases), first) in policy.failures.iter().zip(&policy.lookalikes) {
+                    let Some(first) = first else { continue };
+                    for (&sampled, &case) in policy.failures[*first].1.iter().zip(cases) {
+                        design.cases[sampled].lookalikes.push(case);
+                    }
+                }
             }
         }
         Ok(design)
@@ -449,7 +462,8 @@ impl<'a> FailoverDesign<'a> {
             seed,
             should_continue,
         };
-        let scenario = self.scenario(case).expect("only valid cases are run");
+        let scenario = self.scenario(self.turn_of(case, replication));
+        let scenario = scenario.expect("only valid cases are run");
         let values =
             if scenario.simulated_faxes() < MIN_SPLICED_FAXES || !scenario.has_separable_faxes() {
                 runs.run_alone(&scenario, &self.criteria(case).probes)?
@@ -467,6 +481,26 @@ impl<'a> FailoverDesign<'a> {
         let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
         row[self.columns(case)][..values.len()].copy_from_slice(&values);
         Ok(row)
+    }
+
+    /// Returns the case whose parts fail in a `replication` of `case`: that case itself, or a lookalike.
+    fn turn_of(&self, case: usize, replication: u32) -> usize {
+        let lookalikes = &self.cases[case].lookalikes;
+        if !lookalikes.is_empty() {
+            // One run cannot stand for those of other parts.
+            chance::note_draw();
+        }
+        match (replication as usize - 1) % (lookalikes.len() + 1) {
+            0 => case,
+            turn => lookalikes[turn - 1],
+        }
+    }
+
+    /// Returns the options that make the lookalikes of `case` fail.
+    pub(super) fn lookalike_faults(&self, case: usize) -> Vec<&String> {
+        let own = self.options(case);
+        let options = self.cases[case].lookalikes.iter().flat_map(|&other| self.options(other));
+        options.filter(|option| !own.contains(option)).collect()
     }
 
     fn baseline_run(
@@ -547,14 +581,14 @@ impl<'a> FailoverDesign<'a> {
     /// Returns a hash of all that the runs of [`Self::study_plan`] depend on.
     pub(crate) fn content_hash(&self) -> String {
         let mut policy_hashes = Vec::new();
-        for PolicyCases { baseline, failures, .. } in &self.policies {
+        for PolicyCases { baseline, failures, lookalikes, .. } in &self.policies {
             let site = self.scenario(baseline[0]).expect("the baseline was validated");
             // A failure's scenario is the site with these parts down. Pairs are too many to parse here.
             let mut failed = Vec::new();
             for (index, cases) in failures {
                 failed.push((&self.failures[*index].parts, cases));
             }
-            policy_hashes.push(hash_of(&[&SimulatedSite(&site), baseline, &failed]));
+            policy_hashes.push(hash_of(&[&SimulatedSite(&site), baseline, &failed, lookalikes]));
         }
         hash_of(&[&policy_hashes, &self.measurements])
     }

@@ -23,6 +23,7 @@ impl<'d> KeyedCase<'d> {
         let scenario = design.scenario(case).expect("only valid cases are run");
         let key = hash_of(&[
             &SimulatedSite(&scenario),
+            &design.lookalike_faults(case),
             design.measurement(case),
             &design.criteria(case).probes,
             &design.columns(case).start,

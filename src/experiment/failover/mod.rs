@@ -62,14 +62,6 @@ fn failure_cases<'d>(design: &'d FailoverDesign<'_>) -> Vec<[&'d Cases; 2]> {
     all
 }
 
-/// Returns whether a small difference between parts cannot change the verdict of `impact`: a target has
-/// twice the misses that it allows, or none has more than half.
-fn is_far_from_limits(impact: &Impact) -> bool {
-    let mut results = impact.targets.iter().filter(|result| result.applies);
-    results.clone().any(|result| result.verdict == TargetVerdict::No && result.slack <= -1.0)
-        || results.all(|result| result.verdict == TargetVerdict::Yes && result.slack >= 0.5)
-}
-
 /// Returns whether pilots choose among the `cases`, which differ in their times.
 fn needs_pilots(design: &FailoverDesign<'_>, [cases, baseline]: [&Cases; 2]) -> bool {
     design.has_pilots
@@ -104,6 +96,50 @@ pub(crate) fn failure_runs<E>(
     source: FailoverRuns<'_, E>,
 ) -> Result<Vec<(usize, u32)>, E> {
     Analysis::new(design, replications, source).first_runs(&failure_cases(design))
+}
+
+/// The names of the parts of a failure, which also stands for its lookalikes. The site without a failure has none.
+pub(crate) type FailureClass<'d> = &'d [String];
+
+/// Returns the classes that shards divide among themselves. One may be listed for each policy.
+pub(crate) fn failure_classes<'d>(design: &'d FailoverDesign<'_>) -> Vec<FailureClass<'d>> {
+    let mut classes = vec![&[][..]];
+    for policy in &design.policies {
+        for (position, (index, _)) in policy.failures.iter().enumerate() {
+            if policy.lookalike_of(position).is_none() {
+                classes.push(&design.failures[*index].names);
+            }
+        }
+    }
+    classes
+}
+
+/// Makes all runs that decide the verdicts of some `classes`, as [`analyse`] would. Returns their number.
+pub(crate) fn settle_classes<E>(
+    design: &FailoverDesign<'_>,
+    classes: &[FailureClass<'_>],
+    replications: Option<u32>,
+    source: FailoverRuns<'_, E>,
+) -> Result<usize, E> {
+    let mut owned = Vec::new();
+    for policy @ PolicyCases { baseline, failures, .. } in &design.policies {
+        if classes.contains(&&[][..]) {
+            owned.push([baseline, baseline]);
+        }
+        for (position, (index, failed)) in failures.iter().enumerate() {
+            let class = &design.failures[*index].names[..];
+            if policy.lookalike_of(position).is_none() && classes.contains(&class) {
+                owned.push([failed, baseline]);
+            }
+        }
+    }
+    let mut analysis = Analysis::new(design, replications, source);
+    let runs = analysis.first_runs(&owned)?;
+    analysis.execute("failures", &runs)?;
+    for [cases, baseline] in owned {
+        analysis.worst_impact(cases, (cases != baseline).then_some(baseline))?;
+    }
+    Ok(analysis.run_count())
 }
 
 /// Runs the analysis. Without `replications`, each case gets [`DEFAULT_REPLICATIONS`] runs, and
@@ -154,9 +190,7 @@ pub(crate) fn analyse<E>(
         policy.failures.stable_sort_by(|a, b| b.impact.compare_failures(&a.impact));
     }
     findings.is_exact = analysis.exact_cases.len() == analysis.run_counts.len();
-    for (case, &count) in &analysis.run_counts {
-        findings.runs += if analysis.exact_cases.contains(case) { 1 } else { count as usize };
-    }
+    findings.runs = analysis.run_count();
     Ok(findings)
 }
 
@@ -188,6 +222,15 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             exact_cases: CompactSet::new(),
             limit,
         }
+    }
+
+    /// Returns the number of runs so far, without the copies of exact ones.
+    fn run_count(&self) -> usize {
+        let mut total = 0;
+        for (case, &count) in &self.run_counts {
+            total += if self.exact_cases.contains(case) { 1 } else { count as usize };
+        }
+        total
     }
 
     /// Chooses the times of some `failures`, and returns the runs at those that are always judged.
@@ -328,8 +371,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         self.design.policies.iter().map(|cases| self.policy_findings(cases)).collect()
     }
 
-    /// Returns the finding of the failure at `position`. It has the results of its lookalike, unless
-    /// those are near a limit. `earlier` has any findings of the first failures.
+    /// Returns the finding of the failure at `position`. Lookalikes share one sample, which is that
+    /// of the first. `earlier` has any findings of the first failures.
     fn finding(
         &mut self,
         cases: &PolicyCases,
@@ -341,12 +384,11 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             &design.failures[*index],
             design.scenario(cases.baseline[0]).expect("it was validated"),
         );
-        let mut lookalike = match cases.lookalike_of(position) {
+        let lookalike = match cases.lookalike_of(position) {
             Some(first) if first < earlier.len() => Some(earlier[first].clone()),
             Some(first) => Some(self.finding(cases, first, &[])?),
             None => None,
         };
-        lookalike.take_if(|source| !is_far_from_limits(&source.impact));
         let copied_from = lookalike.as_ref().map(FailureFinding::name);
         let (case, impact) = match lookalike {
             Some(FailureFinding { impact, .. }) => {

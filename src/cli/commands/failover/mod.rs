@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
-use crate::analysis::failover::CaseOptions;
+use crate::analysis::failover::{CaseOptions, FailureStudy};
 use crate::analysis::store::study::restart_note;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
@@ -204,11 +204,7 @@ impl Failover {
         }
         let mut studies = analysis.failure_studies(&request)?;
         if let (Some(shard), Some(folder)) = (self.shard, folder) {
-            let count = studies.iter_mut().map(|study| study.run_shard(&request)).sum::<Result<
-                usize,
-                _,
-            >>(
-            )?;
+            let count = FailureStudy::run_shard(&mut studies, shard, &request)?;
             analysis.note_saved_runs();
             return shard::print_done(shard, &format!("{count} runs"), folder);
         }

@@ -1,12 +1,15 @@
-//! A failure that has the results of a lookalike has the verdict that its own runs give.
+//! Lookalike failures share one sample, whose verdict is the one that the runs of each give. A shard settles
+//! whole classes of them.
 
 use std::fmt::Write as _;
+use std::fs;
 
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
+use serde_json::Value;
 
-use crate::cli::TestDir;
+use crate::cli::{TestDir, file_names};
 use crate::support::size::quick_or_full;
 
 /// Returns equal locations behind one load balancer, some of them short of lines or channels.
@@ -34,6 +37,16 @@ fn locations(random: &mut ChaCha8Rng) -> String {
     text
 }
 
+/// Returns whether the worst target of `failure` has between half and twice the misses that it allows.
+fn is_near_limit(failure: &Value) -> bool {
+    let mut worst = 0.0_f64;
+    for target in failure["targets"].as_array().unwrap() {
+        let allowed = if target["target"].as_str().unwrap().ends_with("95 %") { 0.05 } else { 0.1 };
+        worst = worst.max((1.0 - target["mean"].as_f64().unwrap_or(1.0)) / allowed);
+    }
+    (0.5..=2.0).contains(&worst)
+}
+
 #[test]
 fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
     let (sites, mut copies) = (quick_or_full(1, 20), 0);
@@ -54,9 +67,67 @@ fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
                 "--part {part} --set traffic.1.name=other-out --set traffic.2.name=other-in"
             );
             let own = dir.faxsim(&format!("failover office.toml --json {options}")).json();
-            assert_eq!(own["failures"][0]["verdict"], row["verdict"], "{part}\n{text}");
+            let verdicts = [&own["failures"][0]["verdict"], &row["verdict"]];
+            // Near a limit, other seeds may leave a verdict open, but must not reverse it.
+            let is_open = verdicts.iter().any(|verdict| *verdict == "inconclusive");
+            assert!(verdicts[0] == verdicts[1] || is_open && is_near_limit(row), "{part}\n{text}");
             copies += 1;
         }
     }
     assert!(copies >= 2 * sites, "{copies}");
+}
+
+/// Returns the values of each run of the first case in `folder` in which `part` fails.
+fn runs_of(dir: &TestDir, folder: &str, part: &str) -> Vec<String> {
+    let read = |name: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
+    let manifest: Value = read("study.json").parse().unwrap();
+    let fails_part = |case: &Value| case["set"].to_string().contains(&format!("part='{part}'"));
+    let case = manifest["variations"].as_array().unwrap().iter().position(fails_part).unwrap() + 1;
+    let journal = read("journal-0-of-1.csv");
+    let rows = journal.lines().filter_map(|row| row.strip_prefix(&format!("{case},")));
+    let mut runs: Vec<_> = rows.map(str::to_owned).collect();
+    runs.sort();
+    runs
+}
+
+#[test]
+fn sample_of_a_class_fails_its_members_in_turn() {
+    let dir = TestDir::new(&locations(&mut ChaCha8Rng::seed_from_u64(0)));
+    let command = "failover office.toml --at 30min --replications 6";
+    let findings = dir.faxsim(&format!("{command} --json --out class")).json();
+    let trunks = ["east-sip", "west-sip", "north-sip"];
+    let rows = findings["failures"].as_array().unwrap();
+    let members = 1 + rows.iter().filter(|row| row["copied_from"] == trunks[0]).count();
+    assert!(members >= 2);
+    let sample = runs_of(&dir, "class", trunks[0]);
+    for (turn, trunk) in trunks[..members].iter().enumerate() {
+        dir.faxsim(&format!("{command} --part {trunk} --out {trunk}"));
+        let own = runs_of(&dir, trunk, trunk);
+        for replication in (turn..6).step_by(members) {
+            assert_eq!(sample[replication], own[replication], "{trunk}");
+        }
+        assert_ne!(sample, own);
+    }
+}
+
+#[test]
+fn shards_leave_no_run_of_a_verdict_to_merge() {
+    for seed in 0..quick_or_full(1, 6) {
+        let dir = TestDir::new(&locations(&mut ChaCha8Rng::seed_from_u64(seed)));
+        let files = ["office.toml", "office.toml other.toml"][seed as usize % 2];
+        let policies = if seed % 3 == 2 { "--policy conventional,patent" } else { "" };
+        let other = fs::read_to_string(dir.path("office.toml")).unwrap().replace("1 GiB", "2 GiB");
+        fs::write(dir.path("other.toml"), other).unwrap();
+        let command = format!("failover {files} {policies} --for 30min");
+        let whole = dir.faxsim(&format!("{command} --out whole"));
+        for shard in [2, 0, 1] {
+            dir.faxsim(&format!("{command} --out parts --shard {shard}/3")).expect_success();
+        }
+        assert_eq!(dir.faxsim("merge parts").code, whole.code);
+        assert!(!file_names(&dir.path("parts")).contains(&"journal-0-of-1.csv".to_owned()));
+        for name in ["failover.json", "failures.csv", "backlog.csv"] {
+            let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
+            assert_eq!(read("parts"), read("whole"), "seed {seed}: {name}");
+        }
+    }
 }

@@ -14,12 +14,12 @@ use tempfile::TempDir;
 
 use crate::support::{programs, repository, tools};
 
-/// The controller's port. The two nodes use the ports that follow it.
-const BASE_PORT: &str = "17340";
-
 /// Arguments for a study long enough to be interrupted: each of its four Slurm array tasks takes
 /// about a second. The policy `seed` is the patent's protocol.
 const STUDY_ARGS: [&str; 6] = ["--rules", "seed", "--replications", "20", "--set", "length=30 d"];
+
+/// Arguments for a failure analysis whose tasks each take about as long.
+const FAILOVER_ARGS: [&str; 4] = ["--rules", "seed", "--replications", "100"];
 
 /// The longest that [`wait_until`] waits.
 const TIMEOUT: Duration = Duration::from_mins(2);
@@ -32,11 +32,12 @@ struct SlurmCluster {
 }
 
 impl SlurmCluster {
-    fn start() -> Self {
+    /// `base_port` is the controller's. The two nodes use the ports that follow it.
+    fn start(base_port: &str) -> Self {
         let folder = TempDir::new().unwrap();
         let mut process = Command::new(repository().join("tests/suite/cli/studies/slurm.sh"))
             .arg(folder.path().join("slurm"))
-            .arg(BASE_PORT)
+            .arg(base_port)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
@@ -116,15 +117,51 @@ fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
 #[test]
 #[ignore = "sets up a cluster, and waits for it"]
 fn node_failure_does_not_change_study_results() {
-    if !["sbatch", "slurmctld", "slurmd", "munged"].into_iter().all(tools::is_installed) {
+    let Some(cluster) = run_despite_node_failure("17340", "compare", &STUDY_ARGS) else { return };
+    let merged = cluster.run_ok(programs::faxsim_path(), &["merge", "study"]);
+    let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
+    local_args.extend(STUDY_ARGS);
+    let local_output = cluster.run_ok(programs::faxsim_path(), &local_args);
+    assert_eq!(merged, crate::cli::strip_run_count(&local_output));
+    assert_same_files(&cluster, &["runs.csv", "summary.csv", "summary.json", "study.json"]);
+}
+
+#[test]
+#[ignore = "sets up a cluster, and waits for it"]
+fn node_failure_does_not_change_a_failure_analysis() {
+    let Some(cluster) = run_despite_node_failure("17350", "failover", &FAILOVER_ARGS) else {
         return;
+    };
+    let merged = cluster.run(programs::faxsim_path(), &["merge", "study"]);
+    assert!(!cluster.path("study/journal-0-of-1.csv").exists(), "the shards settle all verdicts");
+    let mut local_args = vec!["failover", "office.toml", "--all", "--out", "alone"];
+    local_args.extend(FAILOVER_ARGS);
+    let local = cluster.run(programs::faxsim_path(), &local_args);
+    assert_eq!(merged.status.code(), local.status.code());
+    assert_same_files(&cluster, &["failures.csv", "backlog.csv", "failover.json", "study.json"]);
+}
+
+/// The cluster's results must equal those of the same study run in a single process.
+fn assert_same_files(cluster: &SlurmCluster, files: &[&str]) {
+    for file in files {
+        let [local_bytes, cluster_bytes] =
+            ["alone", "study"].map(|folder| fs::read(cluster.path(folder).join(file)).unwrap());
+        assert_eq!(local_bytes, cluster_bytes, "{file}");
     }
-    let cluster = SlurmCluster::start();
+}
+
+/// Runs the shards of `command` in the folder `study`, and kills a node meanwhile. Returns `None` without Slurm.
+fn run_despite_node_failure(port: &str, command: &str, options: &[&str]) -> Option<SlurmCluster> {
+    if !["sbatch", "slurmctld", "slurmd", "munged"].into_iter().all(tools::is_installed) {
+        return None;
+    }
+    let cluster = SlurmCluster::start(port);
     fs::copy(repository().join("scenarios/office-1993.toml"), cluster.path("office.toml")).unwrap();
     let script = repository().join("docs/compare.slurm").canonicalize().unwrap();
-    let mut sbatch_args = vec!["--parsable", "--array=0-3", "--cpus-per-task=1"];
+    let export = format!("--export=ALL,FAXSIM_COMMAND={command}");
+    let mut sbatch_args = vec!["--parsable", "--array=0-3", "--cpus-per-task=1", &export];
     sbatch_args.extend([script.to_str().unwrap(), "office.toml", "study"]);
-    sbatch_args.extend(STUDY_ARGS);
+    sbatch_args.extend(options);
     let slurm_job_id = cluster.run_ok("sbatch", &sbatch_args).trim().to_owned();
 
     // Wait until the task on the second node has written to its journal, the file in which it
@@ -159,16 +196,5 @@ fn node_failure_does_not_change_study_results() {
     });
     cluster.run_ok("scontrol", &["update", &format!("jobid={array_task_id}"), "starttime=now"]);
     wait_until("the study", || cluster.run_ok("squeue", &["--noheader"]).trim().is_empty());
-
-    // The cluster's results must equal those of the same study run in a single process.
-    let merged = cluster.run_ok(programs::faxsim_path(), &["merge", "study"]);
-    let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
-    local_args.extend(STUDY_ARGS);
-    let local_output = cluster.run_ok(programs::faxsim_path(), &local_args);
-    assert_eq!(merged, crate::cli::strip_run_count(&local_output));
-    for file in ["runs.csv", "summary.csv", "summary.json", "study.json"] {
-        let [local_bytes, cluster_bytes] =
-            ["alone", "study"].map(|folder| fs::read(cluster.path(folder).join(file)).unwrap());
-        assert_eq!(local_bytes, cluster_bytes, "{file}");
-    }
+    Some(cluster)
 }
