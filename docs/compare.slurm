@@ -6,6 +6,8 @@
 #     sbatch --array=0-7 compare.slurm office.toml study --replications 1000
 #     sbatch --dependency=singleton --job-name=faxsim --wrap "faxsim merge study"
 #
+# For a failure analysis, give sbatch the option --export=ALL,FAXSIM_COMMAND=failover.
+#
 #SBATCH --job-name=faxsim
 #SBATCH --cpus-per-task=2
 #SBATCH --requeue
@@ -13,4 +15,4 @@
 set -eu
 scenario=$1 folder=$2
 shift 2
-exec "${FAXSIM:-faxsim}" compare "$scenario" --out "$folder" --shard slurm --jobs "${SLURM_CPUS_PER_TASK:-1}" "$@"
+exec "${FAXSIM:-faxsim}" "${FAXSIM_COMMAND:-compare}" "$scenario" --out "$folder" --shard slurm --jobs "${SLURM_CPUS_PER_TASK:-1}" "$@"
