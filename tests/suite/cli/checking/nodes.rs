@@ -166,7 +166,7 @@ fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
     let Some(dir) = with_node(RING) else { return };
     let without_time = |output: CommandOutput| {
         assert_eq!(output.code, 1, "{output:?}");
-        output.stdout.lines().filter(|it| !it.ends_with("per state")).collect::<Vec<_>>().join("\n")
+        output.stdout.lines().filter(|it| !it.ends_with("s elapsed")).collect::<Vec<_>>().join("\n")
     };
     let found = without_time(dir.run_node("check --policy ring --jobs 3"));
     assert!(found.contains("is interrupted.\nViolated: no fax is lost."), "{found}");
