@@ -264,9 +264,16 @@ fn check_edit(input: Input, command: &str, seed: u64) {
         let runs = files_in(&dir, "saved-folder", has_runs);
         assert!(second.saved_runs > Some(0), "{context}: {second:?}");
         for (name, text) in before.iter().filter(|(name, _)| has_runs(name)) {
-            // Other prices or sizes may lead to other remedies and designs.
-            let may_grow = name == "design-runs.jsonl";
-            assert!(runs[name] == *text || may_grow && runs[name].starts_with(text), "{context}");
+            // Other prices or sizes may lead to other remedies and designs, and `plan` also
+            // simulates the size that can be bought.
+            let may_grow =
+                name == "design-runs.jsonl" || (name == "plan-runs.jsonl" && input == Input::Sizes);
+            let added = runs[name].strip_prefix(text.as_str());
+            let added = added.unwrap_or_else(|| panic!("{context}: {name} lost a run"));
+            assert!(may_grow || added.is_empty(), "{context}: {name} has grown");
+            for run in added.lines() {
+                assert!(!text.lines().any(|saved| saved == run), "{context}: repeated {run}");
+            }
         }
     }
     if input.is_simulated() && second.code == 2 {
