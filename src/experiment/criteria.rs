@@ -26,6 +26,8 @@ pub(crate) struct Targets {
     /// The targets, each a limit on one metric, such as `calls.busy <= 2 %`.
     pub(crate) claims: Vec<MetricClaim>,
     pub(crate) origin: TargetOrigin,
+    /// The indices of the claims that hold only while nothing fails.
+    pub(crate) without_outage: Vec<usize>,
     /// For the site without a failure in a failure analysis: the times of the outages with which it is
     /// compared. Targets must hold in these and in each peak hour; those of a command, only there.
     pub(crate) compared_windows: Option<Vec<Window>>,
@@ -51,6 +53,7 @@ impl Targets {
         Self {
             claims,
             origin,
+            without_outage: Vec::new(),
             compared_windows: None,
             highest_loads: Vec::new(),
             released_checks: None,
@@ -217,10 +220,14 @@ impl Criteria {
         }
         let windows = TargetWindows::new(scenario);
         for (target, claim) in targets.claims.iter().enumerate() {
-            for &outage in &outages {
-                for window in windows.of_outage(claim, outage) {
-                    self.add_outage_check(scenario, (targets, target), outage, window);
+            if !targets.without_outage.contains(&target) {
+                for &outage in &outages {
+                    for window in windows.of_outage(claim, outage) {
+                        self.add_outage_check(scenario, (targets, target), outage, window);
+                    }
                 }
+            } else if period.outage().is_some() {
+                continue;
             }
             if has_whole_run {
                 for probe in windows.of_run(claim, targets, period) {
@@ -284,7 +291,9 @@ impl Criteria {
             // The batch adds no incoming faxes, so a check of those stays as it is.
             let is_checked = direction == Some(Direction::Incoming)
                 && self.checks_of(target).any(|check| self.probe_of(check).window == Some(hour));
-            if metrics::is_about_jobs(&metric) && has_faxes && !is_checked {
+            let is_of_faxes =
+                metrics::is_about_jobs(&metric) && metrics::voice_trunk(&metric).is_none();
+            if is_of_faxes && has_faxes && !is_checked {
                 self.add_check(target, metrics::without_busy_hour(&metric), Some(hour));
             }
         }
@@ -337,7 +346,9 @@ impl Criteria {
             let busy_hour = scenario.busy_hour_within(scenario.measured_window(), scope.direction);
             let hour = window.or(busy_hour.filter(|_| is_of_busy_hour));
             let hour = hour.filter(|hour| hour.length() == HOUR && is_diluted_by_time(metric));
-            loads.push(hour.map(|hour| scope.faxes_in(hour)));
+            // An hour with few faxes may have many voice calls.
+            let is_of_faxes = metrics::voice_trunk(metric).is_none();
+            loads.push(if is_of_faxes { hour.map(|hour| scope.faxes_in(hour)) } else { None });
         }
         for (check, load) in loads.iter().enumerate() {
             let others = self.checks_of(self.checks[check].target).filter_map(|other| loads[other]);
@@ -467,6 +478,7 @@ impl Criteria {
         let Some(remaining) = case.without_absent_senders(*window) else { return false };
         metrics::is_about_jobs(metric)
             && !metrics::is_count(metric)
+            && metrics::voice_trunk(metric).is_none()
             && !FaxScope::of_metric(&remaining, metric).has_faxes(*window)
     }
 

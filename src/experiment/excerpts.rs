@@ -41,12 +41,7 @@ impl ExcerptPlan {
     /// Covers as many of the checks as `MAX_COST` allows, the cheapest first. Returns `None` if
     /// that is none.
     pub(crate) fn new(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
-        // The backlog after a random failure is too rare for a few full runs to correct for it.
-        let has_random_faults = scenario
-            .site_faults()
-            .iter()
-            .any(|fault| fault.active && !matches!(fault.when, FaultSchedule::At { .. }));
-        if has_random_faults || scenario.has_random_surges() || !scenario.allows_excerpts() {
+        if has_rare_backlogs(scenario) || !scenario.allows_excerpts() {
             return None;
         }
         let cost = |windows: &[Window]| -> f64 {
@@ -68,9 +63,9 @@ impl ExcerptPlan {
     }
 
     /// Covers every check that an excerpt can measure. Returns `None` if that leaves a target without
-    /// any. The scenario must have no random faults.
+    /// any.
     pub(super) fn for_all_targets(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
-        if scenario.has_random_surges() || !scenario.has_separable_faxes() {
+        if has_rare_backlogs(scenario) || !scenario.has_separable_faxes() {
             return None;
         }
         let (mut windows, mut checks) = (Vec::new(), Vec::new());
@@ -85,6 +80,16 @@ impl ExcerptPlan {
             criteria.checks.iter().all(|check| covered.checks_of(check.target).next().is_some());
         is_complete.then(|| Self { windows: merge(windows), criteria: covered })
     }
+}
+
+/// Returns whether random failures or batches cause backlogs, which are too rare for a few full runs to correct
+/// for them.
+fn has_rare_backlogs(scenario: &Scenario) -> bool {
+    let has_random_faults = scenario
+        .site_faults()
+        .iter()
+        .any(|fault| fault.active && !matches!(fault.when, FaultSchedule::At { .. }));
+    has_random_faults || scenario.has_random_surges()
 }
 
 /// Returns the windows that an excerpt needs for the check at index `check`, or `None` if the check

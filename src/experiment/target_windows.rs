@@ -106,6 +106,7 @@ impl<'s> TargetWindows<'s> {
             self.peaks().add_hours(&mut hours, run, scope.source);
         }
         hours.retain(|&hour| scope.has_faxes(hour));
+        hours.extend(voice_peak(scenario, metric).filter(|hour| !hours.contains(hour)));
         hours
     }
 
@@ -138,16 +139,7 @@ impl<'s> TargetWindows<'s> {
             windows.push(whole_run);
         }
         if !is_of_command || targets.compared_windows.is_some() {
-            let mut hours = self.peak_hours(&metric);
-            if !is_of_command
-                && metrics::template(&metric).starts_with("calls.incoming.")
-                && metric != all_hours_metric
-                && scenario.allows_excerpts()
-            {
-                let covered = scenario.busy_hours_of_calls(true);
-                hours.retain(|hour| !covered.contains(hour));
-            }
-            windows.extend(hours.into_iter().map(Some));
+            windows.extend(self.peak_hours(&metric).into_iter().map(Some));
         }
         for &outage in targets.compared_windows.iter().flatten() {
             windows.extend(self.of_outage(claim, outage).into_iter().map(Some));
@@ -159,6 +151,29 @@ impl<'s> TargetWindows<'s> {
         );
         probes
     }
+}
+
+/// Returns the first hour with the most voice calls, if `metric` is about those of a trunk and their load varies.
+fn voice_peak(scenario: &Scenario, metric: &str) -> Option<Window> {
+    const STEP: Span = Span::from_secs(900);
+    const ROUNDING: f64 = 1.0 + 1e-9;
+    let name = metrics::voice_trunk(metric)?;
+    let trunk = scenario.trunks.iter().find(|trunk| trunk.name == name)?;
+    let run = scenario.measured_window();
+    let hours = run.length().as_secs_f64() / HOUR.as_secs_f64();
+    let mut highest = scenario.voice_seconds(trunk, run) / hours;
+    let mut peak = None;
+    let mut from = run.from;
+    while from + HOUR <= run.until {
+        let hour = Window { from, until: from + HOUR };
+        let seconds = scenario.voice_seconds(trunk, hour);
+        if seconds > ROUNDING * highest {
+            highest = seconds;
+            peak = Some(hour);
+        }
+        from = from + STEP;
+    }
+    peak
 }
 
 /// Lets the `windows` that begin with `outage` begin earlier, if faxes from before it can still be in

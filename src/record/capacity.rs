@@ -6,8 +6,8 @@
 //! that a metric must satisfy. A "situation" is a condition under which the targets must hold, such
 //! as normal operation, higher load or an outage.
 
-use super::batch_advice::BatchAdvice;
 use super::causes::Cause;
+use super::designs::{Equipment, SizesByPart};
 use super::findings::Component;
 use super::sizing::TargetVerdict;
 use super::window::Window;
@@ -196,9 +196,50 @@ pub(crate) struct CapacityPlan {
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
     pub(crate) changes: Vec<BottleneckChange>,
-    pub(crate) batch_advice: Option<BatchAdvice>,
-    /// Sentences on the sizes that can be ordered, and on settings that need less.
-    pub(crate) purchase_advice: Vec<String>,
+    /// The servers, lines and channels in the scenario file.
+    pub(crate) equipment: Equipment,
+    /// Whether `current` is the sum of servers that differ, so that no situation has a needed capacity.
+    pub(crate) has_unequal_servers: bool,
+    /// Set if parts differ, or come in listed sizes.
+    pub(crate) by_part: Option<SizesByPart>,
+}
+
+impl CapacityPlan {
+    /// Returns the least capacity that is known to be enough in all situations that the user has asked for.
+    pub(crate) fn needed(&self) -> Option<u32> {
+        let mut most = None;
+        for situation in &self.situations {
+            if !situation.at_current_capacity.is_vacuous()
+                && !matches!(situation.kind, SituationKind::BusyDay(_))
+            {
+                most = most.max(Some(situation.needed.min_sufficient?));
+            }
+        }
+        most
+    }
+
+    /// Returns the sizes of the single parts, if they are known to be enough.
+    pub(crate) fn sufficient_parts(&self) -> Option<&SizesByPart> {
+        self.by_part.as_ref().filter(|sizes| sizes.design.verdict == TargetVerdict::Yes)
+    }
+
+    /// Returns the lines or channels of all servers or trunks being sized, at `capacity`.
+    pub(crate) fn total_at(&self, capacity: u32) -> u32 {
+        match &self.trunks[..] {
+            [] => capacity * self.servers,
+            trunks => trunks.iter().map(|trunk| trunk.channels(capacity)).sum(),
+        }
+    }
+
+    /// Returns all lines and channels of a site that is known to be enough.
+    pub(crate) fn total_needed(&self) -> Option<u32> {
+        if self.by_part.is_some() {
+            return Some(self.sufficient_parts()?.parts.iter().map(|part| part.size).sum());
+        }
+        let unsized_total =
+            self.equipment.lines + self.equipment.channels - self.total_at(self.current);
+        Some(unsized_total + self.total_at(self.needed()?))
+    }
 }
 
 /// The planning result for one situation.
@@ -285,8 +326,8 @@ impl Assessment {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct BlindSpot {
     /// A metric that would reveal the problem.
-    pub(crate) metric: &'static str,
-    /// The fraction of calls that are not answered, or of outbound faxes that are not delivered in
+    pub(crate) metric: String,
+    /// The fraction of calls that are not answered or are blocked, or of outbound faxes that are not delivered in
     /// time.
     pub(crate) fraction: f64,
     /// The outage period in which `fraction` was measured, or `None` for the whole run.
@@ -424,6 +465,10 @@ impl TargetResult {
     /// Orders results from the worst to the best.
     pub(crate) const fn rank(&self) -> (bool, u8, f64) {
         (!self.applies, self.verdict.rank(), self.slack)
+    }
+
+    pub(crate) fn is_of_voice(&self) -> bool {
+        super::metrics::voice_trunk(&self.target.metric).is_some()
     }
 }
 

@@ -90,9 +90,6 @@ pub(crate) struct DesignPlan {
     /// Reasons to doubt the scenario, as sentences.
     pub(crate) caveats: Vec<String>,
     pub(crate) changes: Vec<BottleneckChange>,
-    pub(crate) batch_advice: Option<super::batch_advice::BatchAdvice>,
-    /// Sentences on settings that need less.
-    pub(crate) purchase_advice: Vec<String>,
 }
 
 impl DesignPlan {
@@ -100,4 +97,33 @@ impl DesignPlan {
     pub(crate) fn assessed(&self) -> &Design {
         self.sufficient.first().unwrap_or(&self.tried[0])
     }
+}
+
+/// The lines of a server, or the channels of a trunk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct PartSize {
+    pub(crate) name: String,
+    /// "lines" or "channels".
+    pub(crate) key: &'static str,
+    pub(crate) size: u32,
+}
+
+/// The result of sizing each part by itself. The sizes are enough, but need not be the cheapest.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SizesByPart {
+    /// All parts, in the order of the values of `design`.
+    pub(crate) parts: Vec<PartSize>,
+    /// The parts whose size differs from the present one.
+    pub(crate) changed: Vec<PartSize>,
+    /// The `--set` options that give these sizes.
+    pub(crate) set: Vec<String>,
+    /// If no sizes are enough, it has the largest that were tried.
+    pub(crate) design: Design,
+    /// The results of `design` in each situation, with the bottleneck if a target is missed.
+    pub(crate) situations: Vec<(SituationKind, Assessment, Option<Bottleneck>)>,
+    pub(crate) current_cost: Option<f64>,
+    /// Whether the file lists the sizes that can be bought.
+    pub(crate) are_listed: bool,
+    /// Whether it lists none below those of the parts being sized.
+    pub(crate) is_least_for_sale: bool,
 }

@@ -422,6 +422,8 @@ pub(crate) enum AnnotationKind {
     DroppedByTrunk(TrunkId),
     /// A call that is no fax takes a channel for this long. Reported during the warm-up too.
     VoiceCall(TrunkId, Span),
+    /// A call that is no fax finds no free channel on a trunk that is up.
+    VoiceBlocked(TrunkId),
     /// A fax has got through with errors in a page.
     Damaged(JobId),
     /// A fax is accepted without its second copy.

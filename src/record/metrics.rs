@@ -14,7 +14,7 @@ use super::service::ServiceRecord;
 use super::synonyms::{self, WordKind};
 use super::{
     BridgeRecord, ExtendedMetrics, FaxStats, LanRecord, Record, Results, ServerRecord,
-    ServiceLevel, TrafficRecord, TrunkRecord,
+    ServiceLevel, TrafficRecord, TrunkRecord, VoiceCalls,
 };
 use crate::units::Span;
 use table::METRICS;
@@ -104,6 +104,8 @@ enum Accessor {
     Faxes(fn(&FaxStats) -> Option<f64>),
     /// Like `Within`, for a traffic source.
     SourceWithin(fn(&ServiceLevel) -> Option<f64>),
+    /// The `other-traffic` of a trunk.
+    Voice(fn(VoiceCalls) -> Option<f64>),
 }
 
 /// The source of a metric's value: the record of a run or of one of its parts (`base`), and the
@@ -130,7 +132,7 @@ impl MetricSpec {
             Accessor::Server(_) => Some("SERVER"),
             Accessor::Lan(_) => Some("LAN"),
             Accessor::Bridge(_) => Some("BRIDGE"),
-            Accessor::Trunk(_) => Some("TRUNK"),
+            Accessor::Trunk(_) | Accessor::Voice(_) => Some("TRUNK"),
             Accessor::Traffic(_) | Accessor::Faxes(_) | Accessor::SourceWithin(_) => {
                 Some("TRAFFIC")
             }
@@ -414,6 +416,14 @@ pub const DEFAULT_LIMITS: [Span; 4] =
 /// The fraction of the offered faxes that a run delivers.
 pub(crate) const DELIVERED_SHARE: &str = "delivered.share";
 
+/// Follows the name of a trunk in that of the metric for its blocked voice calls.
+pub(crate) const BLOCKED_VOICE: &str = ".other_traffic.blocked";
+
+/// Returns the trunk whose blocked voice calls the metric `name` measures, if it does.
+pub(crate) fn voice_trunk(name: &str) -> Option<&str> {
+    name.strip_suffix(BLOCKED_VOICE)
+}
+
 /// The count of the faults whose trigger a run never reached.
 pub(crate) const UNTRIGGERED_FAULTS: &str = "untriggered_faults";
 
@@ -555,6 +565,12 @@ fn collect_values(
                 _ => None,
             });
         }
+    }
+    for trunk in &record.trunks {
+        add(&[("TRUNK", &trunk.name)], &|accessor| match accessor {
+            Accessor::Voice(get) => Some(get(trunk.voice)),
+            _ => None,
+        });
     }
     values
 }

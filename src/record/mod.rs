@@ -22,6 +22,7 @@ pub(crate) mod findings;
 pub(crate) mod lateness;
 pub(crate) mod load_balance;
 pub mod metrics;
+pub(crate) mod plan_advice;
 pub(crate) mod proposal;
 pub(crate) mod ranking;
 pub(crate) mod regressions;
@@ -410,6 +411,20 @@ pub struct TrunkRecord {
     pub(crate) dropped: u64,
     /// Finished calls with remote fax machines that had a channel of this trunk.
     pub(crate) carried: u64,
+    pub(crate) voice: VoiceCalls,
+}
+
+/// The calls of a trunk's `other-traffic`, while the trunk was up.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct VoiceCalls {
+    pub(crate) carried: u64,
+    pub(crate) blocked: u64,
+}
+
+impl VoiceCalls {
+    pub(crate) const fn offered(self) -> u64 {
+        self.carried + self.blocked
+    }
 }
 
 /// Counts of calls between servers and facsimiles. Each redial counts as a separate call.

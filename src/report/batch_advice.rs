@@ -5,7 +5,7 @@ use serde_json::{Value as Json, json};
 use super::format::{join_with_and, shell_quote};
 use crate::record::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
 
-/// Returns the finding, its consequence, and the lines to add. They precede the answer.
+/// Returns the finding, its consequence, and the lines to add.
 pub(crate) fn sentences(advice: Option<&BatchAdvice>) -> Vec<String> {
     let Some(BatchAdvice { batches, change, design }) = advice else { return Vec::new() };
     let names: Vec<_> = batches.iter().map(|batch| batch.source.clone()).collect();

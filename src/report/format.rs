@@ -240,6 +240,12 @@ pub(crate) fn capitalise(text: &str) -> String {
     chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }
 
+/// Converts the first letter of `text` to lower case.
+pub(crate) fn lowercase_first(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_lowercase().chain(chars).collect())
+}
+
 /// Returns the suffix that marks a mean of percentiles or extremes, or nothing for another `metric`.
 pub(crate) fn per_run_note(metric: &str) -> &'static str {
     match metric.rsplit('.').next() {

@@ -81,7 +81,6 @@ use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
-use crate::record::events::AnnotationKind;
 use crate::scenario::{PeerTopology, Scenario};
 use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
@@ -519,8 +518,8 @@ impl Core<'_, '_> {
             SimEvent::SendWindowOpens => self.on_send_window_open(),
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
             SimEvent::BackgroundCall { trunk } => {
-                if let Some(length) = self.telephony.on_background_call(&mut self.context, trunk) {
-                    self.emit_annotation(AnnotationKind::VoiceCall(trunk, length));
+                if let Some(outcome) = self.telephony.on_background_call(&mut self.context, trunk) {
+                    self.emit_annotation(outcome);
                 }
             }
             SimEvent::BackgroundCallEnd { trunk } => self.on_background_call_end(trunk),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks};
+use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks, add_voice_targets};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
 use crate::ids::parts::Part;
@@ -139,9 +139,10 @@ impl Site {
                 format!("{} is not a number of lines or channels; use --vary for it", axis.path)
             })?,
             // If the servers differ in their lines, size the first.
-            (None, []) => {
-                SizedResource::from_scenario(scenario).unwrap_or(SizedResource::Lines(vec![0]))
-            }
+            (None, []) => match SizedResource::from_scenario(scenario) {
+                SizedResource::UnequalLines => SizedResource::Lines(vec![0]),
+                lines => lines,
+            },
             (None, _) => SizedResource::Channels(0),
         };
         self.add_capacity_control(scenario, first, axis);
@@ -373,7 +374,10 @@ impl Site {
     fn parse_targets(&self, loaded: &LoadedScenario) -> Result<Option<Targets>, String> {
         let requirements = Requirements { targets: &self.input.targets, ..Requirements::default() };
         match requirements.targets(loaded) {
-            Ok(targets) => Ok(Some(targets)),
+            Ok(mut targets) => {
+                add_voice_targets(&mut targets, loaded);
+                Ok(Some(targets))
+            }
             Err(CaseError::NoDefaultTarget) => Ok(None),
             Err(error) => Err(error.to_string()),
         }

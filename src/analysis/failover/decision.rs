@@ -7,7 +7,7 @@ use crate::analysis::store::RunStore;
 use crate::experiment::capacity::Situation;
 use crate::experiment::cases::{Outage, RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::failover::proposal::{SearchError, SearchRun, propose};
+use crate::experiment::failover::proposal::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
 use crate::record::decision::Decision;
@@ -88,6 +88,27 @@ impl FailoverRequest {
         (options.parts.is_empty() == self.options.parts.is_empty())
             .then(|| self.option_words(&options).collect())
     }
+}
+
+/// Drops the remedies of `findings` that would take the channels of the voice calls of `site`.
+pub(super) fn drop_remedies_that_harm_voice(
+    site: &LoadedScenario,
+    findings: &mut FailoverFindings,
+    mut store: &RunStore,
+) -> Result<(), AnalysisError> {
+    let policy = format!("rules={}", display_policy_name(findings.main().policy));
+    let site = site.with_overrides(&[policy])?;
+    let Some(guard) = VoiceGuard::of(&site) else { return Ok(()) };
+    for failure in &mut findings.policies[0].failures {
+        let Some(remedies) = &mut failure.remedies else { continue };
+        for remedy in std::mem::take(remedies) {
+            let changed = site.with_overrides(&remedy.set)?;
+            if guard.harm(&changed.scenario, &mut store)?.is_none() {
+                remedies.push(remedy);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Returns the site under the first policy, without the scenario's own faults, drains and disturbances.

@@ -133,6 +133,9 @@ impl Analysis {
             let scenario =
                 Scenario { rules: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
+            if findings.revision == REVISION {
+                decision::drop_remedies_that_harm_voice(self.site(), findings, &self.store)?;
+            }
             if findings.revision == REVISION && findings.policies.len() == 1 {
                 findings.batch_advice = request.batch_advice(self.site(), findings, &self.store)?;
             }

@@ -4,11 +4,12 @@
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
+use crate::record::plan_advice::PlanAdvice;
 use crate::report::capacity::costs;
 use crate::report::capacity::details::{
     self, describe_formula, describe_headroom, describe_main_wait, describe_peak_hours,
 };
-use crate::report::capacity::verdict::{describe_needed, headline};
+use crate::report::capacity::verdict::{self, describe_needed};
 use crate::report::origin::Command;
 use crate::report::page::capacity::{ScenarioSource, html};
 use crate::tests::size::quick_or_full;
@@ -23,6 +24,10 @@ fn present_answer_for(text: &str, targets: &[&str], also: &[&str]) -> CapacityPl
         crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
     let present = request.resource.capacity(&loaded.unwrap().scenario);
     solve(&CapacityRequest { candidates: quick_or_full(vec![present], Vec::new()), ..request })
+}
+
+fn headline(answer: &CapacityPlan) -> Vec<String> {
+    verdict::headline(answer, &PlanAdvice::default())
 }
 
 /// Returns the headline for the scenario `text`, given values of `--target` and `--also`.
@@ -289,7 +294,13 @@ fn page_reports_sampling_error_of_borderline_results() {
             crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
         let diagram = crate::report::diagram::Diagram::of_site(&loaded.unwrap().scenario);
         let source = ScenarioSource { title: "", name: "office.toml", text, diagram };
-        html(&answer, &source, &Command::new(["plan".to_owned()], None), &[])
+        html(
+            &answer,
+            &PlanAdvice::default(),
+            &source,
+            &Command::new(["plan".to_owned()], None),
+            &[],
+        )
     };
     let conclusive = page_for(&three_callers(4), "calls.busy <= 2 %");
     assert!(

@@ -5,7 +5,6 @@ use crate::analysis::error::AnalysisError;
 use crate::experiment::cases::RelaxedBatches;
 use crate::record::batch_advice::BatchAdvice;
 use crate::report::capacity::format_capacity;
-use crate::report::format::join_with_and;
 use crate::scenario::unquote;
 
 impl PlanSearch<'_> {
@@ -27,6 +26,7 @@ impl PlanSearch<'_> {
     fn smaller_design(&self, plan: &Plan, relaxed: &Plan) -> Option<String> {
         let (old, new) = (plan.minimum(), relaxed.minimum());
         if let (Answer::Capacity(before), Answer::Capacity(after)) = (&plan.answer, &relaxed.answer)
+            && !before.has_unequal_servers
             && (old.is_none() || new.is_none())
         {
             // An outage that no size makes up for says nothing about the size.
@@ -41,14 +41,7 @@ impl PlanSearch<'_> {
             }
             _ => old.is_none_or(|old| self.is_smaller(&new, &old)),
         };
-        let settings =
-            self.axes.iter().zip(&new).map(|(axis, value)| format!("{} = {value}", axis.path));
-        is_smaller.then(|| match &relaxed.answer {
-            Answer::Capacity(after) if self.axes.is_empty() => {
-                format_capacity(after, new[0].parse().expect("a capacity is a number"))
-            }
-            _ => join_with_and(&settings.collect::<Vec<_>>()),
-        })
+        if is_smaller { self.name_minimum(relaxed) } else { None }
     }
 
     /// Returns whether one of the `new` values is below the `old` one, and none is above.

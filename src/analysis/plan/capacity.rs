@@ -1,38 +1,36 @@
 //! Checks whether the lines or channels of a site are enough, and finds how many each situation needs.
 
-use super::{Answer, PlanSearch};
+use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{CapacityRequest, PlanRuns, plan_capacity_reporting};
+use crate::experiment::capacity::{CapacityRequest, PlanRuns, plan_capacity};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{Assessment, SituationKind};
-use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Axis, Scenario, unquote};
+use crate::record::capacity::SituationKind;
+use crate::scenario::{Axis, unquote};
+
+/// The usual runs of a size that nobody will buy, because a free setting does as well.
+const UNWANTED_SIZE_RUNS: u32 = 50;
 
 impl PlanSearch<'_> {
     pub(super) fn capacity(
         &self,
         resource: &SizedResource,
         source: PlanRuns<'_, AnalysisError>,
-    ) -> Result<Answer, AnalysisError> {
-        let plan = plan_capacity_reporting(
-            &self.capacity_request(resource)?,
-            source,
-            &mut |assessment| {
-                if let Some(verdict) = early_verdict(&self.site.scenario, resource, assessment)
-                    .filter(|_| !self.is_saved && !self.is_brief)
-                {
-                    self.analysis.store.monitor.message("", &verdict);
-                }
-            },
-        )?;
+    ) -> Result<Plan, AnalysisError> {
+        let mut request = self.capacity_request(resource)?;
+        let advice = self.first_steps(&request.situations)?;
+        if advice.free_settings().is_some() {
+            request.search_limit = Some(self.limit.rough(UNWANTED_SIZE_RUNS));
+        }
+        let plan =
+            plan_capacity(&request, source).map_err(|error| with_free_settings(error, &advice))?;
         // The first situation is the baseline.
         if plan.situations[0].expected_faxes <= 0.0 {
             return Err(AnalysisError::vacuous(
                 "the scenario has no traffic, so there is nothing to size",
             ));
         }
-        Ok(Answer::Capacity(Box::new(plan)))
+        Ok(Plan::new(Answer::Capacity(Box::new(plan)), advice))
     }
 
     pub(super) fn capacity_request(
@@ -44,6 +42,12 @@ impl PlanSearch<'_> {
             return Err(invalid(format_args!(
                 "--choose {}: costs need several values to compare",
                 axis.path
+            )));
+        }
+        if prices.is_some() && *resource == SizedResource::UnequalLines {
+            return Err(invalid(format_args!(
+                "--lost-fax-cost weighs one number of lines, but the servers differ; name one, as in --choose {}.lines=1..20",
+                loaded.scenario.servers[0].name
             )));
         }
         let mut situations = self.requirements.kinds(loaded)?;
@@ -80,31 +84,4 @@ fn candidate_counts(axis: &Axis) -> Result<Vec<u32>, AnalysisError> {
     numbers.stable_sort();
     numbers.dedup();
     Ok(numbers)
-}
-
-/// With fewer faxes in a run, the whole answer follows at once.
-const MIN_FAXES: f64 = 1_000.0;
-
-/// Says whether the `resource` that `scenario` has is enough, according to `assessment`.
-fn early_verdict(
-    scenario: &Scenario,
-    resource: &SizedResource,
-    assessment: &Assessment,
-) -> Option<String> {
-    if scenario.simulated_faxes() < MIN_FAXES || assessment.is_vacuous() {
-        return None;
-    }
-    let (count, noun) = (resource.capacity(scenario), resource.noun());
-    let per_server = if resource.server_count() > 1 { " per server" } else { "" };
-    let subject = match resource {
-        SizedResource::Trunks(_) => "the channels of the trunks are".to_owned(),
-        _ if count == 1 => format!("1 {}{per_server} is", noun.trim_end_matches('s')),
-        _ => format!("{count} {noun}{per_server} are"),
-    };
-    let verdict = match assessment.verdict {
-        TargetVerdict::Yes => "enough",
-        TargetVerdict::No => "not enough",
-        TargetVerdict::Undecided => "borderline",
-    };
-    Some(format!("In the baseline, {subject} {verdict}. Searching for the minimum..."))
 }

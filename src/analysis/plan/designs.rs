@@ -2,7 +2,7 @@
 //! situations for a key other than lines or channels: lists the minimal
 //! designs that meet the targets in all situations, or the cheapest ones.
 
-use super::{Answer, PlanSearch};
+use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::capacity::PlanRuns;
 use crate::experiment::capacity::candidates::Candidates;
@@ -20,20 +20,16 @@ impl PlanSearch<'_> {
     pub(super) fn designs(
         &self,
         source: PlanRuns<'_, AnalysisError>,
-    ) -> Result<Answer, AnalysisError> {
-        let (given, file) = (self.request.equipment_prices.unwrap_or_default(), &self.site.design);
-        let (server, line, channel) = (
-            given.server.or(file.server_cost),
-            given.line.or(file.line_cost),
-            given.channel.or(file.channel_cost),
-        );
-        let prices =
-            server.or(line).or(channel).and(Some(EquipmentPrices { server, line, channel }));
+    ) -> Result<Plan, AnalysisError> {
+        let prices = self.equipment_prices();
         let mut axes = self.axes.to_vec();
         axes.iter_mut().for_each(sort_numbers);
         check_axes(&axes)?;
         let candidates = Candidates { axes: &axes, ..self.candidates(None) };
-        let plan = DesignRequest { candidates, prices, limit: self.limit }.search(source)?;
+        let request = DesignRequest { candidates, prices, limit: self.limit };
+        request.validate::<AnalysisError>()?;
+        let advice = self.first_steps(&candidates.present_situations())?;
+        let plan = request.search(source).map_err(|error| with_free_settings(error, &advice))?;
         let (_, baseline, _) = &plan.situations[0];
         if baseline
             .targets
@@ -43,13 +39,25 @@ impl PlanSearch<'_> {
             let message = "no run produced a value for the targets, so there is nothing to size";
             return Err(AnalysisError::vacuous(message));
         }
-        Ok(Answer::Designs(Box::new(plan)))
+        Ok(Plan::new(Answer::Designs(Box::new(plan)), advice))
+    }
+
+    /// Returns the prices of the command, completed by those of the file, if there are any.
+    pub(super) fn equipment_prices(&self) -> Option<EquipmentPrices> {
+        let given = self.request.equipment_prices.unwrap_or_default();
+        let file = &self.site.design;
+        let prices = EquipmentPrices {
+            server: given.server.or(file.server_cost),
+            line: given.line.or(file.line_cost),
+            channel: given.channel.or(file.channel_cost),
+        };
+        (prices != EquipmentPrices::default()).then_some(prices)
     }
 }
 
 /// Sorts the values of `axis` and removes duplicates, if all are plain numbers. Other values stay
 /// in the order given.
-pub(super) fn sort_numbers(axis: &mut Axis) {
+fn sort_numbers(axis: &mut Axis) {
     let number = |value: &String| unquote(value).parse::<f64>().ok();
     if axis.values.iter().all(|value| number(value).is_some()) {
         let key = |value: &String| number(value).unwrap_or_default();

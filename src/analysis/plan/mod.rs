@@ -1,13 +1,23 @@
-//! Checks whether a site has enough capacity, and finds the minimum that meets its targets.
+//! Checks whether a site has enough capacity, and finds the minimum that meets its targets. Every plan takes
+//! three steps:
+//!
+//! 1. `present` judges the site as it is.
+//! 2. If that misses a target, `present` also tries the free settings, with the design search and its `judge`.
+//! 3. `capacity` sizes the lines or channels, and `parts` each part by itself where that is needed. With
+//!    `--choose`, `search` sizes one key instead, and `designs` several.
+//!
+//! If the site needs a purchase, `alternatives` and `batches` then look for ways to need less.
 
+mod alternatives;
 mod answer;
 #[cfg(test)]
 mod answer_tests;
 mod batches;
 mod capacity;
 mod designs;
-mod purchases;
-mod reservations;
+mod judge;
+mod parts;
+mod present;
 mod search;
 mod study;
 
@@ -27,9 +37,13 @@ use crate::experiment::cases::Requirements;
 use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
+use crate::record::sizing::TargetVerdict;
 use crate::released::{self, ReleasedRequirements, SavedRuns};
-use crate::report::capacity::format_capacity;
+use crate::report::capacity::{format_capacity, parts as part_wording};
+use crate::report::failover::set_options;
+use crate::report::format::join_with_and;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::study_store::journal::read_headers;
@@ -127,6 +141,18 @@ impl PlanRequest {
 impl Analysis {
     /// Finds the smallest design that meets the targets, with 95 % confidence.
     pub fn plan(&self, request: &PlanRequest) -> Result<Plan, AnalysisError> {
+        let mut plan = self.plan_until_cancelled(request)?;
+        match plan.cancellation.take() {
+            Some(progress) => Err(AnalysisError::Cancelled(progress)),
+            None => Ok(plan),
+        }
+    }
+
+    /// Like [`Self::plan`], but keeps an answer that was finished before a cancellation.
+    pub(crate) fn plan_until_cancelled(
+        &self,
+        request: &PlanRequest,
+    ) -> Result<Plan, AnalysisError> {
         check_least_replications(request.replications)?;
         check_replications(request.replications.unwrap_or(0).into())?;
         let loaded = self.site();
@@ -136,10 +162,12 @@ impl Analysis {
         request.requirements(&[]).targets(loaded)?;
         let mut axes = Vec::new();
         for text in &request.choose {
-            axes.push(
-                Axis::parse(text)
-                    .map_err(|message| invalid(format_args!("--choose {text}: {message}")))?,
-            );
+            let axis = Axis::parse(text)
+                .map_err(|message| invalid(format_args!("--choose {text}: {message}")))?;
+            axes.push(axis);
+        }
+        if !axes.iter().any(|axis| axis.path.ends_with("-only")) {
+            axes.iter_mut().for_each(|axis| self.skip_sizes_below_reservation(axis));
         }
         self.store.monitor.notes_for_choices(loaded, &ends_of(&axes));
         let limit = RunLimit::new(request.replications, &loaded.scenario);
@@ -160,14 +188,31 @@ impl Analysis {
         let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
         let is_along_key = axes.len() == 1 && request.also.is_empty() && !has_prices;
         let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
-        plan.answer.add_changes(loaded);
         if plan.revision == REVISION {
-            let search = PlanSearch { main_result: &search.summarise(&plan), ..search };
-            plan.answer.set_batch_advice(search.batch_advice(&plan)?);
-            search.add_purchase_advice(&mut plan)?;
+            match search.complete(&mut plan) {
+                Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
+                result => result?,
+            }
         }
+        plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
         Ok(plan)
+    }
+
+    /// Drops the numbers of lines or channels that are fewer than the file reserves, unless that leaves none.
+    fn skip_sizes_below_reservation(&self, axis: &mut Axis) {
+        let Some(resource) = SizedResource::from_axis(self.site(), axis) else { return };
+        let least = resource.min_capacity(&self.site().scenario);
+        let mut valid = axis.values.clone();
+        valid.retain(|value| !unquote(value).parse().is_ok_and(|size| (1..least).contains(&size)));
+        if !valid.is_empty() && valid != axis.values {
+            self.store.monitor.note(&format!(
+                "--choose {} starts at {least}, because the file reserves so many {}",
+                axis.path,
+                resource.noun()
+            ));
+            axis.values = valid;
+        }
     }
 
     /// Measures the peaks of work, if they add to the times of an outage.
@@ -211,7 +256,7 @@ impl<'a> PlanSearch<'a> {
         }
         let storage = &self.analysis.storage;
         let (Some(study), Some(folder)) = (storage.outdated_study(), &storage.folder) else {
-            return Ok(Plan::new(self.along_key(storage)?));
+            return self.along_key(storage);
         };
         if let Some(revision) = study.revision
             && !released::reads(study.revision)
@@ -255,21 +300,21 @@ impl<'a> PlanSearch<'a> {
             }
             store.use_log(log);
         }
-        Ok(Plan::new(self.search(&mut &*store)?))
+        self.search(&mut &*store)
     }
 
     /// Returns the answer from the `saved` runs of another model revision. If they are too few,
     /// starts again, and leaves their folder as it is.
     fn saved_or_new(
         &self,
-        saved: Result<Answer, AnalysisError>,
+        saved: Result<Plan, AnalysisError>,
         (released, revision, folder): (&ReleasedRequirements<'_>, u32, &Path),
-        search_again: &dyn Fn() -> Result<Answer, AnalysisError>,
+        search_again: &dyn Fn() -> Result<Plan, AnalysisError>,
     ) -> Result<Plan, AnalysisError> {
         if let Err(AnalysisError::Incomplete(_)) = saved {
             return self.start_again(revision, folder, search_again);
         }
-        let mut answer = saved?;
+        let mut answer = saved?.answer;
         self.analysis.store.monitor.note(&revision_note(revision, folder));
         answer.warnings_mut().extend(released.caveats());
         if let Answer::KeySearch(search) = &mut answer
@@ -277,7 +322,7 @@ impl<'a> PlanSearch<'a> {
         {
             page.warnings_mut().extend(released.caveats());
         }
-        Ok(Plan { answer, revision, has_outdated_folder: true })
+        Ok(Plan { revision, has_outdated_folder: true, ..Plan::new(answer, PlanAdvice::default()) })
     }
 
     /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
@@ -285,10 +330,10 @@ impl<'a> PlanSearch<'a> {
         &self,
         revision: u32,
         folder: &Path,
-        search: &dyn Fn() -> Result<Answer, AnalysisError>,
+        search: &dyn Fn() -> Result<Plan, AnalysisError>,
     ) -> Result<Plan, AnalysisError> {
         self.analysis.store.monitor.note(&restart_note(revision, folder));
-        Ok(Plan { has_outdated_folder: true, ..Plan::new(search()?) })
+        Ok(Plan { has_outdated_folder: true, ..search()? })
     }
 
     /// Returns the `--set` options for the `values` of [`Plan::minimum`].
@@ -301,38 +346,70 @@ impl<'a> PlanSearch<'a> {
         options
     }
 
-    fn summarise(&self, plan: &Plan) -> String {
-        let design = match (plan.minimum(), &plan.answer, self.axes) {
-            (None, ..) => return "no size was shown to be enough".to_owned(),
-            (Some(values), Answer::Capacity(capacity), []) => {
-                format_capacity(capacity, values[0].parse().expect("a capacity is a number"))
+    /// Adds to a `plan` the sizes of single parts, and the ways to need less.
+    fn complete(self, plan: &mut Plan) -> Result<(), AnalysisError> {
+        self.add_sizes_by_part(plan)?;
+        if plan.advice.free_settings().is_some() {
+            return Ok(());
+        }
+        let main_result = &self.name_minimum(plan).map_or_else(
+            || "no size was shown to be enough".to_owned(),
+            |design| format!("the targets are met with {design}"),
+        );
+        let search = PlanSearch { main_result, ..self };
+        let present = plan.advice.present.clone();
+        if let Some(present) = present.filter(|present| present.verdict() == TargetVerdict::No) {
+            plan.advice.without_faults = search.size_without_faults(plan, &present)?;
+            plan.advice.settings = search.settings_with_purchase(plan, &present)?;
+        }
+        plan.advice.batches = search.batch_advice(plan)?;
+        Ok(())
+    }
+
+    /// The values of `--choose` are the user's, so they are not sized again.
+    fn add_sizes_by_part(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
+        if let (Answer::Capacity(capacity), []) = (&mut plan.answer, self.axes) {
+            capacity.by_part = self.sizes_by_part(capacity)?;
+        }
+        Ok(())
+    }
+
+    /// Words the sizes or values that `plan` has found to be enough.
+    fn name_minimum(&self, plan: &Plan) -> Option<String> {
+        if let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) {
+            if capacity.by_part.is_some() {
+                return Some(part_wording::name(&capacity.sufficient_parts()?.parts));
             }
-            (Some(values), ..) => self.chosen_options(&values).join(" and "),
-        };
-        format!("the targets are met with {design}")
+            return Some(format_capacity(capacity, capacity.needed()?));
+        }
+        let values = self.axes.iter().zip(plan.minimum()?);
+        let settings: Vec<_> =
+            values.map(|(axis, value)| format!("{} = {value}", axis.path)).collect();
+        Some(join_with_and(&settings))
     }
 
     /// Finds only the minimum, for a changed `site`. Returns `None` if the request does not fit that
-    /// site, for example because its servers no longer have equal lines.
+    /// site.
     fn brief_plan(self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
         let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
         let search = PlanSearch { site, request, is_brief: true, ..self };
         let source = &mut &self.analysis.store;
         match search.search(&mut RemedyRuns { source, result: self.main_result }) {
             Err(AnalysisError::InvalidRequest(_)) => Ok(None),
-            answer => Ok(Some(Plan::new(answer?))),
+            result => {
+                let mut plan = result?;
+                search.add_sizes_by_part(&mut plan)?;
+                Ok(Some(plan))
+            }
         }
     }
 
     /// Lines and channels also get formulas, curves and headroom.
-    fn search(&self, source: PlanRuns<'_, AnalysisError>) -> Result<Answer, AnalysisError> {
+    fn search(&self, source: PlanRuns<'_, AnalysisError>) -> Result<Plan, AnalysisError> {
         let loaded = self.site;
         match self.axes {
             _ if self.request.equipment_prices.is_some() => self.designs(source),
-            [] => self.capacity(
-                &SizedResource::from_scenario(&loaded.scenario).map_err(invalid)?,
-                source,
-            ),
+            [] => self.capacity(&SizedResource::from_scenario(&loaded.scenario), source),
             [axis] => match SizedResource::from_axis(loaded, axis) {
                 Some(resource) => self.capacity(&resource, source),
                 None if self.request.loss_prices.is_some() => Err(invalid(format_args!(
@@ -343,6 +420,17 @@ impl<'a> PlanSearch<'a> {
             },
             _ => self.designs(source),
         }
+    }
+}
+
+/// Adds the free settings of `advice` to a cancellation, since they answer the question already.
+fn with_free_settings(error: AnalysisError, advice: &PlanAdvice) -> AnalysisError {
+    match (error, advice.free_settings()) {
+        (AnalysisError::Cancelled(progress), Some(settings)) => AnalysisError::Cancelled(format!(
+            "the present size is enough with `{}`; without that: {progress}",
+            set_options(&settings.set)
+        )),
+        (error, _) => error,
     }
 }
 

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use super::study::{JournalRuns, SearchStudy};
-use super::{Answer, PlanSearch};
+use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::compare::recorded_metrics;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::folder::{Storage, StudyDir};
@@ -20,7 +20,6 @@ use crate::experiment::failover::proposal::change_for;
 use crate::experiment::formula::comparison;
 use crate::experiment::offered::PilotRuns;
 use crate::experiment::sizing::Search;
-use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetResult};
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::report::capacity::{RunClock, details, verdict};
@@ -46,24 +45,24 @@ pub(crate) struct KeySearch {
     pub(super) as_written: Assessments,
     pub(super) warnings: Vec<String>,
     pub(super) notes: String,
-    pub(super) batch_advice: Option<BatchAdvice>,
-    pub(super) purchase_advice: Vec<String>,
     /// The same result with the further figures of a report.
     pub(crate) page: Option<Answer>,
 }
 
 impl PlanSearch<'_> {
     /// Searches the only axis for the smallest value that meets the targets.
-    pub(super) fn along_key(&self, storage: &Storage) -> Result<Answer, AnalysisError> {
+    pub(super) fn along_key(&self, storage: &Storage) -> Result<Plan, AnalysisError> {
         let (loaded, axis, mut store) = (self.site, &self.axes[0], &self.analysis.store);
         let resource = SizedResource::from_axis(loaded, axis);
         let candidates = self.candidates(resource.as_ref());
         let mut source = self.open_study(SearchStudy::new(candidates)?, storage)?;
+        let advice = self.first_steps(&candidates.present_situations())?;
         let candidates = Candidates {
             search_judge: Some(Judge::new(self.limit, source.study.max_checks)),
             ..candidates
         };
-        let found = bisection::search(candidates, self.limit, &mut source)?;
+        let found = bisection::search(candidates, self.limit, &mut source)
+            .map_err(|error| with_free_settings(error, &advice))?;
         let (scenario, situations) = (&loaded.scenario, self.requirements.kinds(loaded)?);
         let claims = &situations[0].1.claims;
         let mut sizing = summarise(&found, axis, claims);
@@ -104,17 +103,9 @@ impl PlanSearch<'_> {
             candidates.assess(&[], self.limit, &mut store)?
         };
         let largest_verdict = found.tried[0].1.verdict;
-        Ok(Answer::KeySearch(Box::new(KeySearch {
-            sizing,
-            largest_verdict,
-            busy_day,
-            as_written,
-            warnings,
-            notes,
-            batch_advice: None,
-            purchase_advice: Vec::new(),
-            page,
-        })))
+        let search =
+            KeySearch { sizing, largest_verdict, busy_day, as_written, warnings, notes, page };
+        Ok(Plan::new(Answer::KeySearch(Box::new(search)), advice))
     }
 
     fn open_study(

@@ -3,7 +3,7 @@
 
 use super::observer::RunObservation;
 use super::trial::Trial;
-use crate::experiment::cases::capacity_targets;
+use crate::experiment::cases::{VOICE_BLOCKING, capacity_targets, voice_metrics};
 use crate::experiment::criteria::{Criteria, TargetCheck};
 use crate::experiment::formula::{is_incoming, is_outgoing, traffic_directions};
 use crate::record::capacity::{BlindSpot, Counter};
@@ -24,6 +24,8 @@ const MAX_OUTAGES: usize = 8;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BlindSpotProbes {
     checks: Vec<BlindSpotCheck>,
+    /// The metric and the probes for the blocked voice calls of each trunk.
+    voice: Vec<(String, TargetCheck)>,
 }
 
 #[derive(Clone, Debug)]
@@ -83,10 +85,20 @@ impl BlindSpotProbes {
                 busy_signals: None,
             });
         }
-        Self { checks }
+        Self { checks, voice: Vec::new() }
     }
 
-    /// Returns the worst blind spots: at most one for calls and one for faxes. It searches all time
+    /// Adds probes to `criteria` for the voice calls that no target limits.
+    pub(super) fn observe_voice(&mut self, criteria: &mut Criteria, scenario: &Scenario) {
+        for metric in voice_metrics(scenario) {
+            if criteria.claims.iter().all(|claim| claim.measure != metric) {
+                let blocked = criteria.observe(&metric, None);
+                self.voice.push((metric, blocked));
+            }
+        }
+    }
+
+    /// Returns the worst blind spots: at most one for calls, one for faxes and one for each trunk. It searches all time
     /// windows and all cases of `trial`, the runs of one configuration. An outage has one case for
     /// each part that may fail.
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
@@ -113,7 +125,7 @@ impl BlindSpotProbes {
             }
             let failed_part = situation.failed_part(case);
             (failure_fraction - discounted_fraction > tolerated).then_some(BlindSpot {
-                metric,
+                metric: metric.to_owned(),
                 fraction: failure_fraction,
                 window,
                 failed_part,
@@ -127,7 +139,16 @@ impl BlindSpotProbes {
                 .filter_map(find_blind_spot)
                 .reduce(|worst, it| if it.fraction > worst.fraction { it } else { worst })
         };
-        [ANSWERED_METRIC, ON_TIME_METRIC].into_iter().filter_map(worst).collect()
+        let mut spots: Vec<_> =
+            [ANSWERED_METRIC, ON_TIME_METRIC].into_iter().filter_map(worst).collect();
+        for (metric, blocked) in &self.voice {
+            let fraction = situation.criteria.estimate(blocked, trial.evaluator.runs(0)).value();
+            if let Some(fraction) = fraction.filter(|&fraction| fraction > VOICE_BLOCKING) {
+                let metric = metric.clone();
+                spots.push(BlindSpot { metric, fraction, window: None, failed_part: None });
+            }
+        }
+        spots
     }
 }
 

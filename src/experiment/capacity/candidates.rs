@@ -107,6 +107,11 @@ impl Candidates<'_> {
         self.situations_of(&loaded, point).map_err(|cause| self.error_at(point, cause))
     }
 
+    /// Returns the situations of the scenario as written, or none if it lacks a part that one of them fails.
+    pub(crate) fn present_situations(&self) -> Vec<Situation> {
+        self.situations(&[]).unwrap_or_default()
+    }
+
     fn situations_of(
         &self,
         loaded: &LoadedScenario,

@@ -27,12 +27,11 @@ pub(crate) struct DesignRequest<'r> {
 }
 
 impl DesignRequest<'_> {
-    /// Runs the search.
-    pub(crate) fn search<E>(&self, source: PlanRuns<'_, E>) -> Result<DesignPlan, E>
-    where
-        E: From<CandidateError> + From<MissingPrice>,
-    {
-        self.validate::<E>()?;
+    /// Runs the search, which must be [valid](Self::validate).
+    pub(crate) fn search<E: From<CandidateError>>(
+        &self,
+        source: PlanRuns<'_, E>,
+    ) -> Result<DesignPlan, E> {
         let mut evaluator = TriedCandidates::new(self.candidates, self.limit, source);
         let ceiling = evaluator.find_ceiling()?;
         let found = self.search_up_to(&ceiling, &mut evaluator)?;
@@ -113,8 +112,6 @@ impl DesignRequest<'_> {
             days_differ: scenario.has_day_variation(),
             caveats,
             changes: Vec::new(),
-            batch_advice: None,
-            purchase_advice: Vec::new(),
         })
     }
 
@@ -152,7 +149,7 @@ impl DesignRequest<'_> {
 
     /// Checks the smallest and the largest design before anything is simulated. With prices, every
     /// kind of item in which they differ must have one.
-    fn validate<E: From<CandidateError> + From<MissingPrice>>(&self) -> Result<(), E> {
+    pub(crate) fn validate<E: From<CandidateError> + From<MissingPrice>>(&self) -> Result<(), E> {
         let ends = [vec![0; self.candidates.axes.len()], self.candidates.largest()];
         for end in &ends {
             self.candidates.situations(end)?;

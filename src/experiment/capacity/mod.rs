@@ -25,6 +25,7 @@ mod property_tests;
 mod remedy;
 mod request;
 pub(crate) mod resource;
+mod screening;
 mod situation_builder;
 mod staffing;
 mod trial;
@@ -54,27 +55,17 @@ pub(crate) fn plan_capacity<E>(
     request: &CapacityRequest,
     source: PlanRuns<'_, E>,
 ) -> Result<CapacityPlan, E> {
-    plan_capacity_reporting(request, source, &mut |_| {})
-}
-
-/// Like [`plan_capacity`], but first passes the assessment of the current capacity in the baseline
-/// to `on_verdict`. That takes a small part of the time.
-pub(crate) fn plan_capacity_reporting<E>(
-    request: &CapacityRequest,
-    source: PlanRuns<'_, E>,
-    on_verdict: &mut dyn FnMut(&Assessment),
-) -> Result<CapacityPlan, E> {
     let needed = Cell::new(None);
     let mut source = WithProgress { source, needed: &needed, noun: request.resource.noun() };
     let mut planner = Planner::new(request, &mut source, &needed);
-    on_verdict(&planner.assess_current_capacity(0)?);
     let (indices, situations): (Vec<_>, Vec<_>) = planner.evaluate_all()?.into_iter().unzip();
     let mut answer =
         request.build_answer(situations, planner.trial(0, request.current_capacity()).0);
     let costs = request.prices.map(|prices| planner.optimize_costs(prices)).transpose()?;
     // The curves come last, so that their runs change no other result.
     for (index, result) in indices.into_iter().zip(&mut answer.situations) {
-        if request.wants_curves && !result.at_current_capacity.is_vacuous() {
+        let has_curve = !answer.has_unequal_servers && !result.at_current_capacity.is_vacuous();
+        if request.wants_curves && has_curve {
             result.curve = planner.compute_curve(index, result)?;
         }
     }
@@ -228,7 +219,7 @@ pub(crate) mod tests {
         let mut situations = requirements.situations(&loaded).unwrap();
         // Leave out the outages at other peaks.
         situations.truncate(1 + extra_situations.len());
-        let resource = SizedResource::from_scenario(baseline).unwrap();
+        let resource = SizedResource::from_scenario(baseline);
         let mut request =
             CapacityRequest::new(&loaded, resource, situations, RunLimit::fixed(15)).unwrap();
         (request.wants_curves, request.wants_headroom) = (false, false);

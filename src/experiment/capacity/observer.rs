@@ -155,7 +155,10 @@ impl CapacityObserver {
             |server| resource.is_some_and(|resource| resource.is_used_by(scenario, server));
         Self {
             uses_resource: (0..scenario.servers.len()).map(uses_resource).collect(),
-            sizes_lines: matches!(resource, Some(SizedResource::Lines(_))),
+            sizes_lines: matches!(
+                resource,
+                Some(SizedResource::Lines(_) | SizedResource::UnequalLines)
+            ),
             call_rates: CallRates::new(scenario, &scope.failed_parts),
             scope,
             now: Time::ZERO,
@@ -483,6 +486,7 @@ impl Observer for CapacityObserver {
             | AnnotationKind::DroppedByTrunk(_)
             | AnnotationKind::Damaged(_)
             | AnnotationKind::VoiceCall(..)
+            | AnnotationKind::VoiceBlocked(_)
             | AnnotationKind::OneCopy(_)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::NotSubmitted

@@ -74,8 +74,18 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             .resource
             .as_ref()
             .expect("every situation of a request has a resource to size");
+        let limit = match self.request.search_limit {
+            // The largest capacity decides whether any is enough.
+            Some(limit)
+                if capacity != self.current_capacity
+                    && Some(&capacity) != self.candidate_capacities(&situation.kind).last() =>
+            {
+                limit
+            }
+            _ => self.request.limit,
+        };
         let new_trial = || {
-            Trial::new(situation, situation.judge(self.request.limit), &|scenario| {
+            Trial::new(situation, situation.judge(limit), &|scenario| {
                 resource.set_capacity(scenario, capacity);
             })
         };
@@ -175,6 +185,13 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let (worst_case, _) = self.trials[&(index, current)].evaluator.limiting_case();
         let mut result = SituationResult::for_current_capacity(situation, assessment, current);
         if result.at_current_capacity.is_vacuous() {
+            return Ok(result);
+        }
+        if request.resource == SizedResource::UnequalLines {
+            if request.wants_headroom {
+                let case = (situation, worst_case);
+                result.headroom = find_headroom(case, (&result, 1.0), request.limit, self.source)?;
+            }
             return Ok(result);
         }
         result.needed = self.find_required_capacity(index, &result)?;

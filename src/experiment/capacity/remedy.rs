@@ -170,6 +170,9 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let (runs, scenario) = (trial.evaluator.runs(case), &trial.situation.cases[case].scenario);
     let metric = &trial.situation.criteria.claims[target].measure;
     let policy = scenario.rules_of(scenario.rules);
+    if let Some(trunk) = metrics::voice_trunk(metric) {
+        return Some(Bottleneck::Channels(Some(trunk.to_owned())));
+    }
     if metric.ends_with("lost") {
         let has_one_copy = policy.is_some_and(|policy| policy.assumptions().copies < 2);
         let has_lost_faxes = runs

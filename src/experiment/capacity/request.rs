@@ -26,6 +26,8 @@ pub(crate) struct CapacityRequest {
     pub(crate) prices: Option<Prices>,
     /// Maximum runs for each capacity.
     pub(crate) limit: RunLimit,
+    /// Replaces `limit` for the capacities between the current and the largest one.
+    pub(crate) search_limit: Option<RunLimit>,
     /// Whether to compute curves: the metric that limits the capacity, at several capacities.
     pub(crate) wants_curves: bool,
     /// Whether to find how far the volume and the length of faxes can grow.
@@ -69,6 +71,7 @@ impl CapacityRequest {
             candidates,
             prices,
             limit,
+            search_limit: None,
             wants_curves: true,
             wants_headroom: true,
             sizes_remedies: true,
@@ -99,7 +102,7 @@ impl CapacityRequest {
             profile.has_peak() && !baseline.active_traffic().any(formula::has_fixed_times);
         let trunks = match &self.resource {
             SizedResource::Trunks(trunks) => trunks.clone(),
-            SizedResource::Channels(_) | SizedResource::Lines(_) => Vec::new(),
+            _ => Vec::new(),
         };
         let sized_part = match &self.resource {
             SizedResource::Lines(sized) if sized.len() == 1 && baseline.servers.len() > 1 => {
@@ -111,7 +114,8 @@ impl CapacityRequest {
             _ => None,
         };
         // No formula covers the overflow between trunks.
-        let formula = trunks.is_empty().then(|| {
+        let has_unequal_servers = self.resource == SizedResource::UnequalLines;
+        let formula = (trunks.is_empty() && !has_unequal_servers).then(|| {
             let claims = &baseline_situation.criteria.claims;
             formula::analytic_estimate(baseline, &self.resource, claims, &situations[0])
         });
@@ -140,8 +144,9 @@ impl CapacityRequest {
             busy_day_factor: baseline.busy_day_factor(),
             caveats,
             changes: Vec::new(),
-            batch_advice: None,
-            purchase_advice: Vec::new(),
+            equipment: baseline.equipment(),
+            has_unequal_servers,
+            by_part: None,
         }
     }
 }

@@ -21,54 +21,29 @@ pub(crate) enum SizedResource {
     /// trunks keep their size until the capacity reaches it, and then grow with it, so the
     /// scenario as written is always one of the candidates.
     Trunks(Vec<SizedTrunk>),
+    /// The lines of servers that differ. The capacity is their sum, and no search along it changes them.
+    UnequalLines,
 }
 
-has_content!(variants of SizedResource { Channels(trunk), Lines(servers), Trunks(trunks) });
+has_content!(variants of SizedResource { Channels(trunk), Lines(servers), Trunks(trunks), UnequalLines });
 has_content!(struct SizedTrunk { name, floor });
 
-/// A site with no obvious resource to size.
-#[derive(Clone, Debug, thiserror::Error)]
-#[error(
-    "the servers have different numbers of lines; let `faxsim failover --propose FILE` size all parts, or specify what to size, such as {options}"
-)]
-pub(crate) struct UnequalLines {
-    options: String,
-}
-
-impl UnequalLines {
-    /// Each further `--choose` multiplies the designs.
-    const MAX_CHOICES: usize = 3;
-
-    fn of(scenario: &Scenario) -> Self {
-        let servers = scenario.servers.iter().take(Self::MAX_CHOICES);
-        let options: Vec<_> = servers
-            .map(|server| format!("--choose {}.lines=1..{}", server.name, 2 * server.lines))
-            .collect();
-        Self { options: options.join(" ") }
-    }
-}
-
 impl SizedResource {
-    /// Returns the resource to size: the trunks, or the servers' lines if there is no trunk and all
-    /// servers have equally many.
-    pub(crate) fn from_scenario(scenario: &Scenario) -> Result<Self, UnequalLines> {
+    /// Returns the resource to size: the trunks, or the servers' lines if there is no trunk.
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Self {
         match &scenario.trunks[..] {
             [] => {
                 let lines = Self::Lines((0..scenario.servers.len()).collect());
-                if lines.has_unequal_lines(scenario) {
-                    Err(UnequalLines::of(scenario))
-                } else {
-                    Ok(lines)
-                }
+                if lines.has_unequal_lines(scenario) { Self::UnequalLines } else { lines }
             }
-            [_] => Ok(Self::Channels(0)),
+            [_] => Self::Channels(0),
             trunks => {
                 let smallest = trunks.iter().map(|trunk| trunk.channels).min();
                 let sized = trunks.iter().map(|trunk| SizedTrunk {
                     name: trunk.name.clone(),
                     floor: if Some(trunk.channels) == smallest { 0 } else { trunk.channels },
                 });
-                Ok(Self::Trunks(sized.collect()))
+                Self::Trunks(sized.collect())
             }
         }
     }
@@ -108,6 +83,7 @@ impl SizedResource {
     ) -> Result<Self, CaseError> {
         let server_count = changed.servers.len();
         let resource = match self {
+            Self::UnequalLines => return Ok(Self::UnequalLines),
             Self::Lines(sized) if sized.len() == baseline.servers.len() => {
                 Self::Lines((0..server_count).collect())
             }
@@ -130,11 +106,12 @@ impl SizedResource {
             Self::Channels(trunk) => scenario.trunks[*trunk].channels,
             Self::Lines(servers) => scenario.servers[servers[0]].lines,
             Self::Trunks(_) => scenario.trunks.iter().map(|it| it.channels).min().unwrap_or(0),
+            Self::UnequalLines => scenario.equipment().lines,
         }
     }
 
     /// Returns whether these are lines, of which the servers have different numbers in `scenario`.
-    pub(super) fn has_unequal_lines(&self, scenario: &Scenario) -> bool {
+    pub(crate) fn has_unequal_lines(&self, scenario: &Scenario) -> bool {
         let differs = |server: &usize| scenario.servers[*server].lines != self.capacity(scenario);
         matches!(self, Self::Lines(servers) if servers.iter().any(differs))
     }
@@ -159,6 +136,7 @@ impl SizedResource {
                 let smallest = scenario.trunks.iter().zip(sized).filter(|(_, it)| it.floor == 0);
                 smallest.map(|(it, _)| it.incoming_only + it.outgoing_only).max().unwrap_or(0)
             }
+            Self::UnequalLines => self.capacity(scenario),
         };
         reserved.max(1)
     }
@@ -177,6 +155,7 @@ impl SizedResource {
                     trunk.spec.channels = sized.channels(capacity);
                 }
             }
+            Self::UnequalLines => {}
         }
     }
 
@@ -185,7 +164,7 @@ impl SizedResource {
         match self {
             Self::Channels(_) => scenario.trunks.len() == 1,
             Self::Lines(servers) => servers.len() == scenario.servers.len(),
-            Self::Trunks(_) => true,
+            Self::Trunks(_) | Self::UnequalLines => true,
         }
     }
 
@@ -195,13 +174,14 @@ impl SizedResource {
             Self::Channels(trunk) => scenario.trunk_of(server.into()) == Some(*trunk),
             Self::Lines(servers) => servers.contains(&server),
             Self::Trunks(_) => scenario.trunk_of(server.into()).is_some(),
+            Self::UnequalLines => true,
         }
     }
 
     /// Returns the number of servers whose lines are being sized, or 1 for channels.
     pub(crate) const fn server_count(&self) -> u32 {
         match self {
-            Self::Channels(_) | Self::Trunks(_) => 1,
+            Self::Channels(_) | Self::Trunks(_) | Self::UnequalLines => 1,
             Self::Lines(servers) => servers.len() as u32,
         }
     }
@@ -210,7 +190,9 @@ impl SizedResource {
     pub(crate) fn total(&self, capacity: u32) -> u32 {
         match self {
             Self::Trunks(sized) => sized.iter().map(|trunk| trunk.channels(capacity)).sum(),
-            Self::Channels(_) | Self::Lines(_) => capacity * self.server_count(),
+            Self::Channels(_) | Self::Lines(_) | Self::UnequalLines => {
+                capacity * self.server_count()
+            }
         }
     }
 
@@ -220,6 +202,7 @@ impl SizedResource {
             Self::Channels(trunk) => vec![&scenario.trunks[*trunk].name],
             Self::Lines(servers) => servers.iter().map(|it| &scenario.servers[*it].name).collect(),
             Self::Trunks(sized) => sized.iter().map(|trunk| &trunk.name).collect(),
+            Self::UnequalLines => Vec::new(),
         };
         names.into_iter().map(|name| format!("{name}.{}", self.noun())).collect()
     }
@@ -238,7 +221,7 @@ impl SizedResource {
     pub(crate) const fn noun(&self) -> &'static str {
         match self {
             Self::Channels(_) | Self::Trunks(_) => "channels",
-            Self::Lines(_) => "lines",
+            Self::Lines(_) | Self::UnequalLines => "lines",
         }
     }
 }

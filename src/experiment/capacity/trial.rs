@@ -167,7 +167,10 @@ impl Situation {
         }
         let unjudged_peaks =
             outage.is_none().then(|| criteria.observe_peak_hours(&scenario, targets)).flatten();
-        let blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
+        let mut blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
+        if outage.is_none() && targets.released_checks.is_none() {
+            blind_spots.observe_voice(&mut criteria, &scenario);
+        }
         let untriggered_probe = scenario
             .has_triggered_faults()
             .then(|| criteria.ensure_probe(metrics::UNTRIGGERED_FAULTS, None));
@@ -242,6 +245,16 @@ impl Situation {
         source: PlanRuns<'_, E>,
     ) -> Result<TargetVerdict, E> {
         Trial::new(self, self.judge(limit), &|_| {}).decide(source, "batches")
+    }
+
+    /// Assesses the site as it is, with the runs that a plan reports.
+    pub(crate) fn assessment<E>(
+        &self,
+        limit: RunLimit,
+        source: PlanRuns<'_, E>,
+        purpose: &str,
+    ) -> Result<Assessment, E> {
+        Trial::new(self, self.judge(limit), &|_| {}).run_and_assess(source, purpose)
     }
 
     /// Returns this situation with only the case at index `case`, which gets `scenario`.

@@ -29,9 +29,15 @@ pub(super) struct Delivery {
 
 /// Returns the period in which the middle half of the largest batch among the `deliveries` of one source
 /// arrives. An outage then meets faxes in every state: queued, in a call and waiting for a retry.
-pub(super) fn middle_of_largest_batch(deliveries: &[Delivery]) -> Option<Window> {
+///
+/// If the scenario tells when the largest batch is `due`, chance must not choose another.
+pub(super) fn middle_of_largest_batch(
+    deliveries: &[Delivery],
+    due: Option<Window>,
+) -> Option<Window> {
     let mut times: Vec<_> =
         deliveries.iter().map(|fax| (fax.at.earlier_by(fax.delay), fax.at)).collect();
+    times.retain(|&(own_due, _)| due.is_none_or(|window| window.contains(own_due)));
     times.stable_sort();
     let batch =
         times.chunk_by(|fax, next| fax.0 == next.0).rev().max_by_key(|batch| batch.len())?;

@@ -1,11 +1,15 @@
 //! The targets that apply if the user gives none. Each applies only if the scenario has such traffic.
 
 use crate::record::events::Direction;
+use crate::record::metrics::BLOCKED_VOICE;
 use crate::scenario::{Scenario, Traffic};
 use crate::units::Span;
 
 const ANSWERED: &str = "calls.incoming.answered.busiest_hour >= 99 %";
 const ON_TIME: &str = ">= 95 %";
+
+/// The blocking probability that voice calls may have. Callers of a fax number get the same.
+pub(crate) const VOICE_BLOCKING: f64 = 0.01;
 
 /// Returns all default targets: incoming calls are answered, and the faxes of each direction arrive in time.
 pub(crate) fn default_targets(scenario: &Scenario) -> Vec<String> {
@@ -16,6 +20,12 @@ pub(crate) fn default_targets(scenario: &Scenario) -> Vec<String> {
         on_time_targets(scenario, Direction::Internal),
     ]
     .concat()
+}
+
+/// Returns the metric for the blocked calls of each trunk that has `other-traffic`.
+pub(crate) fn voice_metrics(scenario: &Scenario) -> Vec<String> {
+    let trunks = scenario.trunks.iter().filter(|trunk| trunk.peak_other_erlangs() > 0.0);
+    trunks.map(|trunk| format!("{}{BLOCKED_VOICE}", trunk.name)).collect()
 }
 
 /// Returns the file's `targets`, and the default one of each `deadline` whose source has no time limit there.

@@ -20,11 +20,13 @@ pub(crate) mod times;
 mod work_peaks;
 
 pub(crate) use self::batches::{RelaxedBatches, has_batches, lower_priorities};
-pub(crate) use self::default_targets::{capacity_targets, default_targets};
+pub(crate) use self::default_targets::{
+    VOICE_BLOCKING, capacity_targets, default_targets, voice_metrics,
+};
 pub(crate) use self::error::{CaseError, RunExtent};
 pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::outage::Outage;
-pub(crate) use self::requirements::Requirements;
+pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;
 use super::criteria::Period;
 use crate::engine::Distribution;
@@ -97,10 +99,7 @@ pub(crate) fn split_identical(
 ) -> [Vec<Case>; 2] {
     let scenario = &loaded.scenario;
     // The graph knows neither the scenario's own incidents nor the targets.
-    let has_incidents = scenario.has_faults()
-        || scenario.drains.iter().any(|it| it.active)
-        || scenario.disturbances.iter().any(|it| it.active);
-    if cases.len() < 2 || has_incidents {
+    if cases.len() < 2 || scenario.has_incidents() {
         return [cases, Vec::new()];
     }
     let graph = NetworkGraph::new(loaded);

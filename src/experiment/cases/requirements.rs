@@ -1,7 +1,7 @@
 //! What a site must achieve: the targets, and the situations in which they must hold.
 
 use super::error::CaseError;
-use super::{default_targets, situations, times};
+use super::{VOICE_BLOCKING, default_targets, situations, times, voice_metrics};
 use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::calendar::Moment;
@@ -99,10 +99,10 @@ impl Requirements<'_> {
         &self,
         loaded: &LoadedScenario,
     ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
-        self.situations_with(loaded, &|_| {})
+        self.situations_with(loaded, &|targets| add_voice_targets(targets, loaded))
     }
 
-    /// Like [`Self::situations`], but first applies `change` to all targets.
+    /// Like [`Self::situations`], but applies `change` to all targets instead of adding those for voice.
     pub(crate) fn situations_with(
         &self,
         loaded: &LoadedScenario,
@@ -160,6 +160,21 @@ impl Requirements<'_> {
         let (kinds, target_texts) = situations::parse(text, loaded, self)?;
         let claims = parse_targets(&target_texts, loaded)?;
         Ok((kinds, (!claims.is_empty()).then(|| Targets::new(claims, TargetOrigin::Command))))
+    }
+}
+
+/// Adds the target that a plan has for the voice calls of each trunk, unless `targets` limit those already
+/// or are the options of a command.
+pub(crate) fn add_voice_targets(targets: &mut Targets, loaded: &LoadedScenario) {
+    if targets.origin == TargetOrigin::Command {
+        return;
+    }
+    for metric in voice_metrics(&loaded.scenario) {
+        if targets.claims.iter().all(|claim| claim.measure != metric) {
+            let claim = loaded.claim(&format!("{metric} <= {} %", 100.0 * VOICE_BLOCKING));
+            targets.without_outage.push(targets.claims.len());
+            targets.claims.push(claim.expect("every trunk has this metric"));
+        }
     }
 }
 

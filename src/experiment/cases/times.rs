@@ -2,7 +2,7 @@
 //!
 //! - each fixed time at which faxes are due, unless another repeats it, and a minute later, when the servers
 //!   have accepted them;
-//! - just before their calls end, if those are long;
+//! - just before their first calls end;
 //! - the time from which an outage holds up a burst until just before another;
 //! - the time from which it lasts until a burst's time limit;
 //! - the busiest hour of all faxes, and of each direction, route, source and trunk;
@@ -27,8 +27,8 @@ const HOUR: Span = Span::from_secs(3_600);
 
 /// The time after a burst in which the servers usually accept it.
 const ACCEPTANCE: Span = Span::from_secs(60);
-/// A shorter call is repeated at much the same time, wherever it drops.
-const LONG_CALL: Span = Span::from_secs(300);
+/// An outage that is to drop calls at their end starts this long before it.
+const BEFORE_CALL_END: Span = Span::from_secs(1);
 /// A long run is cut off this long after the repair. Later days would only add cost and noise.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);
 /// A run that is too short for an outage is extended to this long after the repair.
@@ -93,9 +93,10 @@ pub(crate) fn outage_starts(
         // A call that drops at its end is repeated latest, and then meets other faxes.
         let own =
             call_times.iter().find(|(other, seconds)| *other == source && seconds.is_finite());
-        let call = own.map_or(Span::ZERO, |&(_, seconds)| Span::from_secs(seconds.round() as u64));
-        starts
-            .extend((call >= LONG_CALL).then(|| (burst.window.from + call).earlier_by(ACCEPTANCE)));
+        if let Some(&(_, seconds)) = own {
+            let call = Span::from_secs(seconds.round() as u64);
+            starts.push(burst.window.from + call.saturating_sub(BEFORE_CALL_END));
+        }
         if let Some(duration) = duration {
             starts.extend(start_before_burst(scenario, burst.window.from, duration));
             starts.extend(starts_before_limits(
@@ -222,11 +223,16 @@ pub(crate) fn repaired_outages(
 
 /// Returns the option that shortens a long run, or that extends one which an outage outlasts.
 pub(crate) fn length_option(scenario: &Scenario, outages: &[Window]) -> Option<String> {
+    let length = length_for(scenario, outages)?;
+    (length != scenario.length).then(|| format!("length={length}"))
+}
+
+/// Returns the length of a run that covers `outages` and their aftermath.
+pub(super) fn length_for(scenario: &Scenario, outages: &[Window]) -> Option<Span> {
     let last_repair = outages.iter().map(|outage| outage.until).max()?.since(Time::ZERO);
-    let length = if last_repair > scenario.length {
+    Some(if last_repair > scenario.length {
         last_repair + ADDED_AFTERMATH
     } else {
         scenario.length.min(last_repair + MAX_AFTERMATH)
-    };
-    (length != scenario.length).then(|| format!("length={length}"))
+    })
 }

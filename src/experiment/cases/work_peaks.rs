@@ -6,13 +6,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::backlogs::{Backlog, Delivery, middle_of_largest_batch};
-use super::times::{TimeHints, outage_starts};
+use super::times::{TimeHints, length_for, outage_starts};
 use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
 use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::window::Window;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::{Arrivals, Scenario};
 use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent};
 use crate::units::{Span, Time};
@@ -38,9 +39,7 @@ impl WorkPeaks {
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
         let mut scenario =
             (!scenario.with_timed_batches().has_constant_traffic()).then(|| scenario.clone())?;
-        scenario.set_faults(Vec::new());
-        scenario.drains.clear();
-        scenario.disturbances.clear();
+        scenario.remove_incidents();
         Some(Self(scenario))
     }
 
@@ -52,12 +51,21 @@ impl WorkPeaks {
             .collect()
     }
 
+    /// Returns the length of the runs, given the `starts` that need no measurement. Later days of a long run
+    /// repeat these, so only chance could put a peak there.
+    fn length(&self, starts: &[Time]) -> Span {
+        let outages: Vec<_> =
+            starts.iter().map(|&from| Window { from, until: from + HOUR }).collect();
+        length_for(&self.0, &outages).unwrap_or(self.0.length).min(self.0.length)
+    }
+
     fn observe(
         &self,
         seed: u64,
+        length: Span,
         should_continue: ShouldContinue<'_>,
     ) -> Result<HeldFaxes, RunStopped> {
-        let scenario = Scenario { seed, ..self.0.clone() };
+        let scenario = Scenario { seed, length, ..self.0.clone() };
         let mut observer = HeldFaxes {
             holders: BTreeMap::new(),
             is_random: scenario
@@ -77,6 +85,7 @@ impl WorkPeaks {
     /// Adds to the `known` times those of each source's largest backlogs that both `runs` have, and one
     /// while its largest batch goes out.
     fn add_backlogs(&self, runs: [&HeldFaxes; 2], known: &mut Vec<Time>) {
+        let bursts = Peaks::of(&self.0).largest_bursts();
         for source in 0..self.0.traffic.len() {
             let [mut backlogs, confirming] = runs.map(|run| Backlog::all(&run.deliveries[source]));
             let confirming: Vec<_> = confirming.iter().map(Backlog::window).collect();
@@ -89,7 +98,9 @@ impl WorkPeaks {
                     }
                 }
             }
-            if let Some(middle) = middle_of_largest_batch(&runs[0].deliveries[source]) {
+            let own_bursts = bursts.iter().filter(|(owner, _)| *owner == source);
+            let due = own_bursts.map(|(_, burst)| burst.window).min_by_key(|window| window.from);
+            if let Some(middle) = middle_of_largest_batch(&runs[0].deliveries[source], due) {
                 let minute =
                     whole_minute(middle.from + Span::from_nanos(middle.length().as_nanos() / 2));
                 // A longer batch is a backlog, which has a time in every hour.
@@ -119,16 +130,17 @@ impl KeyedRun for WorkPeaks {
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
-        let first = Measured::by(|| self.observe(SEEDS[0], should_continue))?;
+        let mut known = outage_starts(&self.0, Some(HOUR), TimeHints::default());
+        let length = self.length(&known);
+        let first = Measured::by(|| self.observe(SEEDS[0], length, should_continue))?;
         let mut observe = |seed: u64| {
             if first.is_exact {
                 Ok(first.value.clone())
             } else {
-                self.observe(seed, should_continue)
+                self.observe(seed, length, should_continue)
             }
         };
         let (second, mut confirming) = (observe(SEEDS[1])?, Vec::new());
-        let mut known = outage_starts(&self.0, Some(HOUR), TimeHints::default());
         let count = known.len();
         for (index, pair) in first.value.series.iter().zip(&second.series).enumerate() {
             let peak = common_peak(pair.into(), self.0.measured_window());

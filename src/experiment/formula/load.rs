@@ -105,8 +105,8 @@ impl BusyHourLoad {
                 let group = LineGroup { servers: 1, ..LineGroup::default() };
                 load.add_group(scenario, group, &streams, Some(&scenario.trunks[*trunk]));
             }
-            // No formula covers the overflow between trunks.
-            SizedResource::Trunks(_) => {}
+            // No formula covers the overflow between trunks, or gives each server its own number.
+            SizedResource::Trunks(_) | SizedResource::UnequalLines => {}
         }
         (!load.groups.is_empty()).then_some(load)
     }

@@ -13,6 +13,7 @@ use super::capacity::resource::SizedResource;
 use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
 use crate::record::metrics;
 use crate::scenario::{Arrivals, Direction, MetricClaim, Route, Scenario, Traffic};
+use crate::statistics::erlang;
 
 /// Returns the analytic estimate for the target that limits the capacity or, if that target has no
 /// formula, for the first target that has one. Returns `None` if no formula applies, or if `result`
@@ -36,6 +37,9 @@ pub(super) fn analytic_estimate(
     let load = BusyHourLoad::new(scenario, resource, Sharing::of(scenario), Some(measured))?;
     let mut claims = std::iter::once(&targets[result.limiting_target]).chain(targets);
     let (name, required) = claims.find_map(|claim| {
+        if metrics::voice_trunk(&claim.measure).is_some() {
+            return channels_for_blocking(&load, resource, claim.limit);
+        }
         let (name, required) = apply_formula(scenario, &load, claim)?;
         Some((name, required?))
     })?;
@@ -50,6 +54,18 @@ pub(super) fn analytic_estimate(
         other_lines: load.groups.iter().map(|group| group.fixed_lines).sum(),
         ignored_features: ignored_effects(scenario, resource, &load),
     })
+}
+
+/// Returns the channels with which all calls of a trunk, voice included, have at most this `blocking`.
+fn channels_for_blocking(
+    load: &BusyHourLoad,
+    resource: &SizedResource,
+    blocking: f64,
+) -> Option<(&'static str, u32)> {
+    const MAX_CHANNELS: u32 = 100_000;
+    let SizedResource::Channels(_) = resource else { return None };
+    let is_enough = |channels| erlang::loss(channels, load.erlangs) <= blocking;
+    Some(("Erlang B", erlang::min_lines(MAX_CHANNELS, is_enough)?))
 }
 
 /// Returns the name of the formula for `claim`, if it has one, and the capacity that meets it, if any.

@@ -2,7 +2,7 @@
 //! it reads.
 
 use super::Accessor::{
-    self, Bridge, Faxes, Lan, Run, Server, Service, SourceWithin, Traffic, Trunk, Within,
+    self, Bridge, Faxes, Lan, Run, Server, Service, SourceWithin, Traffic, Trunk, Voice, Within,
 };
 use super::Better::{self, Less, More};
 use super::ValueKind::{self, Count, Erlang, Fraction, Index, Octets, Time};
@@ -324,6 +324,8 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("TRAFFIC.within(SPAN)", "faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the source's faxes", SourceWithin(|w| on_time_fraction(w.outgoing + w.incoming + w.internal))).per(SourceWithin(|w| count((w.outgoing + w.incoming + w.internal).offered))),
     row("TRAFFIC.outgoing.within(SPAN)", "outgoing faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the outgoing faxes of a source that has several directions, such as a log", SourceWithin(|w| on_time_fraction(w.outgoing))).per(SourceWithin(|w| count(w.outgoing.offered))),
     row("TRAFFIC.incoming.within(SPAN)", "incoming faxes delivered within SPAN for TRAFFIC", Fraction, HIGHER, "within(SPAN) for the incoming faxes of a source that has several directions, such as a log", SourceWithin(|w| on_time_fraction(w.incoming))).per(SourceWithin(|w| count(w.incoming.offered))),
+
+    row("TRUNK.other_traffic.blocked", "blocked voice calls on TRUNK", Fraction, LOWER, "blocking probability of the trunk's `other-traffic`, such as voice: fraction of its calls that found no free channel; calls that arrive while the trunk is down are left out", Voice(|v| ratio(v.blocked as f64, v.offered()))).per(Voice(|v| count(v.offered()))),
 ];
 
 const fn row(

@@ -5,12 +5,12 @@ use std::fmt::Write as _;
 
 use super::terminal::BOLD;
 use super::{
-    RunClock, TargetLabels, describe_condition, details, kind_label, verdict, with_commas,
+    RunClock, TargetLabels, advice, describe_condition, details, kind_label, verdict, with_commas,
 };
-use crate::record::capacity::{SituationKind, TargetResult};
+use crate::record::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
 use crate::record::designs::{Design, DesignPlan, SearchedRange};
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
-use crate::report::batch_advice;
 use crate::report::format::{capitalise, join_with_and};
 use crate::report::text_table::render_table;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -50,9 +50,8 @@ pub(crate) fn question(plan: &DesignPlan) -> String {
     format!("{prices}. Which is the cheapest design that meets the targets?")
 }
 
-pub(crate) fn headline(plan: &DesignPlan) -> Vec<String> {
-    let deadlines = batch_advice::sentences(plan.batch_advice.as_ref());
-    [deadlines, describe_answer(plan), plan.purchase_advice.clone()].concat()
+pub(crate) fn headline(plan: &DesignPlan, advice: &PlanAdvice) -> Vec<String> {
+    advice::around_choice(advice, describe_answer(plan))
 }
 
 /// Returns the answer, and a sentence on the designs that could not be ruled out, if any.
@@ -161,13 +160,8 @@ pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
             let cost = format_cost(f64::from(count) * price?);
             Some(format!("{} for {cost}", count_of(count as usize, noun)))
         });
-        let advice = if best.cost.is_some_and(|cost| current < cost) {
-            " To check whether that is enough, leave out --choose and the prices."
-        } else {
-            ""
-        };
         notes.push(format!(
-            "The cheapest design has {}. The scenario as written costs {}.{advice}",
+            "The cheapest design has {}. The scenario as written costs {}.",
             join_with_and(&items.collect::<Vec<_>>()),
             format_cost(current)
         ));
@@ -209,7 +203,11 @@ pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
 
 /// Returns the name of a situation with its times.
 pub(crate) fn situation_name(plan: &DesignPlan, kind: &SituationKind) -> String {
-    let [name, details] = kind_label(clock(plan), kind);
+    name_with_times(clock(plan), kind)
+}
+
+fn name_with_times(clock: RunClock, kind: &SituationKind) -> String {
+    let [name, details] = kind_label(clock, kind);
     if details.is_empty() { name } else { format!("{name}, {details}") }
 }
 
@@ -229,10 +227,29 @@ pub(crate) fn outage_notes(plan: &DesignPlan) -> Vec<(String, Vec<String>)> {
         .collect()
 }
 
+/// Renders the result of each target in each of the `situations` of the design called `name`.
+pub(super) fn results_table(
+    name: &str,
+    clock: RunClock,
+    situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
+) -> String {
+    let mut rows = Vec::new();
+    for (kind, assessment, _) in situations {
+        for result in &assessment.targets {
+            let labels = TargetLabels::new(&result.target);
+            let value = result.mean.map(|mean| labels.format_value(&result.target, mean.value));
+            let value = format!("{} ({})", value.as_deref().unwrap_or("-"), result.verdict_label());
+            rows.push(vec![name_with_times(clock, kind), requirement(result), value]);
+        }
+    }
+    let table = render_table(["situation", "target", "result"], |column| column == 2, rows, None);
+    format!("\n{BOLD}With {name}{BOLD:#}\n{table}")
+}
+
 /// Renders the answer, the table of designs, and the results of the assessed design as text.
-pub(crate) fn render_text(plan: &DesignPlan) -> String {
+pub(crate) fn render_text(plan: &DesignPlan, advice: &PlanAdvice) -> String {
     let mut text = String::new();
-    for sentence in headline(plan) {
+    for sentence in headline(plan, advice) {
         let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
     }
     for warning in warnings(plan) {
@@ -244,16 +261,7 @@ pub(crate) fn render_text(plan: &DesignPlan) -> String {
         let table = render_table(columns.iter().map(String::as_str), is_numeric, rows(plan), None);
         let _ = write!(text, "\n{table}\n{}\n", notes(plan).join("\n"));
     }
-    let _ = writeln!(text, "\n{BOLD}With {}{BOLD:#}", name(plan, plan.assessed()));
-    let results = plan.situations.iter().flat_map(|(kind, assessment, _)| {
-        assessment.targets.iter().map(move |result| {
-            let labels = TargetLabels::new(&result.target);
-            let value = result.mean.map(|mean| labels.format_value(&result.target, mean.value));
-            let value = format!("{} ({})", value.as_deref().unwrap_or("-"), result.verdict_label());
-            vec![situation_name(plan, kind), requirement(result), value]
-        })
-    });
-    text += &render_table(["situation", "target", "result"], |column| column == 2, results, None);
+    text += &results_table(&name(plan, plan.assessed()), clock(plan), &plan.situations);
     for (name, notes) in outage_notes(plan) {
         let _ = writeln!(text, "\n{BOLD}{name}{BOLD:#}\n  {}", notes.join("\n  "));
     }

@@ -122,6 +122,9 @@ pub(crate) fn describe_windows(clock: RunClock, assessment: &Assessment) -> Stri
             windows.push(format!("in the peak hours from {}", format::join_with_and(&starts)));
         }
     }
+    if assessment.targets.iter().any(|result| result.is_in_outage) {
+        windows.push("during the scenario\u{2019}s outages; the worst result is shown".to_owned());
+    }
     let limits = assessment.late_limits.as_ref().map(|limits| {
         format!(
             " A result is `late` after {}. Without a `deadline`, that includes any wait for `send-at` or `hours`.",

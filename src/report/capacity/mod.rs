@@ -7,6 +7,8 @@
 //!
 //! - `verdict`: whether the capacity is enough, how much is needed, and what to change if more
 //!   capacity does not help.
+//! - `advice`: the site as it is, and the changes that need less.
+//! - `parts`: the sizes of single servers and trunks.
 //! - `details`: the figures that support a verdict, such as lost faxes, waits and headroom.
 //! - `designs`: the search among combinations of several values.
 //! - `days`: the average day and the busy day.
@@ -14,13 +16,15 @@
 //! - `target` and `costs`: labels for targets and prices.
 //! - `terminal`: the plain-text layout for the console.
 
+pub(crate) mod advice;
 pub(crate) mod costs;
 pub(crate) mod days;
 pub(crate) mod designs;
 pub(crate) mod details;
+pub(crate) mod parts;
 mod target;
 mod terminal;
-pub(crate) mod trunks;
+mod trunks;
 pub(crate) mod verdict;
 
 use self::target::format_percent;

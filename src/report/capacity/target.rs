@@ -122,6 +122,9 @@ impl TargetLabels {
                 is_curve_inverted: true,
             };
         }
+        if let (Some(trunk), true) = (metrics::voice_trunk(&target.metric), target.is_upper_bound) {
+            return Self::for_voice(trunk, limit);
+        }
         if target.unit == "1" && target.is_upper_bound && target.metric.ends_with("blocked") {
             let threshold = format_percent(1.0 - limit);
             return Self {
@@ -145,6 +148,20 @@ impl TargetLabels {
             curve_title: capitalise(&name),
             question: format!("Is {article}{name} {text}?"),
             is_value_inverted: false,
+            is_curve_inverted: false,
+        }
+    }
+
+    /// Words an upper `limit` on the blocked voice calls of `trunk`.
+    fn for_voice(trunk: &str, limit: f64) -> Self {
+        let threshold = format_percent(1.0 - limit);
+        Self {
+            heading: format!("Voice calls that get a channel ({trunk})"),
+            short_label: format!("of voice calls not blocked ({trunk})"),
+            question: format!("Do {threshold} of the voice calls on {trunk} get a channel?"),
+            curve_title: format!("Blocked voice calls ({trunk})"),
+            threshold,
+            is_value_inverted: true,
             is_curve_inverted: false,
         }
     }
@@ -276,8 +293,9 @@ impl TargetResult {
     }
 
     /// Returns the verdict as shown next to the measured value.
-    pub(crate) const fn verdict_label(&self) -> &'static str {
+    pub(crate) fn verdict_label(&self) -> &'static str {
         match self.verdict {
+            _ if !self.applies && self.is_of_voice() => "not judged",
             _ if !self.applies => "no traffic",
             TargetVerdict::Yes => "target met",
             TargetVerdict::No => "target missed",

@@ -7,19 +7,20 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::{
-    TargetLabels, capacity_scope, costs, details, format_approx, has_baseline_targets,
-    situation_name, verdict,
+    RunClock, TargetLabels, capacity_scope, costs, designs, details, format_approx,
+    has_baseline_targets, parts, situation_name, verdict,
 };
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
+use crate::record::plan_advice::PlanAdvice;
 use crate::report::text_table::render_table;
 
 pub(super) const BOLD: Style = Style::new().bold();
 
 /// Renders the verdicts and warnings, a table of the situations, the costs if prices are given, and
 /// the notes on each situation.
-pub(crate) fn render_text(plan: &CapacityPlan) -> String {
+pub(crate) fn render_text(plan: &CapacityPlan, advice: &PlanAdvice) -> String {
     let mut text = String::new();
-    for sentence in verdict::headline(plan) {
+    for sentence in verdict::headline(plan, advice) {
         let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
     }
 
@@ -29,7 +30,16 @@ pub(crate) fn render_text(plan: &CapacityPlan) -> String {
     for remark in verdict::remarks(plan) {
         let _ = writeln!(text, "{remark}");
     }
-    let _ = write!(text, "\n{}", situation_table(plan));
+    let present = parts::name_equipment(plan.equipment);
+    let _ = write!(
+        text,
+        "\n{BOLD}With the present {present}{BOLD:#}\n{}",
+        situation_table(plan, advice)
+    );
+    if let Some(sizes) = plan.sufficient_parts().filter(|sizes| !sizes.changed.is_empty()) {
+        let name = parts::name(&sizes.changed);
+        text += &designs::results_table(&name, RunClock::for_plan(plan), &sizes.situations);
+    }
     if let Some(costs) = &plan.costs {
         let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", costs::heading(costs));
         let columns = costs::columns(plan);
@@ -52,11 +62,16 @@ pub(crate) fn render_text(plan: &CapacityPlan) -> String {
 }
 
 /// Renders one row per situation: the capacity needed and the result of each target.
-fn situation_table(plan: &CapacityPlan) -> String {
+fn situation_table(plan: &CapacityPlan, advice: &PlanAdvice) -> String {
     let targets = plan.situations[0].at_current_capacity.targets.iter();
     let headings: Vec<_> =
         targets.map(|result| TargetLabels::new(&result.target).requirement()).collect();
-    let rows = plan.situations.iter().map(|situation| {
+    let mut named: Vec<_> =
+        plan.situations.iter().map(|result| (situation_name(plan, result), result)).collect();
+    if let Some(result) = advice.without_faults.as_ref().and_then(|size| size.baseline.as_ref()) {
+        named.push(("Without the file\u{2019}s faults".to_owned(), result));
+    }
+    let rows = named.into_iter().map(|(name, situation)| {
         let same_targets = has_baseline_targets(plan, situation);
         let format_cell = |result: &TargetResult| {
             let labels = TargetLabels::new(&result.target);
@@ -77,7 +92,7 @@ fn situation_table(plan: &CapacityPlan) -> String {
         }
         let [needed, difference] = verdict::describe_needed(plan, situation);
         let needed = if difference.is_empty() { needed } else { format!("{needed}, {difference}") };
-        [situation_name(plan, situation), needed].into_iter().chain(values).collect()
+        [name, needed].into_iter().chain(values).collect()
     });
     let scope = if plan.trunks.is_empty() { String::new() } else { capacity_scope(plan) };
     let resource = format!("{}{scope}", plan.resource);
@@ -116,7 +131,7 @@ fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Stri
     }));
     let has_no_outages = plan.situations.iter().all(|it| it.kind.outage().is_none());
     let qualifier = if has_no_outages { "" } else { " and no outage" };
-    let label = format!("Headroom with {}{qualifier}", super::format_capacity(plan, plan.current));
+    let label = format!("Headroom with {}{qualifier}", parts::name_equipment(plan.equipment));
     let headroom = situation.headroom.iter().map(|it| details::describe_headroom(plan, it));
     notes.extend(headroom.map(|[input, limit]| format!("{label}: {input} {limit}.")));
     notes.extend(details::describe_formula(plan).map(|[_, description]| description));

@@ -4,8 +4,8 @@
 //! outage.
 
 use super::{
-    RunClock, TargetLabels, capacity_scope, costs, describe_condition, format_capacity,
-    format_volume, is_or_are, name_parts,
+    RunClock, TargetLabels, advice, capacity_scope, costs, describe_condition, format_capacity,
+    format_volume, is_or_are, name_parts, parts,
 };
 use crate::ids::parts::Part;
 use crate::record::capacity::{
@@ -14,23 +14,23 @@ use crate::record::capacity::{
 };
 use crate::record::findings::Component;
 use crate::record::metrics;
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
-use crate::report::batch_advice;
 use crate::report::failover::set_options;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations
-/// together. The advice on purchases follows.
-pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
+/// together. The sizes of single parts follow, and the `advice` surrounds them.
+pub(crate) fn headline(plan: &CapacityPlan, advice: &PlanAdvice) -> Vec<String> {
     let with_verdict = |verdict: TargetVerdict| {
         plan.situations
             .iter()
             .filter(move |situation| situation.at_current_capacity.verdict == verdict)
     };
-    let mut sentences = batch_advice::sentences(plan.batch_advice.as_ref());
-    sentences.extend(plan.costs.iter().map(|analysis| costs::describe_cheapest(plan, analysis)));
+    let mut sentences =
+        Vec::from_iter(plan.costs.iter().map(|analysis| costs::describe_cheapest(plan, analysis)));
     for situation in with_verdict(TargetVerdict::No).chain(with_verdict(TargetVerdict::Undecided)) {
         sentences.push(qualify_statement(plan, situation, &describe_shortfall(plan, situation)));
     }
@@ -60,8 +60,8 @@ pub(crate) fn headline(plan: &CapacityPlan) -> Vec<String> {
         [_] => Some(format!("{statement}.")),
         [_, others @ ..] => Some(format!("{statement}, even {}.", others.join(" or "))),
     });
-    sentences.extend_from_slice(&plan.purchase_advice);
-    sentences
+    sentences.extend(plan.by_part.iter().flat_map(|sizes| parts::sentences(plan, sizes)));
+    advice::around(advice, sentences)
 }
 
 /// Returns the verdict for the interactive what-if page, which has a single situation. Unless
@@ -153,6 +153,17 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
     };
     if assessment.is_vacuous() {
         return "there is no traffic, so the targets cannot be evaluated".to_owned();
+    }
+    if plan.has_unequal_servers || plan.by_part.is_some() {
+        // A sentence on the sizes of the parts follows.
+        let present = parts::name_equipment(plan.equipment);
+        let verb = is_or_are(plan.equipment.lines + plan.equipment.channels);
+        if assessment.verdict == TargetVerdict::No {
+            return format!("{present} {verb} not enough");
+        }
+        let comparison = deciding_target(assessment).and_then(compare_with_target);
+        let comparison = comparison.map_or_else(String::new, |text| format!(" ({text})"));
+        return format!("it is inconclusive whether {present} {verb} enough{comparison}");
     }
     if let Some(remedy) = remedy {
         let is_single_point_of_failure = matches!(remedy.bottleneck, Bottleneck::SinglePoint(_));
@@ -408,6 +419,9 @@ fn describe_remedy(
 /// was found.
 pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) -> [String; 2] {
     let capacity = plan.current;
+    if plan.has_unequal_servers {
+        return [format!("{capacity} in all"), String::new()];
+    }
     let (Some([low, high]), Some(needed)) =
         (situation.needed.range(), format_needed(&situation.needed))
     else {
@@ -602,6 +616,9 @@ fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: 
             "all late and undelivered faxes",
             format!("of outgoing faxes are not delivered within {}", super::spell_out_span(span)),
         ),
+        None if metrics::voice_trunk(metric).is_some() => {
+            ("voice calls", "of them are blocked".to_owned())
+        }
         None => ("unanswered calls", "of incoming calls are not answered".to_owned()),
     };
     let percentage = format::short_percentage(*fraction);

@@ -34,7 +34,7 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
             format!("Run {trunk} with T.38 and a redundancy{count}, against its packet loss.")
         }
-        ChangeKind::LowerPriority { source } => format!("Give {source} a lower priority, so that ordinary faxes go first."),
+        ChangeKind::LowerPriority { source } => describe_lower_priority(source),
         ChangeKind::RetryOnNextTrunk { servers } => format!("Let {} retry a failed call over the next trunk.", names(servers)),
         ChangeKind::Reserved { item, parts, count } => {
             let each = if parts.len() > 1 { " each" } else { "" };
@@ -79,6 +79,10 @@ pub(in crate::report) fn describe(change: &Change) -> String {
             format!("Make {} redundant, for example {example}.", names(parts))
         }
     }
+}
+
+pub(in crate::report) fn describe_lower_priority(sources: &str) -> String {
+    format!("Give {sources} a lower priority, so that ordinary faxes go first.")
 }
 
 /// Returns what to order for a new part, without its wiring. Other changes have no shorter form.

@@ -8,10 +8,14 @@ use crate::record::capacity::{
     FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
     SituationResult, TargetResult,
 };
-use crate::record::designs::{Design, DesignPlan};
+use crate::record::designs::{Design, DesignPlan, SizesByPart};
 use crate::record::findings::Component;
+use crate::record::metrics;
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
+use crate::report::batch_advice;
+use crate::report::capacity::advice::describe_changes;
 use crate::report::capacity::{describe_change, designs, verdict};
 
 /// Renders the capacity assessment of a scenario's lines or channels in each situation. A situation
@@ -70,7 +74,10 @@ pub(crate) fn plan_json(revision: u32, plan: &CapacityPlan) -> Json {
     if !plan.trunks.is_empty() {
         findings["trunks"] = channels_by_trunk(plan.current);
     }
-    finish(findings, busy_day, &[verdict::warnings(plan), plan.purchase_advice.clone()].concat())
+    if let Some(sizes) = &plan.by_part {
+        findings["designs"] = sizes_by_part_json(sizes);
+    }
+    finish(findings, busy_day, &verdict::warnings(plan))
 }
 
 /// Returns `findings`, with the keys for a busy day and for warnings if there are any.
@@ -142,18 +149,10 @@ pub(crate) fn with_page(search: Json, page: Option<Json>) -> Json {
 
 /// Renders the search among the designs of several `--choose` options.
 pub(crate) fn designs_json(revision: u32, plan: &DesignPlan) -> Json {
-    let design_json = |design: &Design| {
-        let paths = plan.ranges.iter().map(|range| range.path.clone());
-        json!({
-            "values": paths.zip(design.values.iter().cloned()).collect::<Json>(),
-            "servers": design.equipment.servers,
-            "lines": design.equipment.lines,
-            "channels": design.equipment.channels,
-            "cost": design.cost,
-            "verdict": verdict_name(design.verdict),
-        })
+    let paths: Vec<_> = plan.ranges.iter().map(|range| range.path.clone()).collect();
+    let list_json = |designs: &[Design]| {
+        designs.iter().map(|design| design_json(&paths, design)).collect::<Json>()
     };
-    let list_json = |designs: &[Design]| designs.iter().map(design_json).collect::<Json>();
     let situations = plan.situations.iter().map(|(kind, assessment, bottleneck)| {
         situation_json(kind, assessment, bottleneck.as_ref())
     });
@@ -168,7 +167,52 @@ pub(crate) fn designs_json(revision: u32, plan: &DesignPlan) -> Json {
             "current_cost": plan.current_cost,
         },
     });
-    finish(findings, None, &[designs::warnings(plan), plan.purchase_advice.clone()].concat())
+    finish(findings, None, &designs::warnings(plan))
+}
+
+/// `paths` has the key of each value of `design`.
+fn design_json(paths: &[String], design: &Design) -> Json {
+    json!({
+        "values": paths.iter().cloned().zip(design.values.iter().cloned()).collect::<Json>(),
+        "servers": design.equipment.servers,
+        "lines": design.equipment.lines,
+        "channels": design.equipment.channels,
+        "cost": design.cost,
+        "verdict": verdict_name(design.verdict),
+    })
+}
+
+/// Renders `sizes` like a search among designs. Only the last design has had full runs, so only that is listed.
+fn sizes_by_part_json(sizes: &SizesByPart) -> Json {
+    let paths: Vec<_> =
+        sizes.parts.iter().map(|part| format!("{}.{}", part.name, part.key)).collect();
+    let mut design = design_json(&paths, &sizes.design);
+    design["set"] = json!(sizes.set);
+    let if_verdict = |verdict| Vec::from_iter((sizes.design.verdict == verdict).then_some(&design));
+    json!({
+        "enough": if_verdict(TargetVerdict::Yes),
+        "inconclusive": if_verdict(TargetVerdict::Undecided),
+        "tried": [&design],
+        "candidates": 1,
+        "current_cost": sizes.current_cost,
+    })
+}
+
+/// Adds the fields for `advice` to the `document` of an answer. The warnings stay last.
+pub(crate) fn add_advice(document: &mut Json, advice: &PlanAdvice) {
+    let warnings = document.as_object_mut().and_then(|fields| fields.shift_remove("warnings"));
+    batch_advice::add_to_json(document, advice.batches.as_ref());
+    if let Some(settings) = &advice.settings {
+        let name =
+            if settings.purchases.is_empty() { "free_change" } else { "change_with_purchase" };
+        document[name] = json!({ "description": describe_changes(settings), "set": settings.set });
+    }
+    if let Some(ordinary) = &advice.without_faults {
+        document["without_faults"] = json!({ "set": ordinary.set, "enough": ordinary.values });
+    }
+    if let Some(warnings) = warnings {
+        document["warnings"] = warnings;
+    }
 }
 
 /// Returns the JSON name of the verdict on whether a target is met.
@@ -263,11 +307,11 @@ pub(super) fn target_json(result: &TargetResult) -> Json {
 
 /// Renders a blind spot: poor service that none of the user's targets measures.
 fn blind_spot_json(spot: &BlindSpot) -> Json {
+    // `spot.fraction` counts the calls or faxes that were served poorly. Only the metric for voice does too.
+    let is_of_voice = metrics::voice_trunk(&spot.metric).is_some();
     let object = json!({
         "metric": spot.metric,
-        // `spot.fraction` is the fraction of calls or faxes that were served poorly. The metric
-        // measures the successful ones, so it is the complement.
-        "mean": round_portably(1.0 - spot.fraction),
+        "mean": round_portably(if is_of_voice { spot.fraction } else { 1.0 - spot.fraction }),
         "window_s": spot.window.map(window_json),
         "failed_part": null,
     });

@@ -17,16 +17,17 @@ use super::capacity_charts::{hourly_usage_chart, other_target_chart, target_char
 use super::{page_header, prose, render_page_with_head, site_figure, warnings_link, what_if_link};
 use crate::record::capacity::{CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult};
 use crate::record::causes::MIN_NOTICEABLE_DELAY;
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::details::{self, describe_formula, describe_main_wait};
 use crate::report::capacity::verdict;
 use crate::report::capacity::verdict::{describe_needed, headline, warnings};
 use crate::report::capacity::{
     TargetLabels, capacity_scope, costs, format_questions, format_volume, has_baseline_targets,
-    situation_label, situation_name, spell_out_span,
+    parts, situation_label, situation_name, spell_out_span,
 };
 use crate::report::diagram::Diagram;
-use crate::report::format::{self, capitalise};
+use crate::report::format::{self, capitalise, lowercase_first};
 use crate::report::origin::Command;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
@@ -49,6 +50,7 @@ pub(crate) struct ScenarioSource<'s> {
 /// Renders the page. `files` are the names of the files written beside it.
 pub(crate) fn html(
     plan: &CapacityPlan,
+    advice: &PlanAdvice,
     source: &ScenarioSource<'_>,
     command: &Command,
     files: &[&str],
@@ -58,7 +60,7 @@ pub(crate) fn html(
     let title = if source.title.is_empty() { source.name } else { source.title };
     let context = html! { b { (title) } span { "Capacity plan" } span { (format_volume(plan, baseline)) } (warnings_link(warnings(plan).len())) (what_if_link(files)) };
     let body = html! {
-        (render_header(&context, [headline(plan), verdict::remarks(plan)].concat()))
+        (render_header(&context, [headline(plan, advice), verdict::remarks(plan)].concat()))
         div.answer {
             (situations_table(plan))
             div.overview {
@@ -148,7 +150,7 @@ fn situations_table(plan: &CapacityPlan) -> Markup {
     html! {
         table.main {
             thead { tr {
-                td {}
+                td { small { "With " (parts::name_equipment(plan.equipment)) } }
                 th scope="col" {
                     (capitalise(resource)) @if !plan.trunks.is_empty() { (capacity_scope(plan)) } " needed " (legend_swatch("need")) " and to spare " (legend_swatch("spare"))
                     @if max_needed > plan.current { ", too few " (legend_swatch("miss")) }
@@ -189,7 +191,7 @@ fn headroom_table(plan: &CapacityPlan) -> Markup {
     html! {
         h2 { "Headroom in the baseline" }
         table.list {
-            thead { tr { th { "Assumption" } th { "Headroom with " (plan.current) " " (plan.resource) } } }
+            thead { tr { th { "Assumption" } th { "Headroom with " (parts::name_equipment(plan.equipment)) } } }
             @for entry in &plan.situations[0].headroom {
                 @let [assumption, headroom_text] = details::describe_headroom(plan, entry);
                 tr { td { (capitalise(&assumption)) } td { (headroom_text) } }
@@ -268,11 +270,6 @@ fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) 
             @for (class, range) in segments { @if !range.is_empty() { path class=(class) d=(outline(range)) {} } }
         }
     }
-}
-
-fn lowercase_first(text: &str) -> String {
-    let (first, rest) = text.split_at(1);
-    first.to_lowercase() + rest
 }
 
 /// Builds SVG path data by concatenating the `subpath` of each item.

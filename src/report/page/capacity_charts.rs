@@ -5,9 +5,7 @@ use maud::{Markup, html};
 use crate::record::capacity::{CapacityPlan, SituationResult, TargetResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::details::describe_peak_hours;
-use crate::report::capacity::{
-    TargetLabels, capacity_scope, format_approx, situation_name, trunks,
-};
+use crate::report::capacity::{TargetLabels, capacity_scope, format_approx, situation_name};
 use crate::report::chart::axis::{linear_ticks, tick_labels};
 use crate::report::chart::lines::{HEIGHT, Line, LineChart, Stroke};
 use crate::report::chart::svg::{LegendEntry, render_legend};
@@ -160,7 +158,7 @@ pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     if hours.len() < 3 {
         return None;
     }
-    let capacity = f64::from(trunks::current_total(plan));
+    let capacity = f64::from(plan.total_at(plan.current));
     let time_of = |hour: usize| plan.shown_day_start.as_secs_f64() + hour as f64 * SECS_PER_HOUR;
     let axis =
         TimeAxis { from: time_of(hours.start), until: time_of(hours.end), start: Some(plan.start) };

@@ -9,6 +9,7 @@ use super::capacity::{STYLE, ScenarioSource, data_url, render_header, render_tar
 use super::{prose, render_page_with_head, site_figure, what_if_link};
 use crate::ordering::StableSort as _;
 use crate::record::designs::{Design, DesignPlan};
+use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::designs;
 use crate::report::origin::Command;
@@ -26,6 +27,7 @@ const MAX_CHARTED: usize = 10;
 /// Renders the page. `files` are the names of the files written beside it.
 pub(crate) fn html(
     plan: &DesignPlan,
+    advice: &PlanAdvice,
     source: &ScenarioSource<'_>,
     command: &Command,
     files: &[&str],
@@ -35,7 +37,7 @@ pub(crate) fn html(
     let is_numeric = |column: usize| column + 1 < columns.len();
     let context = html! { b { (title) } span { "Capacity plan" } span { (plan.tried.len()) " of " (plan.candidates) " designs simulated" } (what_if_link(files)) };
     let body = html! {
-        (render_header(&context, designs::headline(plan)))
+        (render_header(&context, designs::headline(plan, advice)))
         (nearest_designs(plan))
         @for warning in designs::warnings(plan) { (super::render_warning(&warning)) }
         @if !plan.sufficient.is_empty() {

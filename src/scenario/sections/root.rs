@@ -31,7 +31,7 @@ use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::trunks::TrunkSpec;
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use crate::protocol::OfferRanking;
-use crate::record::designs::Equipment;
+use crate::record::designs::{Equipment, PartSize};
 use crate::scenario::calendar::Clock;
 use crate::scenario::checks::caveats::FitWarnings;
 use crate::scenario::checks::validation;
@@ -155,6 +155,28 @@ impl Scenario {
             lines: self.servers.iter().map(|server| server.lines).sum(),
             channels: self.trunks.iter().map(|trunk| trunk.channels).sum(),
         }
+    }
+
+    /// Returns the lines of each server and the channels of each trunk.
+    pub(crate) fn part_sizes(&self) -> Vec<PartSize> {
+        let mut sizes = Vec::new();
+        for server in &self.servers {
+            sizes.push(PartSize { name: server.name.clone(), key: "lines", size: server.lines });
+        }
+        for trunk in &self.trunks {
+            sizes.push(PartSize {
+                name: trunk.name.clone(),
+                key: "channels",
+                size: trunk.channels,
+            });
+        }
+        sizes
+    }
+
+    /// Returns those of the [sizes](Self::part_sizes) that `other` does not have.
+    pub(crate) fn sizes_that_differ(&self, other: &Self) -> Vec<PartSize> {
+        let others = other.part_sizes();
+        self.part_sizes().into_iter().filter(|size| !others.contains(size)).collect()
     }
 
     /// Returns the start of the run as a duration since Monday 00:00. Returns `None` if the start

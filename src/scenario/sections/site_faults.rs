@@ -110,6 +110,20 @@ impl Scenario {
         self.active_faults().next().is_some()
     }
 
+    /// Returns whether the scenario has any active faults, drains or disturbances.
+    pub(crate) fn has_incidents(&self) -> bool {
+        self.has_faults()
+            || self.drains.iter().any(|drain| drain.active)
+            || self.disturbances.iter().any(|disturbance| disturbance.active)
+    }
+
+    /// Removes all faults, drains and disturbances.
+    pub(crate) fn remove_incidents(&mut self) {
+        self.set_faults(Vec::new());
+        self.drains.clear();
+        self.disturbances.clear();
+    }
+
     /// Replaces all faults.
     pub(crate) fn set_faults(&mut self, faults: Vec<SiteFault>) {
         self.faults.clear();

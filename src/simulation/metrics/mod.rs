@@ -101,6 +101,8 @@ pub struct MetricsCollector {
     dropped_by_trunk: Vec<u64>,
     /// The finished calls that each trunk has carried.
     carried_by_trunk: Vec<u64>,
+    /// The calls of each trunk's `other-traffic`.
+    voice_by_trunk: Vec<record::VoiceCalls>,
     /// Submissions referred to a peer with free disk space.
     referred: u64,
     taken_over: TakeoverTally,
@@ -176,6 +178,7 @@ impl MetricsCollector {
             damaged: 0,
             dropped_by_trunk: vec![0; scenario.trunks.len()],
             carried_by_trunk: vec![0; scenario.trunks.len()],
+            voice_by_trunk: vec![record::VoiceCalls::default(); scenario.trunks.len()],
             referred: 0,
             taken_over: TakeoverTally::default(),
             outcome_unknown: 0,
@@ -262,6 +265,7 @@ impl MetricsCollector {
         self.messages = [0; 2];
         self.help_request_messages = 0;
         self.heartbeats = 0;
+        self.voice_by_trunk.fill(record::VoiceCalls::default());
     }
 
     /// Records the wait of an outgoing fax that was settled, or is still waiting, without having
@@ -335,13 +339,14 @@ impl Observer for MetricsCollector {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::Backlog(_)
-            | AnnotationKind::VoiceCall(..)
             | AnnotationKind::Call(..)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::V34Call(_) => {}
             AnnotationKind::TimedFax { flow, deferral } => {
                 self.outcomes.announce_duration(flow, deferral);
             }
+            AnnotationKind::VoiceCall(trunk, _) => self.voice_by_trunk[trunk.index()].carried += 1,
+            AnnotationKind::VoiceBlocked(trunk) => self.voice_by_trunk[trunk.index()].blocked += 1,
             AnnotationKind::NotSubmitted => self.not_submitted += 1,
             AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
             AnnotationKind::Damaged(_) => self.damaged += 1,
@@ -548,6 +553,7 @@ impl ResourceMetrics {
             incoming_calls: CallStats::default(),
             dropped: 0,
             carried: 0,
+            voice: record::VoiceCalls::default(),
         });
         let [in_system_mean, system_empty_fraction, waiting_mean] =
             simulation.faxes.stats().integrals(now).map(mean);
@@ -798,9 +804,14 @@ impl MetricsCollector {
             lans: resources.lans.clone(),
             bridges: resources.bridges.clone(),
             trunks: (resources.trunks.iter().cloned().zip(self.blocking.trunk_calls()))
-                .zip(self.dropped_by_trunk.iter().zip(&self.carried_by_trunk))
-                .map(|((trunk, [calls, incoming_calls]), (&dropped, &carried))| {
-                    record::TrunkRecord { calls, incoming_calls, dropped, carried, ..trunk }
+                .enumerate()
+                .map(|(index, (trunk, [calls, incoming_calls]))| record::TrunkRecord {
+                    calls,
+                    incoming_calls,
+                    dropped: self.dropped_by_trunk[index],
+                    carried: self.carried_by_trunk[index],
+                    voice: self.voice_by_trunk[index],
+                    ..trunk
                 })
                 .collect(),
             traffic: self.traffic.clone(),

@@ -165,7 +165,7 @@ fn count_in_flight(run: &Core<'_, '_>, probe: &WindowedMetric) -> Option<f64> {
     Some(jobs.filter(|job| scope.includes(job.flow as usize, job.direction)).count() as f64)
 }
 
-/// Returns whether `metric` follows from the offers, dials and outcomes of faxes alone. These are
+/// Returns whether `metric` follows from the offers, dials and outcomes of calls and faxes alone. These are
 /// the metrics of the default capacity targets, so most runs of a plan can skip all other events.
 fn is_basic_metric(metric: &str) -> bool {
     let Some(spec) = MetricSpec::find(metric) else { return false };
@@ -174,6 +174,7 @@ fn is_basic_metric(metric: &str) -> bool {
         Some((_, rest)) => {
             matches!(rest.trim_start_matches("incoming."), "made" | "busy" | "answered" | "engaged")
         }
+        None if metrics::voice_trunk(name).is_some() => true,
         None => matches!(name.rsplit('.').next(), Some("offered" | "within(SPAN)")),
     }
 }
@@ -452,7 +453,9 @@ impl Observer for ScopedCollectors {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if !self.needs_all_events && !matches!(annotation.0, AnnotationKind::Unanswered(_)) {
+        use AnnotationKind::{Unanswered, VoiceBlocked, VoiceCall};
+        let is_basic = matches!(annotation.0, Unanswered(_) | VoiceCall(..) | VoiceBlocked(_));
+        if !self.needs_all_events && !is_basic {
             return;
         }
         for scoped in self.open().filter(|it| it.covers_annotation(now, annotation)) {

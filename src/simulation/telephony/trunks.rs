@@ -12,6 +12,7 @@ use crate::ids::parts::Part;
 use crate::ids::{JobId, ServerId, TrunkId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
+use crate::record::events::AnnotationKind;
 use crate::scenario::FaxNumber;
 use crate::scenario::{RateStage, Scenario, WhenFull};
 use crate::simulation::access::{Access, TrunkAccess};
@@ -675,16 +676,20 @@ impl Telephony {
         }
     }
 
-    /// Handles the arrival of a background call, which is lost if no channel is idle. Returns its length.
+    /// Handles the arrival of a background call, which is lost if no channel is idle. Returns its outcome,
+    /// unless the trunk is down.
     pub(crate) fn on_background_call(
         &mut self,
         context: &mut Context<'_>,
         id: TrunkId,
-    ) -> Option<Span> {
+    ) -> Option<AnnotationKind> {
         self.schedule_background_call(context, id);
         let trunk = &mut self.trunks.trunks[id.index()];
-        if !trunk.is_up || trunk.idle(ChannelUse::Background) == 0 {
+        if !trunk.is_up {
             return None;
+        }
+        if trunk.idle(ChannelUse::Background) == 0 {
+            return Some(AnnotationKind::VoiceBlocked(id));
         }
         let mean = context.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
@@ -693,6 +698,6 @@ impl Telephony {
         self.trunks.seize(context.now, grant);
         let length = Span::from_secs_f64(holding_secs);
         context.queue.push(context.now + length, SimEvent::BackgroundCallEnd { trunk: id });
-        Some(length)
+        Some(AnnotationKind::VoiceCall(id, length))
     }
 }

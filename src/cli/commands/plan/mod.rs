@@ -9,9 +9,9 @@ use std::path::{self, PathBuf};
 use clap::{ArgGroup, Args, value_parser};
 
 use self::prices::PriceOptions;
-use crate::analysis::PlanRequest;
 use crate::analysis::plan::{Answer, parse_span};
 use crate::analysis::store::folder::Storage;
+use crate::analysis::{self, AnalysisError, PlanRequest};
 use crate::cli::exit::{Failure, usage};
 use crate::cli::help_footer;
 use crate::cli::output::reporting::ReportWriter;
@@ -36,7 +36,8 @@ const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
 
 /// Check whether there are enough lines, or find the minimum that meets a target
 ///
-/// Without --choose, reports whether the scenario has enough lines or channels, and how many are needed. With --choose,
+/// Judges the site as it is, tries the settings that cost nothing if it misses a target, and then sizes it. Without
+/// --choose, reports how many lines or channels are needed, for each part if they differ. With --choose,
 /// tries the largest value first and then bisects the range. Each value is run until its result is clear with 95 %
 /// confidence, and any smaller value that could not be ruled out is listed. The search assumes that more is never worse,
 /// except where lines compete for a trunk's channels.
@@ -49,7 +50,8 @@ pub(in crate::cli) struct Plan {
     file: PathBuf,
     /// A target for the mean over many runs: a metric, `<`, `<=`, `>` or `>=`, and a limit. Can be repeated; all targets
     /// must be met. Replaces the scenario's `targets`. Default: 99 % of incoming calls are answered, 95 % of outgoing
-    /// faxes are delivered within 10 minutes, and 95 % of incoming faxes within 1 hour, even in the busy hour
+    /// faxes are delivered within 10 minutes, and 95 % of incoming faxes within 1 hour, even in the busy hour. While
+    /// nothing fails, at most 1 % of a trunk's voice calls are blocked
     #[arg(long = "target", value_name = "COMPARISON")]
     targets: Vec<String>,
     /// The value to size and its range, such as server1.lines=1..8. Can be repeated to search all combinations.
@@ -122,13 +124,17 @@ impl Plan {
         if let Some(answer) = saved.of_other_revision(self.report.as_deref()) {
             return answers::print(answer, self.json);
         }
-        let mut plan = analysis.plan(&request)?;
-        let status = status::of(&plan.answer);
+        let mut plan = analysis.plan_until_cancelled(&request)?;
+        if let Some(progress) = &plan.cancellation {
+            screen::print(&if self.json { plan.render_json() } else { plan.to_text() })?;
+            return Err(AnalysisError::Cancelled(progress.clone()).into());
+        }
+        let status = status::of(&plan);
         if !plan.has_outdated_folder {
-            saved.save(plan.revision, &|| [plan.answer.to_text(), plan.render_json()], &status)?;
+            saved.save(plan.revision, &|| [plan.to_text(), plan.render_json()], &status)?;
         }
         if let Some(report) = report {
-            self.write_report(report, analysis.site(), &plan.answer)?;
+            self.write_report(report, analysis.site(), &plan)?;
         }
         if self.json {
             screen::print(&plan.render_json())?;
@@ -136,7 +142,7 @@ impl Plan {
             scenario_notes::remove_printed(plan.answer.warnings_mut());
             let location =
                 self.report.as_ref().map(|folder| format!("\n{}", report_location(folder)));
-            screen::print(&(plan.answer.to_text() + &location.unwrap_or_default()))?;
+            screen::print(&(plan.to_text() + &location.unwrap_or_default()))?;
         }
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
@@ -177,9 +183,10 @@ impl Plan {
         &self,
         mut report: ReportWriter<'_>,
         loaded: &LoadedScenario,
-        answer: &Answer,
+        plan: &analysis::Plan,
     ) -> Result<(), Failure> {
-        let answer = match answer {
+        let advice = &plan.advice;
+        let answer = match &plan.answer {
             Answer::KeySearch(search) => search.page.as_ref(),
             answer => Some(answer),
         };
@@ -205,8 +212,12 @@ impl Plan {
             report.add_text(page::WHAT_IF_FILE, &page)?;
         }
         report.finish(&[], |(command, files)| match answer {
-            Some(Answer::Capacity(plan)) => page::capacity::html(plan, &source, command, files),
-            Some(Answer::Designs(plan)) => page::designs::html(plan, &source, command, files),
+            Some(Answer::Capacity(plan)) => {
+                page::capacity::html(plan, advice, &source, command, files)
+            }
+            Some(Answer::Designs(plan)) => {
+                page::designs::html(plan, advice, &source, command, files)
+            }
             _ => unreachable!("the request asks for a page"),
         })
     }

@@ -1,16 +1,22 @@
 //! The exit status of `faxsim plan`.
 
-use crate::analysis::plan::Answer;
+use crate::analysis::plan::{Answer, Plan};
 use crate::cli::exit::{Exit, Failure};
 use crate::record::capacity::{CapacityPlan, Remedy, SituationKind};
-use crate::record::designs::DesignPlan;
+use crate::record::designs::Design;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity;
 
-pub(super) fn of(answer: &Answer) -> Result<(), Failure> {
+pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
     match answer {
-        Answer::Capacity(plan) => check_conclusive(plan),
-        Answer::Designs(plan) => check_found(plan),
+        Answer::Capacity(plan) => match &plan.by_part {
+            Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design),
+            _ => check_conclusive(
+                plan,
+                advice.settings.is_some() || plan.sufficient_parts().is_some(),
+            ),
+        },
+        Answer::Designs(plan) => check_found(plan.assessed()),
         Answer::KeySearch(search) if search.sizing.answer.is_some() => Ok(()),
         Answer::KeySearch(search) => Err(no_answer(search.largest_verdict)),
     }
@@ -19,7 +25,7 @@ pub(super) fn of(answer: &Answer) -> Result<(), Failure> {
 /// Succeeds if the required capacity was found for every situation that has traffic. As with a
 /// `--choose` search, it does not matter whether the current capacity is sufficient. The busy day
 /// does not count, because the user did not ask for the targets to hold on it.
-fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
+fn check_conclusive(answer: &CapacityPlan, has_other_fix: bool) -> Result<(), Failure> {
     let situations_with_traffic = answer.situations.iter().filter(|situation| {
         !situation.at_current_capacity.is_vacuous()
             && !matches!(situation.kind, SituationKind::BusyDay(_))
@@ -34,8 +40,11 @@ fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
     let noun = answer.resource;
     if let Some(needed) = unresolved.clone().find(|needed| needed.is_out_of_reach()) {
         let scope = capacity::capacity_scope(answer);
-        let message =
-            format_args!("a target is missed even with {} {noun}{scope}", needed.max_tried);
+        let unchanged = if has_other_fix { ", if nothing else changes" } else { "" };
+        let message = format_args!(
+            "a target is missed even with {} {noun}{scope}{unchanged}",
+            needed.max_tried
+        );
         return Err(Failure::result(Exit::CheckFailed, message));
     }
     if unresolved.next().is_some() {
@@ -47,9 +56,9 @@ fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Succeeds if some design is known to meet the targets.
-fn check_found(plan: &DesignPlan) -> Result<(), Failure> {
-    match plan.assessed().verdict {
+/// Succeeds if `design`, the best that was found or else the largest, is known to meet the targets.
+fn check_found(design: &Design) -> Result<(), Failure> {
+    match design.verdict {
         TargetVerdict::Yes => Ok(()),
         TargetVerdict::No => Err(Failure::result(
             Exit::CheckFailed,

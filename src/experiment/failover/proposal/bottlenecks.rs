@@ -16,6 +16,9 @@ pub(crate) fn add_changes(plan: &mut CapacityPlan, site: &LoadedScenario) {
         let causes = [&remedy.bottleneck].into_iter().chain(&remedy.next_bottleneck);
         plan.changes.extend(causes.filter_map(|cause| change_for(site, cause)));
     }
+    let assessments = plan.by_part.iter().flat_map(|sizes| &sizes.situations);
+    let causes = assessments.filter_map(|(.., cause)| cause.as_ref());
+    plan.changes.extend(causes.filter_map(|cause| change_for(site, cause)));
 }
 
 /// Returns the change for `bottleneck` that `[design]` permits, or else one that it rules out.

@@ -12,6 +12,7 @@ use crate::ordering::StableSort as _;
 use crate::record::failover::PolicyFindings;
 use crate::record::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss};
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::LoadedScenario;
 
 /// A change, and the design that lacks only this change.
 pub(super) struct ListedChange {
@@ -83,18 +84,10 @@ impl Search<'_, '_> {
             ));
         }
         steps.stable_sort_by_key(|(edit, ..)| position(&edit.kind, structure));
-        let (proposed, mut changes) =
-            (self.site.loaded.with_overrides(&design.options())?, Vec::new());
+        let proposed = self.site.loaded.with_overrides(&design.options())?;
+        let mut changes = Vec::new();
         for (Edit { kind, set }, cost, reverted) in steps {
-            let paths: Vec<_> = set.iter().map(|option| path_of(option)).collect();
-            let values =
-                self.site.loaded.values_at(&paths).into_iter().zip(proposed.values_at(&paths));
-            let keys = paths.iter().zip(values).map(|(&path, (before, after))| ChangedKey {
-                path: path.to_owned(),
-                before,
-                after,
-            });
-            let keys = keys.filter(|key| key.before != key.after).collect();
+            let keys = changed_keys(&set, &self.site.loaded, &proposed);
             add_change(&mut changes, Change { kind, keys, cost, reason: None }, reverted);
         }
         Ok(changes)
@@ -132,7 +125,9 @@ impl Search<'_, '_> {
             });
         }
         cases.stable_sort_by_key(Case::needs_confirmation);
-        let Some(mut miss) = self.clearest_miss(reverted, design, &cases)? else { return Ok(None) };
+        let Some(mut miss) = self.clearest_miss(reverted, design, &cases)? else {
+            return self.harm_to_voice(reverted);
+        };
         // Without its only change, the site has the results that the page shows for it.
         if reverted.options().is_empty()
             && let Some(result) = self.original_result(&miss)
@@ -163,6 +158,23 @@ impl Search<'_, '_> {
         }
         Ok(reason)
     }
+}
+
+/// Returns the keys of the options `set` that differ between `site` and the `proposed` one.
+pub(super) fn changed_keys(
+    set: &[String],
+    site: &LoadedScenario,
+    proposed: &LoadedScenario,
+) -> Vec<ChangedKey> {
+    let paths: Vec<_> = set.iter().map(|option| path_of(option)).collect();
+    let values = site.values_at(&paths).into_iter().zip(proposed.values_at(&paths));
+    let mut keys = Vec::new();
+    for (&path, (before, after)) in paths.iter().zip(values) {
+        if before != after {
+            keys.push(ChangedKey { path: path.to_owned(), before, after });
+        }
+    }
+    keys
 }
 
 /// Orders the changes by category. New parts keep their order, and their settings follow them.

@@ -180,7 +180,9 @@ impl Search<'_, '_> {
             for form in [None].into_iter().chain(action.milder_forms().into_iter().map(Some)) {
                 let actions = others.iter().cloned().chain(form).collect();
                 let simpler = sized.with_structure(&Structure::new(&self.site, actions));
-                if self.can_do_without(&action, &simpler, sized, Tolerance::Small)? {
+                if self.can_do_without(&action, &simpler, sized, Tolerance::Small)?
+                    && self.harm_to_voice(&simpler)?.is_none()
+                {
                     current = simpler;
                     break;
                 }

@@ -5,7 +5,8 @@
 //!
 //! 1. `repair` adds the cheapest of the `actions`, `reservations` and `new_parts` that helps, until the binding
 //!    cases pass with ample lines and channels.
-//! 2. `sizing` finds the least lines and channels with which they pass. Short runs try that design in every case.
+//! 2. `sizing` and its `sizer` find the least lines and channels with which they pass, and which do not harm
+//!    `voice` calls. Short runs try that design in every case.
 //! 3. `cheapen` swaps and drops while the binding cases pass, with the help of `reservation_sizing`.
 //! 4. `confirmation` tries the result in every case, with other seeds and full confidence.
 //!
@@ -13,7 +14,8 @@
 //!
 //! `screening` makes the short `runs` of a `candidate`, and `acceptance` judges them. `changes` describes the
 //! result, and `carriers` an alternative to its new trunks. `remedies` picks from the same actions those that may
-//! help in one failure, and `bottlenecks` those for a plan.
+//! help in one failure, and `bottlenecks` those for a plan. `for_plan` runs the loop without new parts, in the
+//! situations of a plan.
 
 mod acceptance;
 mod actions;
@@ -24,6 +26,7 @@ mod carriers;
 mod changes;
 mod cheapen;
 mod confirmation;
+mod for_plan;
 mod missed_cases;
 mod new_parts;
 mod remedies;
@@ -32,7 +35,9 @@ mod reservation_sizing;
 mod reservations;
 mod runs;
 mod screening;
+mod sizer;
 mod sizing;
+mod voice;
 
 use std::rc::Rc;
 
@@ -42,16 +47,18 @@ use self::binding::{BindingCases, Case};
 pub(crate) use self::bottlenecks::{add_changes, change_for};
 use self::candidate::{Candidate, Site, Structure};
 use self::confirmation::Confirmer;
+pub(crate) use self::for_plan::{DesignJudge, PlanDesigner};
 pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{SearchRuns, SearchSource};
 use self::screening::Screener;
+pub(crate) use self::voice::VoiceGuard;
 use super::design::{FailoverDesign, FailureQuery};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
 use crate::ordering::CompactMap;
 use crate::record::failover::PolicyFindings;
-use crate::record::proposal::{Item, Miss, PriceList, Proposal};
+use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_policy_name};
 
@@ -126,6 +133,7 @@ pub(crate) fn propose(
     };
     let mut search = Search {
         best_so_far: Candidate::new(&Structure::new(&site, Vec::new()), 0),
+        voice: VoiceGuard::of(&site.loaded),
         site,
         findings,
         prices: proposal.prices.clone(),
@@ -171,6 +179,7 @@ struct Search<'a, 's> {
     /// The lines and channels with which structures are compared.
     ample_size: u32,
     binding: BindingCases,
+    voice: Option<VoiceGuard>,
     screener: Screener,
     confirmer: Confirmer<'a>,
     runs: SearchRuns<'s>,
@@ -255,8 +264,10 @@ impl Search<'_, '_> {
         }
         for listed in self.list_changes(design)? {
             // A key that is still permitted can be kept, so the search is repeated only so often.
-            let mut keys = listed.change.keys.into_iter();
-            let key = keys.find(|key| key.before.is_some() && self.site.loaded.permits(&key.path));
+            let is_reservation = matches!(listed.change.kind, ChangeKind::Reserved { .. });
+            let key = listed.change.keys.into_iter().find(|key| {
+                (is_reservation || key.before.is_some()) && self.site.loaded.permits(&key.path)
+            });
             if let Some(key) = key
                 && !self.is_harmful(&listed.reverted)?
             {
@@ -270,6 +281,13 @@ impl Search<'_, '_> {
     fn is_harmful(&mut self, candidate: &Candidate) -> Result<bool, SearchError> {
         let unchanged = Candidate::new(&Structure::new(&self.site, Vec::new()), 0);
         let miss = self.shortfall(candidate, &unchanged, &Case::NO_FAILURE, Tolerance::Large)?;
-        Ok(miss.is_some_and(|miss| miss.result.verdict == TargetVerdict::No))
+        Ok(miss.is_some_and(|miss| miss.result.verdict == TargetVerdict::No)
+            || self.harm_to_voice(candidate)?.is_some())
+    }
+
+    fn harm_to_voice(&mut self, candidate: &Candidate) -> Result<Option<Miss>, SearchError> {
+        let Some(guard) = &self.voice else { return Ok(None) };
+        let harm = guard.harm(&candidate.scenario(), self.runs.source)?;
+        Ok(harm.map(|result| Case::NO_FAILURE.miss(result)))
     }
 }

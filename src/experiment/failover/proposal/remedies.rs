@@ -91,22 +91,10 @@ impl RemedyList {
     }
 
     /// Returns the ways of keeping lines and channels for callers, if batches compete with them.
-    pub(crate) fn reservations(&self, site: &LoadedScenario) -> Vec<Remedy> {
+    fn reservations(&self, site: &LoadedScenario) -> Vec<Remedy> {
         let alternatives =
             self.reservations.get_or_init(|| reservations::alternatives(&site.scenario));
         alternatives.iter().filter_map(|actions| self.remedy(site, actions, &[])).collect()
-    }
-
-    /// Like [`Self::reservations`], with fewer lines and channels, and with other faxes overtaking the batches.
-    pub(crate) fn smaller_reservations(&self, site: &LoadedScenario) -> Vec<Remedy> {
-        let full = self.reservations.get_or_init(|| reservations::alternatives(&site.scenario));
-        let smaller = full
-            .last()
-            .map(|actions| reservations::smaller(&site.scenario, actions))
-            .unwrap_or_default();
-        let mut priorities = actions::free_actions(&site.scenario);
-        priorities.retain(|action| matches!(action, Action::LowerPriority(..)));
-        smaller.iter().filter_map(|actions| self.remedy(site, actions, &priorities)).collect()
     }
 
     /// Returns `None` unless all `main` actions apply. Those of `support` are added where they do.

@@ -9,10 +9,7 @@ use super::candidate::{Candidate, SizeGroup, Structure};
 use super::sizing::MIN_SAVING;
 use super::{Search, SearchError, reservations};
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::events::Direction;
-use crate::record::metrics;
 use crate::record::proposal::{ChangeKind, Item, Miss};
-use crate::scenario::Scenario;
 
 /// The lines or channels that a design keeps for callers, by the name of their part.
 type Reservations = CompactMap<String, (Item, u32)>;
@@ -73,7 +70,13 @@ impl Search<'_, '_> {
                 } else {
                     match self.first_miss(&candidate, sized)? {
                         None => return Ok(Some(candidate)),
-                        Some(miss) if concerns_callers(&miss, &self.site.loaded.scenario) => {
+                        Some(Miss { result, .. })
+                            if reservations::is_too_small(
+                                group.item,
+                                &result,
+                                &self.site.loaded.scenario,
+                            ) =>
+                        {
                             counts.start = count + 1;
                         }
                         Some(_) => counts.end = count,
@@ -85,7 +88,7 @@ impl Search<'_, '_> {
         Ok(None)
     }
 
-    /// Returns the first miss of `candidate` in the binding cases.
+    /// Returns the first miss of `candidate` in the binding cases, or else any harm to voice calls.
     fn first_miss(
         &mut self,
         candidate: &Candidate,
@@ -95,7 +98,7 @@ impl Search<'_, '_> {
         let Some((case, miss)) =
             self.first_rejection(candidate, sized, &cases, Tolerance::Promising)?
         else {
-            return Ok(None);
+            return self.harm_to_voice(candidate);
         };
         self.binding.put_first(&case);
         Ok(Some(miss))
@@ -124,14 +127,4 @@ fn reservations_of(design: &Candidate) -> Reservations {
         }
     }
     all
-}
-
-fn concerns_callers(miss: &Miss, scenario: &Scenario) -> bool {
-    let metric = &miss.result.metric;
-    match scenario.traffic.iter().find(|source| metric.split('.').next() == Some(&source.name)) {
-        Some(source) if source.directions().len() == 1 => {
-            source.directions() == [Direction::Incoming]
-        }
-        _ => metrics::direction(metric) != Some(Direction::Outgoing),
-    }
 }

@@ -5,15 +5,15 @@ use super::candidate::{listed_sizes, size_path, sized_parts};
 use super::sizing::{lines_for, peak_erlangs};
 use crate::call_logs::Direction;
 use crate::ids::parts::Part;
+use crate::record::capacity::TargetResult;
 use crate::record::proposal::{ChangeKind, Item};
 use crate::record::window::Window;
+use crate::record::{events, metrics};
 use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::{LoadedScenario, Scenario};
 
 /// The blocking probability of the reserved lines alone. It leaves room for retries and dropped calls.
 const BLOCKING: f64 = 0.002;
-/// The blocking probability of voice calls alone, on the channels that a reservation leaves them.
-const VOICE_BLOCKING: f64 = 0.01;
 
 /// Returns the lines that callers need while a batch may be going out, or `None` if the two never meet.
 pub(super) fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
@@ -83,18 +83,23 @@ pub(super) fn reserved(scenario: &Scenario, part: Part) -> [u32; 2] {
     }
 }
 
-/// Returns the unreserved channels of `part` that its voice calls need, or all if those are too few. No
-/// target counts these calls, so no run would reject a reservation that takes their channels.
-fn channels_for_voice(scenario: &Scenario, part: Part) -> u32 {
-    let Part::Trunk(trunk) = part else { return 0 };
-    let trunk = &scenario.trunks[trunk.index()];
-    let erlangs = trunk.peak_other_erlangs();
-    let needed = if erlangs > 0.0 { lines_for(erlangs, VOICE_BLOCKING) } else { 0 };
-    needed.min(trunk.channels - trunk.incoming_only - trunk.outgoing_only)
+/// Returns whether a reservation of `item` must grow to cure the `missed` target, rather than shrink. Voice
+/// calls lose reserved channels, but gain those that reserved lines keep from a batch.
+pub(super) fn is_too_small(item: Item, missed: &TargetResult, scenario: &Scenario) -> bool {
+    if missed.is_of_voice() {
+        return item == Item::Line;
+    }
+    let metric = &missed.metric;
+    match scenario.traffic.iter().find(|source| metric.split('.').next() == Some(&source.name)) {
+        Some(source) if source.directions().len() == 1 => {
+            source.directions() == [events::Direction::Incoming]
+        }
+        _ => metrics::direction(metric) != Some(events::Direction::Outgoing),
+    }
 }
 
-/// Applies to any `chosen` parts, or else to all. One that would have too little left for outgoing or voice
-/// calls grows, or is left out if it may not.
+/// Applies to any `chosen` parts, or else to all. One that would have nothing left for outgoing calls
+/// grows, or is left out if it may not.
 pub(super) fn reserve(
     site: &LoadedScenario,
     (item, chosen): (Item, Option<&[String]>),
@@ -116,7 +121,7 @@ pub(super) fn reserve(
         {
             continue;
         }
-        let least = count + (outgoing + channels_for_voice(scenario, part)).max(1);
+        let least = count + outgoing.max(1);
         if size < least {
             let larger = match listed_sizes(site, name, earlier) {
                 Some(sizes) => sizes.iter().copied().find(|&listed| listed >= least),

@@ -1,16 +1,15 @@
 //! Finds the least lines and channels of a structure, starting from Erlang's figure.
 
 use std::rc::Rc;
-use std::slice;
 
 use super::acceptance::Tolerance;
 use super::binding::Case;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::screening::Effort;
+use super::sizer::{Fit, Sizer, by_kind};
 use super::{Search, SearchError};
 use crate::call_logs::Direction;
 use crate::ordering::StableSort as _;
-use crate::record::proposal::Item;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::traffic_load::call_times::CallSource;
@@ -19,9 +18,6 @@ use crate::units::Span;
 
 /// A smaller saving is within the precision of the sizes.
 pub(super) const MIN_SAVING: f64 = 0.03;
-
-/// The steps by which a design grows, each in tenths of the largest part of its kind. Ample sizes follow.
-const GROWTH_TENTHS: [u32; 6] = [1, 2, 4, 6, 10, 10];
 
 /// The most lines that a server can have.
 const MAX_SIZE: u32 = 10_000;
@@ -91,7 +87,7 @@ impl Search<'_, '_> {
         let limiting = self.likely_limits(structure)?;
         let mut start = Candidate::new(structure, 0);
         if !limiting.is_empty() {
-            for groups in self.groups_by_kind(structure) {
+            for groups in by_kind(&structure.groups, &self.prices) {
                 start = start.resized(&groups, self.estimate(&groups));
             }
         }
@@ -110,8 +106,13 @@ impl Search<'_, '_> {
         let structure = Rc::clone(&design.structure);
         let ample = self.ample(&structure);
         loop {
-            design = self.grow(&design, &mut limiting)?;
-            design = self.shrink(design, &mut limiting)?;
+            let mut sizer = Sizer {
+                kinds: by_kind(&structure.groups, &self.prices),
+                ample_size: self.ample_size,
+                test: &mut |candidate| self.fit(candidate, &mut limiting),
+            };
+            let grown = sizer.grow(&design)?;
+            design = sizer.shrink(grown)?;
             if design.cost(&self.prices) >= budget {
                 return Ok(None);
             }
@@ -163,111 +164,20 @@ impl Search<'_, '_> {
         Ok(limiting)
     }
 
-    /// Returns the groups of servers and those of trunks, the dearer kind first. A kind may be missing.
-    fn groups_by_kind(&self, structure: &Structure) -> Vec<Vec<SizeGroup>> {
-        let mut items = [Item::Channel, Item::Line];
-        items.stable_sort_by(|&a, &b| self.prices.of(b).total_cmp(&self.prices.of(a)));
-        let mut kinds = Vec::new();
-        for item in items {
-            let mut groups = structure.groups.clone();
-            groups.retain(|group| group.item == item);
-            kinds.extend((!groups.is_empty()).then_some(groups));
-        }
-        kinds
-    }
-
     /// Returns the size with which half of the parts of `groups` have Erlang's figure together.
     fn estimate(&self, groups: &[SizeGroup]) -> u32 {
         let parts: u32 = groups.iter().map(|group| group.parts.len() as u32).sum();
         self.erlang_size / parts.div_ceil(2)
     }
 
-    /// Returns whether `candidate` passes the `limiting` cases. One that rejects it moves to their front.
-    fn is_enough(
-        &mut self,
-        candidate: &Candidate,
-        limiting: &mut [Case],
-    ) -> Result<bool, SearchError> {
+    /// Tries `candidate` in the `limiting` cases. One that rejects it moves to their front.
+    fn fit(&mut self, candidate: &Candidate, limiting: &mut [Case]) -> Result<Fit, SearchError> {
         let ample = self.ample(&candidate.structure);
         let rejection = self.first_rejection(candidate, &ample, limiting, Tolerance::Small)?;
-        let Some((rejecting, _)) = rejection else { return Ok(true) };
-        limiting.stable_sort_by_key(|case| (case.needs_confirmation(), *case != rejecting));
-        Ok(false)
-    }
-
-    /// Enlarges all parts of `design` by growing steps, until it passes the `limiting` cases. More lines alone
-    /// would let a batch take the channels of callers.
-    fn grow(
-        &mut self,
-        design: &Candidate,
-        limiting: &mut [Case],
-    ) -> Result<Candidate, SearchError> {
-        let mut grown = design.clone();
-        for tenths in GROWTH_TENTHS {
-            if self.is_enough(&grown, limiting)? {
-                return Ok(grown);
-            }
-            for groups in self.groups_by_kind(&design.structure) {
-                let largest = groups.iter().map(|group| grown.size_of(group)).max().unwrap_or(1);
-                let step = (largest * tenths).div_ceil(10);
-                for group in &groups {
-                    let size = (grown.size_of(group) + step).min(self.ample_size);
-                    grown = grown.resized(slice::from_ref(group), size);
-                }
-            }
+        if let Some((rejecting, _)) = rejection {
+            limiting.stable_sort_by_key(|case| (case.needs_confirmation(), *case != rejecting));
+            return Ok(Fit::TooSmall);
         }
-        Ok(self.ample(&design.structure))
-    }
-
-    /// Lowers the sizes of `design` as far as the `limiting` cases allow: first those of all servers and of all
-    /// trunks together, since equal parts lose least in a failure, and then those of each group that needs less.
-    fn shrink(
-        &mut self,
-        design: Candidate,
-        limiting: &mut [Case],
-    ) -> Result<Candidate, SearchError> {
-        let kinds = self.groups_by_kind(&design.structure);
-        let mut current = design;
-        for groups in &kinds {
-            current = self.lowest(&current, groups, limiting)?;
-        }
-        for group in kinds.iter().filter(|groups| groups.len() > 1).flatten() {
-            current = self.lowest(&current, slice::from_ref(group), limiting)?;
-        }
-        Ok(current)
-    }
-
-    /// Returns `enough` with the lowest cap on the sizes of `groups` that the `limiting` cases allow.
-    fn lowest(
-        &mut self,
-        enough: &Candidate,
-        groups: &[SizeGroup],
-        limiting: &mut [Case],
-    ) -> Result<Candidate, SearchError> {
-        let mut caps = Vec::new();
-        for group in groups {
-            let mut size = enough.size_of(group);
-            while size > group.least {
-                size = group.below(size);
-                caps.push(size);
-            }
-        }
-        caps.stable_sort();
-        caps.dedup();
-        // The largest cap comes first, because it mostly fails. Then the caps are bisected.
-        let mut open = 0..caps.len();
-        let mut index = caps.len().saturating_sub(1);
-        let mut lowest = enough.clone();
-        while !open.is_empty() {
-            let candidate = enough.capped(groups, caps[index]);
-            if self.is_enough(&candidate, limiting)? {
-                open.end = index;
-                lowest = candidate;
-            } else {
-                open.start = index + 1;
-            }
-            index = open.start.midpoint(open.end);
-        }
-        Ok(lowest)
+        Ok(if self.harm_to_voice(candidate)?.is_some() { Fit::BlocksVoice } else { Fit::Enough })
     }
 }

@@ -66,29 +66,14 @@ fn plan_and_remedies_name_listed_sizes() {
     let dir = site("servers.fax = { count = 2, lines = 2 }\ndesign.sizes.lines = [16, 2]\n");
     let plan =
         |options: &str| dir.faxsim(&format!("plan office.toml --replications 10 {options}")).stdout;
-    assert!(plan("").contains("the next size is 16"));
-    assert!(plan("--set design.sizes={lines=[2]}").contains("no listed size is enough"));
+    assert!(plan("").contains("16 lines each on fax1 and fax2 are enough"));
+    assert!(plan("--set design.sizes={lines=[2]}").contains("No larger size that can be bought"));
     assert!(!plan("--choose fax.lines=1..8").contains("bought"));
     assert!(
         dir.faxsim("failover office.toml --part fax1 --replications 5")
             .stdout
             .contains("--set fax2.lines=16")
     );
-}
-
-#[test]
-fn plan_names_a_smaller_listed_size_until_runs_rule_it_out() {
-    let dir = TestDir::new(
-        "policy = 'conventional'\nlength = '2 h'\ntargets = ['calls.incoming.answered >= 90 %']\n\
-         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
-         traffic = [{ from = 'remote', rate = '80 /h' }]\n\
-         servers.fax.lines = 2\ndesign.sizes.lines = [2, 4, 8]\n",
-    );
-    for (runs, is_open) in [(5, true), (400, false)] {
-        let text = dir.faxsim(&format!("plan office.toml --replications {runs}")).stdout;
-        assert!(text.contains("the next size is 8"), "{text}");
-        assert_eq!(text.contains("4 lines may be enough"), is_open, "{text}");
-    }
 }
 
 #[test]
@@ -179,14 +164,12 @@ fn unequal_reservations_save_channels() {
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
     let text = dir.faxsim(command).stdout;
-    let (_, advice) = text.split_once("lines kept for callers. Then ").expect(&text);
-    let (lines, options) = (advice.split(' ').next().unwrap(), advice.split('`').nth(1).unwrap());
-    let plan = dir.faxsim(&format!("{command} --json {options} --set fax.lines={lines}")).json();
+    let plan = dir.faxsim(&format!("{command} --json {}", advised_options(&text))).json();
     assert_eq!(plan["situations"][0]["verdict"], "met");
     assert!(
         !dir.faxsim(&format!("{command} --set design.keep=['incoming-only']"))
             .stdout
-            .contains("kept for callers")
+            .contains("for incoming calls")
     );
 }
 
@@ -356,8 +339,7 @@ fn advice_for_callers_whom_a_batch_blocks_holds_in_a_size_that_can_be_bought() {
         MAILING.replace("lines = 24", "lines = 9")
     ));
     let text = dir.faxsim("plan office.toml").stdout;
-    let (_, advice) = text.split_once("kept for callers").expect(&text);
-    let options = advice.split('`').nth(1).unwrap();
+    let options = advised_options(&text);
     let is_met = |size: &u32| {
         let command = format!("plan office.toml --json {options} --set sip.channels={size}");
         dir.faxsim(&command).json()["situations"][0]["verdict"] == "met"
@@ -454,14 +436,14 @@ fn plan_prefers_a_smaller_reservation_to_a_larger_board() {
             .replace("97 %", "94 %"),
     );
     let text = dir.faxsim("plan office.toml").stdout;
-    let options = text.split_once("kept for callers").expect(&text).1.split('`').nth(1).unwrap();
+    let options = advised_options(&text);
     let plan = dir.faxsim(&format!("plan office.toml --json {options}")).json();
     assert!(!options.contains(".lines=") && plan["situations"][0]["verdict"] == "met", "{text}");
 }
 
+/// Returns the options of the advice to keep lines or channels for callers.
 fn advised_options(text: &str) -> &str {
-    let (_, advice) = text.split_once("kept for callers").expect(text);
-    advice.split_once(": `").expect(text).1.split('`').next().unwrap()
+    text.split('`').find(|part| part.contains("incoming-only=")).expect(text)
 }
 
 /// The reservation needs more lines than the server has, and the batch needs more again.
@@ -497,10 +479,10 @@ fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
         assert_eq!(output.code, 1, "{output:?}");
         let options = format!("--json {}", advised_options(&output.stdout));
         assert_eq!(plan(&options).json()["situations"][0]["verdict"], "met", "{options}");
-        assert!(plan(&format!("{choices} --json")).stdout.contains("kept for callers"));
+        assert!(plan(&format!("{choices} --json")).stdout.contains("for incoming calls"));
 
         let kept = plan(&format!("{choices} --set design.keep=['incoming-only']"));
-        assert!(!kept.stdout.contains("kept for callers"), "{kept:?}");
+        assert!(!kept.stdout.contains("for incoming calls"), "{kept:?}");
     }
 }
 
@@ -523,39 +505,15 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
             result => break result.unwrap(),
         }
     };
-    assert!(plan.minimum().is_none() && plan.to_json().contains("kept for callers"));
+    assert!(plan.minimum().is_none() && plan.to_json().contains("for incoming calls"));
     assert!(interruptions > 5, "{interruptions}");
-}
-
-#[test]
-fn advised_reservations_leave_voice_calls_their_channels() {
-    let erlang_b = |channels: u32, load: f64| {
-        (1..=channels).fold(1.0, |loss, count| load * loss / (f64::from(count) + load * loss))
-    };
-    for seed in 0..quick_or_full(1, 8) {
-        let random = &mut ChaCha8Rng::seed_from_u64(seed);
-        let (channels, load) = (random.random_range(8..=12), random.random_range(2.0..5.0));
-        let dir = TestDir::new(&format!(
-            "{MAILING}trunks.pri = {{ channels = {channels}, other-traffic = '{load:.2} erlang' }}\n\
-             design.keep = ['fax']\n"
-        ));
-        let text = dir.faxsim("plan office.toml --replications 20").stdout;
-        let number_after = |start: &str| -> u32 {
-            let rest = text.split_once(start).expect(&text).1;
-            rest.split([' ', '`']).next().unwrap().parse().unwrap()
-        };
-        let left = number_after("with more channels. Then ") - number_after("pri.incoming-only=");
-        assert!(erlang_b(left, load) <= erlang_b(channels, load).max(0.01), "{text}");
-    }
 }
 
 #[test]
 fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
     let dir = site("servers.hq.lines = 8\nservers.branch.lines = 6\n");
-    let error = dir.faxsim("plan office.toml").expect_error(2);
-    let options = error.split_once("such as ").unwrap().1.trim();
-    assert!(options.contains("hq.lines") && options.contains("branch.lines"), "{error}");
-    dir.faxsim(&format!("plan office.toml --replications 10 {options}")).expect_success();
+    let text = dir.faxsim("plan office.toml --replications 10").expect_success();
+    assert!(text.starts_with("14 lines are enough"), "{text}");
 
     let dir = site(
         "servers.hq.lines = 8\nservers.branch.lines = 6\ntrunks.sip = { channels = 1, servers = ['hq'] }\n",

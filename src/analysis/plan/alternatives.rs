@@ -1,0 +1,74 @@
+//! Follows the sizing of a site that misses a target: finds what it needs with other settings, and without its
+//! own faults.
+
+use super::judge::SituationJudge;
+use super::{Answer, Plan, PlanRequest, PlanSearch};
+use crate::analysis::error::AnalysisError;
+use crate::experiment::cases::Outage;
+use crate::record::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
+use crate::scenario::Scenario;
+
+/// Counts all lines and channels.
+fn total_size(scenario: &Scenario) -> u32 {
+    scenario.part_sizes().iter().map(|part| part.size).sum()
+}
+
+impl PlanSearch<'_> {
+    /// Returns settings against batches, if the `present` site needs fewer lines and channels with them than
+    /// `plan` asks for.
+    pub(super) fn settings_with_purchase(
+        &self,
+        plan: &Plan,
+        present: &PresentSite,
+    ) -> Result<Option<SettingAdvice>, AnalysisError> {
+        let needed = self.total_needed(plan)?;
+        if needed <= total_size(&self.site.scenario) + 1 {
+            return Ok(None);
+        }
+        let purpose = format!("{}; trying a remedy", self.main_result);
+        let mut judge = SituationJudge::new(*self, &purpose);
+        let Some(settings) = self.designer(&mut judge, present).settings_with_purchase()? else {
+            return Ok(None);
+        };
+        let size = total_size(&self.site.with_overrides(&settings.set)?.scenario);
+        Ok((size < needed).then_some(settings))
+    }
+
+    /// Returns the lines and channels of the answer in `plan`, or the largest number if it has none.
+    fn total_needed(&self, plan: &Plan) -> Result<u32, AnalysisError> {
+        if let (Answer::Capacity(capacity), []) = (&plan.answer, self.axes) {
+            return Ok(capacity.total_needed().unwrap_or(u32::MAX));
+        }
+        let Some(values) = plan.minimum() else { return Ok(u32::MAX) };
+        Ok(total_size(&self.site.with_overrides(&self.chosen_options(&values))?.scenario))
+    }
+
+    /// Sizes the site for an ordinary day, if `plan` has no size and the file has faults of its own.
+    pub(super) fn size_without_faults(
+        &self,
+        plan: &Plan,
+        present: &PresentSite,
+    ) -> Result<Option<SizeWithoutFaults>, AnalysisError> {
+        let scenario = &self.site.scenario;
+        if !scenario.has_incidents()
+            || !present.misses_baseline()
+            || self.total_needed(plan)? < u32::MAX
+        {
+            return Ok(None);
+        }
+        let set = Outage::of_nothing(scenario.measured_window()).replacing_options(scenario);
+        let site = &self.site.with_overrides(&set)?;
+        let request =
+            &PlanRequest { also: Vec::new(), survives_server: false, ..self.request.clone() };
+        let requirements = &request.requirements(&[]);
+        let Some(ordinary) = PlanSearch { request, requirements, ..*self }.brief_plan(site)? else {
+            return Ok(None);
+        };
+        let minimum = ordinary.minimum().zip(self.name_minimum(&ordinary));
+        let baseline = match ordinary.answer {
+            Answer::Capacity(mut capacity) => Some(capacity.situations.swap_remove(0)),
+            Answer::Designs(_) | Answer::KeySearch(_) => None,
+        };
+        Ok(minimum.map(|(values, design)| SizeWithoutFaults { set, values, design, baseline }))
+    }
+}

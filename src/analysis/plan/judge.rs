@@ -1,0 +1,95 @@
+//! Judges the changed sites that the design search tries for a plan.
+
+use super::PlanSearch;
+use crate::analysis::error::AnalysisError;
+use crate::experiment::capacity::Situation;
+use crate::experiment::capacity::candidates::Candidates;
+use crate::experiment::failover::proposal::{DesignJudge, VoiceGuard};
+use crate::ordering::StableSort as _;
+use crate::record::capacity::TargetResult;
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::LoadedScenario;
+
+pub(super) struct SituationJudge<'a> {
+    search: PlanSearch<'a>,
+    /// The progress message.
+    purpose: &'a str,
+    /// Set if the targets of the command leave out the voice calls.
+    voice: Option<VoiceGuard>,
+    /// The index of the situation that rejected the last design. It is likely to reject the next too.
+    hardest: usize,
+    /// The indices of the situations in which full runs have contradicted the screening.
+    contradicted: Vec<usize>,
+}
+
+impl<'a> SituationJudge<'a> {
+    pub(super) fn new(search: PlanSearch<'a>, purpose: &'a str) -> Self {
+        let has_own_targets = !search.request.targets.is_empty();
+        let voice = if has_own_targets { VoiceGuard::of(search.site) } else { None };
+        Self { search, purpose, voice, hardest: 0, contradicted: Vec::new() }
+    }
+
+    /// Returns the situations of `design` that have any checks, each with its index, the hardest first.
+    fn situations(
+        &self,
+        design: &LoadedScenario,
+    ) -> Result<Vec<(usize, Situation)>, AnalysisError> {
+        let candidates = Candidates { loaded: design, axes: &[], ..self.search.candidates(None) };
+        let mut situations: Vec<_> = candidates.situations(&[])?.into_iter().enumerate().collect();
+        situations.retain(|(_, situation)| situation.check_count() > 0);
+        situations.stable_sort_by_key(|(index, _)| *index != self.hardest);
+        Ok(situations)
+    }
+
+    /// Returns the targets that full runs do not show to be met in `situation`.
+    fn unconfirmed(&self, situation: &Situation) -> Result<Vec<TargetResult>, AnalysisError> {
+        let store = &mut &self.search.analysis.store;
+        let mut results = situation.assessment(self.search.limit, store, self.purpose)?.targets;
+        results.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
+        Ok(results)
+    }
+}
+
+fn worst(results: Vec<TargetResult>) -> Option<TargetResult> {
+    results.into_iter().reduce(|worst, next| if next.rank() < worst.rank() { next } else { worst })
+}
+
+impl DesignJudge for SituationJudge<'_> {
+    type Error = AnalysisError;
+
+    fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, AnalysisError> {
+        let store = &mut &self.search.analysis.store;
+        for (index, situation) in self.situations(design)? {
+            let mut unmet =
+                situation.screen(self.search.request.replications, store, self.purpose)?;
+            if unmet.is_empty() && self.contradicted.contains(&index) {
+                unmet = self.unconfirmed(&situation)?;
+            }
+            if !unmet.is_empty() {
+                self.hardest = index;
+                return Ok(worst(unmet));
+            }
+        }
+        match &self.voice {
+            Some(guard) => guard.harm(&design.scenario, store),
+            None => Ok(None),
+        }
+    }
+
+    fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, AnalysisError> {
+        let mut verdict = TargetVerdict::Yes;
+        for (index, situation) in self.situations(design)? {
+            let Some(result) = worst(self.unconfirmed(&situation)?) else { continue };
+            // With a given number of runs, an inconclusive target need not be close to its limit.
+            if result.verdict == TargetVerdict::Undecided && self.search.limit.is_fixed {
+                verdict = TargetVerdict::Undecided;
+            } else if self.contradicted.contains(&index) {
+                return Ok(Some(result.verdict));
+            } else {
+                self.contradicted.push(index);
+                return Ok(None);
+            }
+        }
+        Ok(Some(verdict))
+    }
+}

@@ -1,0 +1,98 @@
+//! The first two steps of every plan: it judges the site as it is, and tries the free settings if that misses.
+
+use super::PlanSearch;
+use super::judge::SituationJudge;
+use crate::analysis::error::AnalysisError;
+use crate::experiment::capacity::Situation;
+use crate::experiment::failover::proposal::PlanDesigner;
+use crate::record::capacity::SituationKind;
+use crate::record::plan_advice::{PlanAdvice, PresentSite};
+use crate::record::sizing::TargetVerdict;
+use crate::report::capacity::advice::describe_present;
+use crate::scenario::LoadedScenario;
+
+const PURPOSE: &str = "is the site enough as it is?";
+
+/// With fewer faxes in a run, the whole answer follows at once.
+const MIN_ANNOUNCED_FAXES: f64 = 1_000.0;
+
+impl PlanSearch<'_> {
+    /// Takes both steps, given the `situations` of the site as it is. The search for sizes uses the same runs.
+    pub(super) fn first_steps(
+        &self,
+        situations: &[Situation],
+    ) -> Result<PlanAdvice, AnalysisError> {
+        let mut advice = PlanAdvice::default();
+        if self.is_saved || self.is_brief || situations.iter().all(|own| own.check_count() == 0) {
+            return Ok(advice);
+        }
+        let present = self.judge_present(situations)?;
+        if self.site.scenario.simulated_faxes() >= MIN_ANNOUNCED_FAXES {
+            let verdict = describe_present(&present);
+            self.analysis.store.monitor.message("", &format!("{verdict} Searching for sizes..."));
+        }
+        if present.verdict() == TargetVerdict::No {
+            let purpose = "the site misses a target; trying free settings";
+            let mut judge = SituationJudge::new(*self, purpose);
+            advice.settings = self.designer(&mut judge, &present).free_settings()?;
+        }
+        Ok(PlanAdvice { present: Some(present), ..advice })
+    }
+
+    fn judge_present(&self, situations: &[Situation]) -> Result<PresentSite, AnalysisError> {
+        let scenario = &self.site.scenario;
+        let store = &mut &self.analysis.store;
+        let mut present = PresentSite {
+            equipment: scenario.equipment(),
+            shortfall: None,
+            has_outages: scenario.has_incidents()
+                || situations.iter().any(|situation| situation.kind.outage().is_some()),
+            start: scenario.start.since_monday(),
+            end: scenario.measured_window().until,
+        };
+        for situation in situations {
+            let kind = &situation.kind;
+            // Nobody has asked for the targets to hold on a busy day, and most further times add nothing.
+            if matches!(kind, SituationKind::BusyDay(_))
+                || situation.check_count() == 0
+                || kind.is_further_time()
+                    && situation.screen(self.request.replications, store, PURPOSE)?.is_empty()
+            {
+                continue;
+            }
+            for result in situation.assessment(self.limit, store, PURPOSE)?.targets {
+                if result.applies && result.verdict.rank() < present.verdict().rank() {
+                    present.shortfall = Some((kind.clone(), result));
+                }
+            }
+            if present.verdict() == TargetVerdict::No {
+                break;
+            }
+        }
+        Ok(present)
+    }
+
+    /// Returns the design search for the `present` site.
+    pub(super) fn designer<'j, 'a>(
+        &self,
+        judge: &'j mut SituationJudge<'a>,
+        present: &PresentSite,
+    ) -> PlanDesigner<'j, SituationJudge<'a>> {
+        let mut designer = PlanDesigner::new(self.site_with_kept_choices(), judge);
+        if !present.has_outages {
+            designer.assume_no_outage();
+        }
+        designer
+    }
+
+    /// Returns the site in which no setting may change a key of `--choose`.
+    fn site_with_kept_choices(&self) -> LoadedScenario {
+        let mut site = self.site.clone();
+        for axis in self.axes {
+            if !matches!(axis.path.rsplit('.').next(), Some("lines" | "channels" | "count")) {
+                site.design.keep.get_or_insert_default().push(axis.path.clone());
+            }
+        }
+        site
+    }
+}

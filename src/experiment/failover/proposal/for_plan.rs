@@ -1,0 +1,322 @@
+//! The loop of the design search for `faxsim plan`, which adds no parts. It finds free settings, and the
+//! sizes of parts that differ. The situations of the plan take the place of failures.
+
+use std::rc::Rc;
+
+use super::actions::{self, Action, without};
+use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
+use super::changes::changed_keys;
+use super::sizer::{Fit, Sizer, by_kind};
+use super::{price_list, reservations, sizing};
+use crate::experiment::capacity::resource::SizedResource;
+use crate::ids::parts::Part;
+use crate::ordering::StableSort as _;
+use crate::record::capacity::TargetResult;
+use crate::record::plan_advice::SettingAdvice;
+use crate::record::proposal::{Change, Item, PriceList};
+use crate::record::sizing::TargetVerdict;
+use crate::scenario::{LoadedScenario, ScenarioError};
+
+/// Judges changed sites in the situations of a plan.
+pub(crate) trait DesignJudge {
+    type Error: From<ScenarioError>;
+
+    /// Returns a target that `design` cannot be expected to meet, mostly from short runs.
+    fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, Self::Error>;
+
+    /// Returns the verdict of `faxsim plan` on `design`. Returns `None` if that contradicts the screening,
+    /// which is stricter from then on.
+    fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, Self::Error>;
+}
+
+pub(crate) struct PlanDesigner<'j, J> {
+    site: Site,
+    judge: &'j mut J,
+    prices: PriceList,
+    ample_size: u32,
+    /// The free actions that apply to the site, and can matter in its situations.
+    free_actions: Vec<Action>,
+}
+
+impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
+    pub(crate) fn new(loaded: LoadedScenario, judge: &'j mut J) -> Self {
+        let scenario = &loaded.scenario;
+        let periods = [scenario.measured_window(), scenario.heaviest_hour()];
+        let [ample_size, ..] = sizing::ample_sizes(sizing::erlang_size(scenario, &periods));
+        let (_, edits) = actions::apply(&loaded, &sorted(actions::free_actions(scenario)));
+        Self {
+            prices: price_list(&loaded.design),
+            site: Site { loaded, set: Vec::new(), chosen_parts: Vec::new(), least_new_size: 1 },
+            judge,
+            ample_size,
+            free_actions: edits.into_iter().map(|(action, _)| action).collect(),
+        }
+    }
+
+    /// Leaves out the settings that matter only in an outage.
+    pub(crate) fn assume_no_outage(&mut self) {
+        use Action::{AcceptOneCopy, Delay, Failover, ServiceCheck};
+        self.free_actions.retain(|action| {
+            !matches!(action, AcceptOneCopy | Delay(..) | Failover | ServiceCheck)
+        });
+    }
+
+    /// Returns settings with which the site meets its targets at its present size.
+    pub(crate) fn free_settings(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
+        let mut attempts = vec![self.plain_settings(), self.free_actions.clone()];
+        attempts.dedup();
+        for settings in &attempts {
+            while let Some(passing) = self.first_passing(settings)? {
+                let design = self.without_needless_settings(passing)?;
+                match self.judge.confirm(&self.load(&design)?)? {
+                    Some(TargetVerdict::Yes) => return self.advice(&design),
+                    Some(_) => break,
+                    None => {}
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns settings against batches, together with the lines or channels that they need.
+    pub(crate) fn settings_with_purchase(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
+        let settings = self.plain_settings();
+        let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
+        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
+            alternatives.insert(0, Vec::new());
+        }
+        loop {
+            let mut designs = Vec::new();
+            for reservation in &alternatives {
+                let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
+                let (design, is_enough) = self.size(&structure, &structure.groups)?;
+                if is_enough {
+                    designs.push(design);
+                }
+            }
+            designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
+            let Some(cheapest) = designs.into_iter().next() else { return Ok(None) };
+            let design = self.without_needless_settings(cheapest)?;
+            match self.judge.confirm(&self.load(&design)?)? {
+                Some(TargetVerdict::Yes) => return self.advice(&design),
+                Some(_) => return Ok(None),
+                None => {}
+            }
+        }
+    }
+
+    /// Returns the options that enlarge the site until it meets its targets, or else give it ample sizes.
+    pub(crate) fn larger_sizes(&mut self) -> Result<Vec<String>, J::Error> {
+        let structure = Structure::new(&self.site, Vec::new());
+        self.confirmed_sizes(&structure, &structure.groups)
+    }
+
+    /// Returns the options that leave a sufficient site with as few of `item` as were found to be enough.
+    pub(crate) fn smaller_sizes(&mut self, item: Item) -> Result<Vec<String>, J::Error> {
+        let structure = Structure::new(&self.site, Vec::new());
+        let own = structure.groups.iter().filter(|group| group.item == item);
+        let groups: Vec<_> = own.map(|group| self.without_floor(group)).collect();
+        self.confirmed_sizes(&structure, &groups)
+    }
+
+    fn confirmed_sizes(
+        &mut self,
+        structure: &Rc<Structure>,
+        groups: &[SizeGroup],
+    ) -> Result<Vec<String>, J::Error> {
+        loop {
+            let (design, _) = self.size(structure, groups)?;
+            if self.judge.confirm(&self.load(&design)?)?.is_some() {
+                return Ok(options(&design));
+            }
+        }
+    }
+
+    /// Returns the least sizes of `groups` that pass the screening, or else ample ones, and whether they pass.
+    fn size(
+        &mut self,
+        structure: &Rc<Structure>,
+        groups: &[SizeGroup],
+    ) -> Result<(Candidate, bool), J::Error> {
+        let present = Candidate::new(structure, 0);
+        let may_shrink = groups.iter().any(|group| group.least < group.owned);
+        let mut sizer = Sizer {
+            kinds: by_kind(groups, &self.prices),
+            ample_size: self.ample_size,
+            test: &mut |candidate| self.fit(candidate),
+        };
+        if may_shrink {
+            return Ok((sizer.shrink(present)?, true));
+        }
+        let grown = sizer.grow(&present)?;
+        if (sizer.test)(&grown)? != Fit::Enough {
+            return Ok((grown, false));
+        }
+        Ok((sizer.shrink(grown)?, true))
+    }
+
+    /// Returns `group` with the sizes below the present one that are valid and can be bought.
+    fn without_floor(&self, group: &SizeGroup) -> SizeGroup {
+        let site = &self.site.loaded;
+        let mut least = 1;
+        for (part, ..) in sized_parts(&site.scenario) {
+            if group.parts.iter().any(|name| name == part.owner(&site.scenario)) {
+                least = least.max(resource_of(part).min_capacity(&site.scenario));
+            }
+        }
+        let mut listed = Vec::new();
+        if let Some(sizes) = site.listed_sizes(&group.parts[0]) {
+            listed.extend(sizes.iter().filter(|size| (least..group.owned).contains(size)));
+            listed.push(group.owned);
+            least = listed[0];
+        }
+        SizeGroup { least, listed, ..group.clone() }
+    }
+
+    /// Returns the free actions that leave clients, numbers and the roles of servers as they are.
+    fn plain_settings(&self) -> Vec<Action> {
+        use Action::{ActiveStandby, AllPeers, SharedNumber, SpreadClients};
+        let mut settings = self.free_actions.clone();
+        settings.retain(|action| {
+            !matches!(action, ActiveStandby(_) | AllPeers | SharedNumber | SpreadClients)
+        });
+        settings
+    }
+
+    /// Screens `settings` alone, and then with reservations of lines, of channels, and of both.
+    fn first_passing(&mut self, settings: &[Action]) -> Result<Option<Candidate>, J::Error> {
+        let alone = self.candidate(settings.to_vec());
+        if !settings.is_empty() && self.fit(&alone)? == Fit::Enough {
+            return Ok(Some(alone));
+        }
+        let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
+        // Reserved lines take nothing from voice calls.
+        alternatives.stable_sort_by_key(|set| {
+            (set.len(), matches!(set[0], Action::Reserve(Item::Channel, _)))
+        });
+        for alternative in alternatives {
+            let Action::Reserve(item, count) = alternative[0] else { continue };
+            let mut others = settings.to_vec();
+            if let Some(&Action::Reserve(other_item, other_count)) = alternative.get(1) {
+                others.extend(self.free_reservations(other_item, other_count));
+            }
+            if let Some(passing) = self.with_reservation(&others, item, count)? {
+                return Ok(Some(passing));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Bisects the reservation of `item` that is added to `others`, starting at `first`.
+    fn with_reservation(
+        &mut self,
+        others: &[Action],
+        item: Item,
+        first: u32,
+    ) -> Result<Option<Candidate>, J::Error> {
+        let parts = sized_parts(&self.site.loaded.scenario).filter(|&(_, own, _)| own == item);
+        let largest = parts.map(|(.., size)| size).max().unwrap_or(0);
+        let mut counts = 1..largest;
+        let mut count = first.min(largest.saturating_sub(1));
+        while !counts.is_empty() {
+            let candidate = self.candidate([others, &self.free_reservations(item, count)].concat());
+            match self.judge.screen(&self.load(&candidate)?)? {
+                None => return Ok(Some(candidate)),
+                Some(miss)
+                    if reservations::is_too_small(item, &miss, &self.site.loaded.scenario) =>
+                {
+                    counts.start = count + 1;
+                }
+                Some(_) => counts.end = count,
+            }
+            count = counts.start.midpoint(counts.end);
+        }
+        Ok(None)
+    }
+
+    /// Returns the actions that keep `count` of `item` on each part, or as many as it can spare.
+    fn free_reservations(&self, item: Item, count: u32) -> Vec<Action> {
+        let scenario = &self.site.loaded.scenario;
+        let mut shares = Vec::new();
+        for (part, _, size) in sized_parts(scenario).filter(|&(_, own, _)| own == item) {
+            let [_, outgoing] = reservations::reserved(scenario, part);
+            shares.push((count.min(size.saturating_sub(outgoing.max(1))), part.owner(scenario)));
+        }
+        shares.stable_sort_by_key(|(share, _)| *share);
+        let mut actions = Vec::new();
+        for alike in shares.chunk_by(|first, next| first.0 == next.0) {
+            let names = alike.iter().map(|(_, name)| (*name).to_owned()).collect();
+            actions.push(Action::ReserveOn(item, alike[0].0, names));
+        }
+        actions
+    }
+
+    /// Drops each setting that the `passing` design can do without.
+    fn without_needless_settings(&mut self, passing: Candidate) -> Result<Candidate, J::Error> {
+        let mut current = passing;
+        for action in current.structure.applied() {
+            let others = Structure::new(&self.site, without(&current.structure.applied(), &action));
+            let simpler = current.with_structure(&others);
+            if !options(&simpler).is_empty() && self.fit(&simpler)? == Fit::Enough {
+                current = simpler;
+            }
+        }
+        Ok(current)
+    }
+
+    fn candidate(&self, actions: Vec<Action>) -> Candidate {
+        Candidate::new(&Structure::new(&self.site, actions), 0)
+    }
+
+    fn load(&self, candidate: &Candidate) -> Result<LoadedScenario, ScenarioError> {
+        self.site.loaded.with_overrides(&options(candidate))
+    }
+
+    fn fit(&mut self, candidate: &Candidate) -> Result<Fit, J::Error> {
+        Ok(match self.judge.screen(&self.load(candidate)?)? {
+            None => Fit::Enough,
+            Some(miss) if miss.is_of_voice() => Fit::BlocksVoice,
+            Some(_) => Fit::TooSmall,
+        })
+    }
+
+    /// Describes `design`, unless it has no setting.
+    fn advice(&self, design: &Candidate) -> Result<Option<SettingAdvice>, J::Error> {
+        let changed = self.load(design)?;
+        let mut changes = Vec::new();
+        for (_, edit) in &design.structure.edits {
+            let keys = changed_keys(&edit.set, &self.site.loaded, &changed);
+            changes.push(Change { kind: edit.kind.clone(), keys, cost: 0.0, reason: None });
+        }
+        let purchases = changed.scenario.sizes_that_differ(&self.site.loaded.scenario);
+        Ok((!changes.is_empty()).then(|| SettingAdvice {
+            changes,
+            purchases,
+            set: options(design),
+        }))
+    }
+}
+
+fn sorted(mut actions: Vec<Action>) -> Vec<Action> {
+    actions.stable_sort();
+    actions
+}
+
+fn resource_of(part: Part) -> SizedResource {
+    match part {
+        Part::Trunk(trunk) => SizedResource::Channels(trunk.index()),
+        _ => SizedResource::Lines(Vec::from_iter(part.server().map(|server| server.index()))),
+    }
+}
+
+/// Like [`Candidate::options`], but also with the parts that have become smaller.
+fn options(candidate: &Candidate) -> Vec<String> {
+    let mut set = candidate.options();
+    for group in &candidate.structure.groups {
+        let size = candidate.size_of(group);
+        if size < group.owned {
+            set.extend(candidate.size_options(group, size));
+        }
+    }
+    set
+}

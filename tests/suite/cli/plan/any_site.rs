@@ -1,0 +1,224 @@
+//! A plan judges the site as it is, tries the free changes, and sizes parts that differ or come in listed sizes.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use faxsim::analysis::{Analysis, AnalysisError, PlanRequest};
+use rand::{RngExt as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+use serde_json::{Value, json};
+
+use super::{fixture, set_options};
+use crate::cli::TestDir;
+use crate::support::size::{first_if_quick, quick_or_full};
+
+fn baseline(dir: &TestDir, options: &str) -> Value {
+    dir.faxsim(&format!("plan office.toml --json {options}")).json()["situations"][0].take()
+}
+
+#[test]
+fn a_peak_hour_counts_although_callers_have_the_same_rate_all_day() {
+    let mailing = baseline(&fixture("mailing"), "--replications 60");
+    assert_eq!(mailing["verdict"], "missed");
+    assert_eq!(mailing["targets"][0]["window_s"], json!([7_200.0, 10_800.0]));
+    // The Markov chain of the outgoing peak blocks 1.9 % with 7 lines.
+    let rush = baseline(&fixture("rush"), "--replications 100");
+    let answered = rush["targets"][0]["interval"].as_array().unwrap();
+    assert!(answered[0].as_f64() < Some(0.981) && answered[1].as_f64() < Some(0.99), "{rush}");
+}
+
+#[test]
+fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_without_it() {
+    let dir = fixture("priority");
+    let command = "plan office.toml --replications 30";
+    let text = dir.faxsim(command).expect_success();
+    let first_line = text.lines().next().unwrap();
+    assert!(first_line.contains("misses a target") && first_line.contains("6 lines"), "{text}");
+    assert!(first_line.contains("--set traffic.mailing.priority=200"), "{text}");
+
+    let plan = dir.faxsim(&format!("{command} --json")).json();
+    assert_eq!(plan["situations"][0]["verdict"], "missed");
+    assert!(plan["situations"][0]["needed"]["enough"].as_u64() > Some(10), "{plan}");
+    let options = format!("--replications 30 {}", set_options(&plan["free_change"]["set"]));
+    assert_eq!(baseline(&dir, &options)["verdict"], "met");
+
+    // No setting helps a site that is far too small, or may change what is kept.
+    for options in ["--set fax.lines=1", "--set design.keep=['traffic']"] {
+        let plan = dir.faxsim(&format!("{command} --json {options}")).json();
+        assert!(plan["free_change"].is_null(), "{options}: {plan}");
+    }
+}
+
+#[test]
+fn every_kind_of_search_starts_with_the_site_as_it_is() {
+    let dir = fixture("reserved");
+    let choices = ["--choose fax.lines=1..10", "--choose fax.lines=1..10 --choose fax.count=1..2"];
+    for choices in choices {
+        for (load, verdict) in [(1, "meets"), (20, "misses")] {
+            let options =
+                format!("{choices} --set load={load} --set fax.count=1 --replications 40");
+            let output = dir.faxsim(&format!("plan office.toml {options}"));
+            let start = format!("As it is, with 6 lines, the site {verdict}");
+            assert!(output.stdout.starts_with(&start), "{output:?}");
+            assert!(output.stderr.contains("starts at 4"), "{output:?}");
+        }
+    }
+}
+
+#[test]
+fn the_headline_names_only_sizes_that_can_be_bought() {
+    let dir = fixture("sizes");
+    let headline = |options: &str| {
+        let text = dir.faxsim(&format!("plan office.toml --replications 20 {options}")).stdout;
+        text.split_once("\n\n").unwrap().0.to_owned()
+    };
+    let text = headline("");
+    assert!(text.contains("24 lines on fax and 23 channels on isdn are enough"), "{text}");
+    assert!(!text.contains('9'), "{text}");
+    let text = headline("--set design.sizes={lines=[4,5]}");
+    assert!(text.contains("No larger size that can be bought"), "{text}");
+
+    let large = "--set fax.lines=24 --set isdn.channels=46";
+    let text = headline(large);
+    assert!(text.contains("23 channels on isdn are enough too"), "{text}");
+    let text = headline(&format!("{large} --set design.sizes={{channels=[46]}}"));
+    assert!(text.contains("No smaller size can be bought"), "{text}");
+}
+
+fn erlang_b(lines: u64, load: f64) -> f64 {
+    (1..=lines).fold(1.0, |loss, count| load * loss / (count as f64 + load * loss))
+}
+
+/// Each server has its own callers, who do not redial, so Erlang B is exact for it.
+#[test]
+fn unequal_servers_get_sizes_that_erlang_b_finds_enough_and_not_wasteful() {
+    for seed in 0..quick_or_full(1, 12) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let mut site = "policy = 'conventional'\nlength = '3 h'\n\
+            targets = ['calls.incoming.answered >= 97 %']\n\
+            documents.letter = { pages = ['itu1'], holding-time = { exponential = '2 min' } }\n"
+            .to_owned();
+        let mut loads = Vec::new();
+        for index in 0..random.random_range(2..=4) {
+            let rate = random.random_range(10..150);
+            let lines = 2 + 3 * index + 6 * (seed % 2);
+            site += &format!(
+                "[servers.s{index}]\nlines = {lines}\ndisk = '20 GiB'\n[clients.c{index}]\nserver = 's{index}'\n\
+                 [[traffic]]\nfrom = 'remote'\nto = 'c{index}'\nrate = '{rate} /h'\nredials = 0\n"
+            );
+            loads.push(f64::from(rate) / 30.0);
+        }
+        let output = TestDir::new(&site).faxsim("plan office.toml --json");
+        assert_eq!(output.code, 0, "{output:?}");
+        let plan = output.json();
+        let blocking = |lines: &dyn Fn(usize) -> u64| {
+            let lost = loads.iter().enumerate().map(|(at, &load)| load * erlang_b(lines(at), load));
+            lost.sum::<f64>() / loads.iter().sum::<f64>()
+        };
+        let values = &plan["designs"]["enough"][0]["values"];
+        let sized = |at: usize| values[format!("s{at}.lines")].as_str().unwrap().parse().unwrap();
+        assert!(blocking(&sized) <= 0.03, "{site}{values}");
+        let present = |at: usize| 2 + 3 * at as u64 + 6 * (seed % 2);
+        let is_met = plan["situations"][0]["verdict"] == "met";
+        assert!(!is_met || blocking(&present) <= 0.03, "{site}");
+        for server in (0..loads.len()).filter(|&at| is_met || sized(at) > present(at) + 1) {
+            let smaller = |at: usize| sized(at).saturating_sub(2 * u64::from(at == server));
+            assert!(blocking(&smaller) > 0.03 * 0.75, "{site}{values}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "takes ten seconds"]
+fn two_laboratories_get_lines_for_each_and_their_cost() {
+    let dir = fixture("two-sites");
+    let plan = dir.faxsim("plan office.toml --json").json();
+    assert_eq!(plan["situations"][0]["verdict"], "missed");
+    let design = &plan["designs"]["enough"][0];
+    assert_eq!(design["values"], json!({ "north.lines": "11", "south.lines": "8" }));
+    assert_eq!((&plan["designs"]["current_cost"], &design["cost"]), (&json!(636.0), &json!(832.0)));
+    dir.faxsim("plan office.toml --report page").expect_success();
+    assert!(super::read_page(&dir, "page").contains("11 lines on north and 8 on south"));
+}
+
+#[test]
+fn a_fault_that_no_size_makes_up_for_leaves_a_size_for_the_ordinary_day() {
+    let dir = TestDir::new(
+        "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 12\n\
+         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
+         traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n\
+         faults = [{ part = 'fax', at = '1 h', repair-after = '30 min' }]\n",
+    );
+    let output = dir.faxsim("plan office.toml --json --replications 60");
+    assert_eq!(output.code, 1);
+    // Erlang B: 4 erlangs need 10 lines.
+    let ordinary = &output.json()["without_faults"];
+    assert!([json!(["10"]), json!(["11"])].contains(&ordinary["enough"]), "{ordinary}");
+    let text = dir.faxsim("plan office.toml --replications 60").stdout;
+    assert!(text.contains("\nWithout the file\u{2019}s faults  "), "{text}");
+    let plan = dir.faxsim("plan office.toml --json --replications 60 --set faults=[]").json();
+    assert!(plan["without_faults"].is_null());
+}
+
+#[test]
+fn no_example_is_refused_for_its_sizes_or_lacks_a_value() {
+    let list = TestDir::new("").faxsim("new --list-examples").expect_success();
+    let names = list.lines().filter_map(|line| line.split_whitespace().next());
+    let mut names: Vec<_> = names.filter(|name| name.starts_with(char::is_lowercase)).collect();
+    names.sort_by_key(|name| !name.starts_with("patent/"));
+    for name in first_if_quick(4, names) {
+        let dir = TestDir::new("");
+        dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
+        let output = dir.faxsim("plan site.toml --json --replications 3");
+        if output.stderr.contains("no default target applies") {
+            continue;
+        }
+        assert!([0, 1, 5].contains(&output.code), "{name}: {output:?}");
+        for target in output.json()["situations"][0]["targets"].as_array().unwrap() {
+            let lacks_value = target["verdict"] == "inconclusive" && target["mean"].is_null();
+            assert!(!lacks_value, "{name}: {target}");
+        }
+    }
+}
+
+#[test]
+fn an_interrupt_keeps_the_free_change() {
+    let limit = Arc::new(AtomicU64::new(0));
+    let shared = Arc::clone(&limit);
+    let text = include_str!("../../../fixtures/plans/priority.toml");
+    let site = Analysis::parse("office.toml", text, &[]).unwrap();
+    let site = site.on_progress(move |runs| runs < shared.load(Ordering::Relaxed));
+    let mut last_status = String::new();
+    loop {
+        limit.fetch_add(20, Ordering::Relaxed);
+        match site.plan(&PlanRequest::default().replications(20)) {
+            Err(AnalysisError::Cancelled(status)) => last_status = status,
+            result => break drop(result.unwrap()),
+        }
+    }
+    assert!(last_status.contains("enough with `--set traffic.mailing.priority"), "{last_status}");
+}
+
+#[test]
+fn an_outage_drops_short_calls_at_their_end() {
+    let dir = fixture("first-calls");
+    for (channels, code) in [(3, 1), (4, 0)] {
+        let command = format!("failover office.toml --part main --set backup.channels={channels}");
+        assert_eq!(dir.faxsim(&command).code, code, "{channels} channels");
+    }
+}
+
+#[test]
+fn only_a_real_difference_puts_an_outage_on_a_late_day() {
+    const DAY: f64 = 86_400.0;
+    let last_start = |dir: &TestDir| {
+        let findings =
+            dir.faxsim("failover office.toml --part fax1 --replications 2 --json").json();
+        let outages = findings["outages_s"].as_array().unwrap().iter();
+        outages.map(|outage| outage[0].as_f64().unwrap()).fold(0.0, f64::max)
+    };
+    assert!(last_start(&fixture("month")) < 2.0 * DAY);
+    let month = include_str!("../../../fixtures/plans/month.toml");
+    let month_end = format!("{month}\n[[traffic]]\nat = '28 d'\nbatch = 80\ndeadline = '2 h'\n");
+    assert!(last_start(&TestDir::new(&month_end)) >= 28.0 * DAY);
+}
