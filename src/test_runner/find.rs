@@ -71,6 +71,13 @@ pub(crate) struct ScenarioFile {
     pub(crate) is_output: bool,
 }
 
+impl ScenarioFile {
+    /// Returns whether it has no golden record, and gets none from `--bless` either.
+    pub(crate) fn lacks_golden_record(&self) -> bool {
+        !self.is_named && !self.path.with_extension(GOLDEN_EXTENSION).exists()
+    }
+}
+
 /// Returns the scenarios in `paths`, or in the current folder if `paths` is empty, without
 /// duplicates. Folders are searched recursively, in name order.
 pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, TestError> {

@@ -30,7 +30,8 @@ pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
 pub(crate) use evaluate::{CulpritFax, run_checks};
 pub(crate) use find::{
-    GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, find_scenarios, unchecked_logs,
+    GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, find_scenarios,
+    unchecked_logs,
 };
 pub(crate) use protocol_cases::add_situations;
 pub(crate) use runs::RunOutput;

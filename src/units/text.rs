@@ -31,6 +31,22 @@ pub(crate) const UNIT_SEPARATORS: [char; 4] = [' ', '\u{a0}', '\u{2009}', '\u{20
 /// A regular expression that matches one of [`UNIT_SEPARATORS`].
 pub(crate) const SEPARATOR_PATTERN: &str = "[ \u{a0}\u{2009}\u{202f}]";
 
+/// The words for units that faxsim prints, each with its symbol.
+const UNIT_WORDS: [(&str, &str); 12] = [
+    ("second", "s"),
+    ("seconds", "s"),
+    ("minute", "min"),
+    ("minutes", "min"),
+    ("hour", "h"),
+    ("hours", "h"),
+    ("day", "d"),
+    ("days", "d"),
+    ("/second", "/s"),
+    ("/minute", "/min"),
+    ("/hour", "/h"),
+    ("/day", "/d"),
+];
+
 /// A quantity that is written as a decimal number and a unit.
 pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
     /// The name of the quantity in error messages, such as "a duration".
@@ -195,7 +211,13 @@ impl std::error::Error for QuantityError {}
 
 /// Returns a regular expression that matches the text form of `Q`.
 pub fn pattern<Q: Quantity>() -> String {
-    let units = units_by_size::<Q>().join("|");
+    let mut units = units_by_size::<Q>();
+    for (word, symbol) in UNIT_WORDS {
+        if units.contains(&symbol) {
+            units.push(word);
+        }
+    }
+    let units = units.join("|");
     let part = format!(r"[0-9]+(\.[0-9]+)?{SEPARATOR_PATTERN}?({units})");
     if Q::IN_PARTS { format!("^{part}({SEPARATOR_PATTERN}{part})*$") } else { format!("^{part}$") }
 }
@@ -246,7 +268,9 @@ fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
     if unit.is_empty() {
         return Err(QuantityError::NoUnit(number.to_owned()));
     }
-    let Some(&(_, unit_size)) = Q::UNITS.iter().find(|(name, _)| *name == unit) else {
+    let symbol =
+        UNIT_WORDS.iter().find(|(word, _)| *word == unit).map_or(unit, |(_, symbol)| symbol);
+    let Some(&(_, unit_size)) = Q::UNITS.iter().find(|(name, _)| *name == symbol) else {
         return Err(QuantityError::WrongUnit(unit.to_owned()));
     };
     to_base_units(integer_part, decimals.trim_end_matches('0'), unit_size)

@@ -202,6 +202,10 @@ fn infer_terminal_keys(root: &mut Table) {
             (name.to_owned(), (value_of(server, "lan"), value_of(server, COUNT_KEY)))
         })
         .collect();
+    let any_lan = entities(root, EntityKind::Lan).next().map(|(name, _)| {
+        let number = if lan_groups.contains(name) { "1" } else { "" };
+        Value::Text(format!("{name}{number}"))
+    });
     let server_entries =
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     for terminal in entities_mut(root, EntityKind::Terminal) {
@@ -225,7 +229,11 @@ fn infer_terminal_keys(root: &mut Table) {
             set_if_absent(terminal, "lan", lan_name.map(Value::Text).as_ref());
             continue;
         }
-        let Some((lan, count)) = lan_and_count_by_server.get(server) else { continue };
+        let Some((lan, count)) = lan_and_count_by_server.get(server) else {
+            // With any LAN, the reader gets as far as the unknown server, and reports that.
+            set_if_absent(terminal, "lan", any_lan.as_ref());
+            continue;
+        };
         // A default terminal for a group of servers becomes a group of the same size.
         if terminal.location == SourceLocation::Default {
             set_if_absent(terminal, COUNT_KEY, count.as_ref());

@@ -51,7 +51,8 @@ section! {
     /// A type of document that clients and remote fax machines send.
     pub(in crate::scenario) struct DocumentKeys => DocumentSpec, resolve_document {
         /// Page types: itu1 to itu8, or a name under `pages`.
-        pages: Vec<String> = list(page_name()).at_least(1), required;
+        pages: Vec<String> = list(page_name()).at_least(1)
+            .with_number_advice("the number of pages is `count`"), required;
         /// Number of pages (rounded, at least 1), each drawn from `pages`. Default: the listed
         /// pages, in order.
         count: Option<Distribution> = count_distribution(), optional;

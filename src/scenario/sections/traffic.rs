@@ -56,7 +56,7 @@ section! {
         documents: Option<Vec<(usize, f64)>> = document_weights(), optional;
         /// One fax at each of these times.
         at: Option<Vec<Time>> = ascending_instants(), optional;
-        /// Rate of random (Poisson) arrivals.
+        /// Rate of random (Poisson) arrivals. A daily rate is spread evenly over 24 hours; for a working day, use `stages`.
         rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.

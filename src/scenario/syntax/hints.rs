@@ -36,6 +36,18 @@ pub(crate) fn hint<S: AsRef<str>>(
     }
 }
 
+/// Returns where to put an unknown `key` that people often try, in a table with these valid `keys`.
+pub(in crate::scenario) fn key_advice(key: &str, keys: &[String]) -> Option<&'static str> {
+    let (right_key, advice) = match key {
+        "failure" | "failures" | "outage" | "outages" => ("faults", "did you mean `faults`?"),
+        "pages" => {
+            ("documents", "the number of pages is the `count` of a `[documents.NAME]` table")
+        }
+        _ => return None,
+    };
+    keys.iter().any(|valid| valid == right_key).then_some(advice)
+}
+
 /// Returns the candidate with the smallest edit distance to `word`, ignoring case. Candidates that
 /// differ too much for `word` to be a typo are not considered.
 fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&'a str> {

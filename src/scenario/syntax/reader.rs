@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
-use super::hints::{hint, key_for_field, quoted_list};
+use super::hints::{hint, key_advice, key_for_field, quoted_list};
 use super::kind::EntityKind;
 use super::names::NameTable;
 use super::parsers::ValueParser;
@@ -118,7 +118,8 @@ impl ScenarioReader<'_> {
                     && crate::scenario::DESCRIPTION.key_in_any_spelling(&entry.key).is_some_and(
                         |key| matches!(key.content, super::section::KeyContent::Value),
                     );
-                let mut hint = hint(&entry.key, &both, list_valid_keys);
+                let mut hint = key_advice(&entry.key, keys)
+                    .map_or_else(|| hint(&entry.key, &both, list_valid_keys), str::to_owned);
                 if is_top_level {
                     hint = format!(
                         "if it is for the whole scenario, move it above the first table; otherwise {hint}"

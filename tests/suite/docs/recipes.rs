@@ -2,10 +2,8 @@
 
 use std::fs;
 
-use toml::{Table, Value};
-
 use crate::support::size::quick_or_full;
-use crate::support::{programs, repository};
+use crate::support::{programs, recipes};
 
 const NOON_BATCH: &str = "traffic = [{ from = 'desks', at = '12:00', batch = 200 }]";
 
@@ -22,20 +20,8 @@ const CASES: [(&str, &str, &str); 9] = [
     ("standby spare", "fax", "outgoing.within(10 min) > 99 %"),
 ];
 
-fn merge(site: &mut Table, more: Table) {
-    for (key, value) in more {
-        match (site.get_mut(&key), value) {
-            (Some(Value::Table(old)), Value::Table(new)) => merge(old, new),
-            (Some(Value::Array(old)), Value::Array(new)) => old.extend(new),
-            (_, value) => assert!(site.insert(key, value).is_none()),
-        }
-    }
-}
-
 fn recipes() -> Vec<String> {
-    let manual = fs::read_to_string(repository().join("docs/recipes.md")).unwrap();
-    let blocks = manual.split("```").filter_map(|block| block.strip_prefix("toml\n"));
-    let recipes: Vec<_> = blocks.map(str::to_owned).collect();
+    let recipes = recipes::all();
     assert_eq!(recipes.len(), CASES.len() + 3);
     recipes
 }
@@ -55,12 +41,8 @@ fn run_with_recipe(words: &str, more: &str, command: &str) -> String {
 }
 
 fn run_on_example(recipe: &str, more: &str, command: &str) -> String {
-    let mut site = Table::new();
-    for text in [include_str!("../../../scenarios/one-office.toml"), recipe, more] {
-        merge(&mut site, text.parse().unwrap());
-    }
     let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("site.toml"), site.to_string()).unwrap();
+    fs::write(folder.path().join("site.toml"), recipes::site_with(&[recipe, more])).unwrap();
     let output = programs::faxsim().args(command.split(' ')).current_dir(&folder).output().unwrap();
     String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
 }

@@ -3,6 +3,7 @@
 pub(super) mod doc_figures;
 pub(super) mod generated_sites;
 pub(super) mod programs;
+pub(super) mod recipes;
 pub(super) mod seeds;
 pub(super) mod showcase;
 pub(super) mod size;

@@ -24,12 +24,13 @@ use crate::external;
 use crate::ordering::CompactSet;
 use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
-use crate::report::junit;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
+use crate::report::{format, junit};
 use crate::scenario::Scenario;
 use crate::test_runner::{
-    self, CulpritFax, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, TestError, TestSuite,
+    self, CulpritFax, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile,
+    TestError, TestSuite,
 };
 use crate::user_files::{Signature, hashes};
 
@@ -93,6 +94,22 @@ pub(in crate::cli) struct Test {
     jobs: Option<NonZeroUsize>,
     #[command(flatten)]
     report: ReportArguments,
+}
+
+/// Says how to start the golden record of a scenario that was found in a folder.
+fn note_missing_records(scenarios: &[ScenarioFile]) {
+    let mut lacking = scenarios.iter().filter(|file| file.lacks_golden_record());
+    let Some(first) = lacking.next() else { return };
+    let others = match lacking.count() {
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    scenario_notes::print_new(&[format!(
+        "no golden record is written for {}{others}; to start one, name the file: `{} {} --bless`",
+        first.path.display(),
+        format::command("test"),
+        format::path_argument(&first.path)
+    )]);
 }
 
 impl Test {
@@ -176,7 +193,9 @@ impl Test {
                 suite.path.display()
             )]);
         }
-        if !self.bless {
+        if self.bless {
+            note_missing_records(&discovered);
+        } else {
             test_runner::add_situations(&mut suites);
         }
         if let [first, others @ ..] = &test_runner::unchecked_logs(&self.paths, &suites)[..] {

@@ -13,16 +13,18 @@ use crate::scenario::syntax::tree::{Node, Value};
 
 /// Accepts a list whose items are read by `item`.
 pub(in crate::scenario) fn list<S: ValueParser>(item: S) -> ListParser<S> {
-    ListParser { item, min_len: 0, allow_single: false }
+    ListParser { item, min_len: 0, allow_single: false, number_advice: None }
 }
 
 /// Accepts a single item or a non-empty list.
 pub(in crate::scenario) fn one_or_many<S: ValueParser>(item: S) -> ListParser<S> {
-    ListParser { item, min_len: 1, allow_single: true }
+    ListParser { item, min_len: 1, allow_single: true, number_advice: None }
 }
 
 /// See [`list()`] and [`one_or_many`].
 pub(in crate::scenario) struct ListParser<S> {
+    /// Follows the error if the value is a number.
+    number_advice: Option<&'static str>,
     item: S,
     min_len: usize,
     /// Whether a single item may be written without brackets.
@@ -33,6 +35,11 @@ impl<S> ListParser<S> {
     /// Requires at least `min_len` items.
     pub(in crate::scenario) fn at_least(self, min_len: usize) -> Self {
         Self { min_len, ..self }
+    }
+
+    /// Tells those who give a number instead of a list what to do.
+    pub(in crate::scenario) fn with_number_advice(self, advice: &'static str) -> Self {
+        Self { number_advice: Some(advice), ..self }
     }
 }
 
@@ -56,6 +63,10 @@ impl<S: ValueParser> ValueParser for ListParser<S> {
         let items = match &node.value {
             Value::List(items) => items,
             _ if self.allow_single => return Ok(vec![self.item.read(node, reader)?]),
+            Value::Integer(_) if let Some(advice) = self.number_advice => {
+                let message = format!("expected {}; {advice}", self.expected());
+                return Err(reader.error_at(&node.location, message));
+            }
             _ => return Err(reader.type_error(node, &self.expected())),
         };
         if items.len() < self.min_len {

@@ -4,6 +4,7 @@ mod caveats;
 mod examples;
 mod limits;
 mod new;
+mod next_steps;
 mod packet_loss;
 mod page_images;
 mod policies;
