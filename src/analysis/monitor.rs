@@ -11,6 +11,9 @@ pub(crate) trait Monitor: Send + Sync {
     /// Shows `text` after a `label` such as "note: ", unless it has been shown already.
     fn message(&self, _label: &str, _text: &str) {}
 
+    /// Shows an interim result to a user who is waiting for the rest.
+    fn announce(&self, _text: &str) {}
+
     /// Called often, from any thread.
     fn should_continue(&self) -> bool {
         true

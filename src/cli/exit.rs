@@ -1,10 +1,10 @@
 //! Exit codes, and the error type that commands return.
 
 use std::fmt::Write as _;
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind};
 use std::path::Path;
 
-use super::output::screen::with_program_name;
+use super::output::screen::{print_message, with_program_name};
 use crate::analysis::AnalysisError;
 use crate::scenario::{ScenarioError, shorten_message};
 use crate::study_store::StoreError;
@@ -169,7 +169,7 @@ impl Failure {
     /// Prints the message to standard error, ignoring write errors, and returns the exit status.
     pub fn report(self) -> Exit {
         if !self.message.is_empty() {
-            let _ = writeln!(io::stderr(), "{}", with_program_name(&self.message));
+            print_message(&with_program_name(&self.message));
         }
         self.exit
     }

@@ -483,16 +483,7 @@ fn collect_values(
         for spec in METRICS {
             let Some(value) = get(spec.accessor) else { continue };
             let Metric { name: template, unit, .. } = spec.metric;
-            template.clone_into(&mut name);
-            for (placeholder, text) in fillings {
-                // A part starts a name, and a duration ends it in parentheses.
-                let from = if template.starts_with(placeholder) {
-                    0
-                } else {
-                    name.len() - placeholder.len() - 1
-                };
-                name.replace_range(from..from + placeholder.len(), text);
-            }
+            fill_template(&mut name, template, fillings);
             if let Some(weight) = spec.weight
                 && let Ok(index) =
                     weights.binary_search_by_key(&&*name, |name| without_weight(name))
@@ -573,6 +564,17 @@ fn collect_values(
         });
     }
     values
+}
+
+/// Sets `name` to `template`, with the text of each of the `fillings` in place of its placeholder.
+fn fill_template(name: &mut String, template: &str, fillings: &[(&str, &str)]) {
+    template.clone_into(name);
+    for (placeholder, text) in fillings {
+        // A part starts a name, and a duration ends it in parentheses.
+        let from =
+            if template.starts_with(placeholder) { 0 } else { name.len() - placeholder.len() - 1 };
+        name.replace_range(from..from + placeholder.len(), text);
+    }
 }
 
 fn has_fillings(name: &str, fillings: &[(&str, &str)]) -> bool {

@@ -80,7 +80,7 @@ impl Gap {
     }
 
     /// Returns whether the mean of `own` is the worse one, however slightly.
-    pub(super) fn is_adverse(&self) -> bool {
+    pub(crate) fn is_adverse(&self) -> bool {
         match self.better {
             Some(Better::Less) => self.difference.value > 0.0,
             Some(Better::More) => self.difference.value < 0.0,

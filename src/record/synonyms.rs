@@ -52,7 +52,9 @@ pub(crate) fn preferred_option(option: &str) -> String {
     let Some((path, value)) = option.split_once('=') else { return option.to_owned() };
     let (mut keys, mut value) = (path.split('.').collect::<Vec<_>>(), value.to_owned());
     match &mut keys[..] {
-        [key @ "hunt-groups", ..] | ["servers", _, key] => *key = WordKind::Key.preferred(key),
+        [key @ ("hunt-groups" | "terminals"), ..] | ["servers", _, key] => {
+            *key = WordKind::Key.preferred(key);
+        }
         ["servers", _] => value = value.replace("storage=", "disk="),
         ["faults"] => value = value.replace(".storage'", ".disk'").replace(".unit'", ".modem'"),
         _ => {}

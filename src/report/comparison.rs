@@ -76,32 +76,10 @@ pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
 
 /// Like [`tables`], with the paired differences between variations if `pairs_variations` is set.
 pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> String {
-    render_metrics(
-        study,
-        &(0..study.table.plan.metrics.len()).collect::<Vec<_>>(),
-        pairs_variations,
-    )
-}
-
-/// Like [`render_tables`], for the ranked metrics in which an alternative clearly differs from its
-/// baseline, or else for the delivery time.
-pub(crate) fn render_clear_differences(study: &RankedStudy<'_>) -> String {
-    let rankings = [Dimension::Policy, study.subject].map(|dimension| study.rankings(dimension));
-    let gaps: Vec<_> =
-        rankings.into_iter().flatten().flat_map(|ranking| ranking.from_baseline.values()).collect();
-    let mut metrics = study.table.directed_metrics();
-    metrics.retain(|&metric| gaps.iter().any(|gap| gap.metric == metric && gap.is_clear()));
-    if metrics.is_empty() {
-        metrics.extend(study.table.delivery_time());
-    }
-    render_metrics(study, &metrics, true)
-}
-
-fn render_metrics(study: &RankedStudy<'_>, metrics: &[usize], pairs_variations: bool) -> String {
     let FindingsTable { plan, findings, .. } = study.table;
     let pairs_variations = pairs_variations && study.subject == Dimension::Variation;
     let mut text = String::new();
-    for &metric in metrics {
+    for metric in 0..plan.metrics.len() {
         text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }
@@ -138,7 +116,7 @@ pub(super) fn partial_values_warning(table: FindingsTable<'_>) -> Option<String>
 
 /// Returns a warning if consecutive batch means are significantly correlated, which makes the
 /// confidence intervals too narrow. Otherwise returns an empty string.
-fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String {
+pub(super) fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding]) -> String {
     let correlated = findings.iter().filter_map(|finding| Some((finding, finding.correlation?)));
     // `is_told` means that the correlation is significant.
     let mut correlated: Vec<_> =
@@ -251,7 +229,10 @@ fn legend() -> String {
 /// significant digits of the half-width. The second text is empty without an interval. `sign` is
 /// only a flag: if it is not empty, a positive value gets a plus sign.
 pub fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
+    /// A half-width below this fraction of the value is only floating-point error.
+    const NOISE: f64 = 1e-5;
     let half_width = interval.map(|interval| interval.margin_around(value));
+    let half_width = half_width.map(|width| if width < NOISE * value.abs() { 0.0 } else { width });
     let decimals_for = |number: f64| {
         // For example, the second significant digit of 4.2e-3 is the fourth decimal.
         let exponent = format!("{number:.1e}").split('e').nth(1).and_then(|text| text.parse().ok());

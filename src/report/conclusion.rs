@@ -21,6 +21,13 @@ const MAX_LISTED: usize = 3;
 const MAX_ADVISED_REPLICATIONS: f64 = 2_000.0;
 pub(super) const RANKING_HEADINGS: [&str; 3] = ["rank", "alternative", "reason"];
 
+/// The place of the means that support a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Figures {
+    InSentences,
+    InTable,
+}
+
 /// Names and values.
 impl RankedStudy<'_> {
     pub(super) fn policy_name(&self, member: Alternative) -> String {
@@ -139,13 +146,13 @@ impl RankedStudy<'_> {
 impl RankedStudy<'_> {
     /// Returns the headline and the supporting details. `changes` are those between the study's files.
     pub(crate) fn sentences(&self, changes: &[FileChanges]) -> [String; 2] {
-        let mut sentences = self.describe_result();
+        let mut sentences = self.describe_result(Figures::InSentences);
         let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
         [conditions_prefix(&conditions) + &sentences.remove(0), sentences.join(" ")]
     }
 
     /// Returns the verdict, and then its details.
-    pub(super) fn describe_result(&self) -> Vec<String> {
+    pub(super) fn describe_result(&self, figures: Figures) -> Vec<String> {
         let ranking = self.main(self.subject);
         let mut worst = self.conclusion.worst_findings.clone();
         worst.retain(|at| !self.table.is_breakdown(at[2]));
@@ -161,7 +168,7 @@ impl RankedStudy<'_> {
             }
             Some(gap) => {
                 worst.retain(|at| *at != gap.own.at(gap.metric));
-                self.describe_winner(ranking, gap)
+                self.describe_winner(ranking, gap, figures)
             }
             None => self.describe_tie(ranking),
         };
@@ -192,6 +199,9 @@ impl RankedStudy<'_> {
             let has_ranked_variations =
                 self.subject == Dimension::Variation && ranking.behind.len() > 1;
             worst.retain(|at| has_ranked_variations || self.table.harm_rank(at[2]).is_some());
+        }
+        if figures == Figures::InTable {
+            worst.truncate(usize::from(sentences.is_empty()));
         }
         sentences.extend(worst.into_iter().map(|at| self.describe_worst_case(at)));
         sentences
@@ -259,7 +269,7 @@ impl RankedStudy<'_> {
         format!("The difference is {}{scope}{confidence}.", self.amount(gap))
     }
 
-    fn describe_winner(&self, ranking: &Ranking, gap: &Gap) -> Vec<String> {
+    fn describe_winner(&self, ranking: &Ranking, gap: &Gap, figures: Figures) -> Vec<String> {
         let Ranking { group, leaders, trade_offs, .. } = ranking;
         let means =
             format::capitalise(&self.describe_means(group, gap.metric, [gap.other, gap.own]));
@@ -268,11 +278,13 @@ impl RankedStudy<'_> {
         } else {
             ", but not in every metric"
         };
-        let mut sentences = vec![
-            format!("{}{reservation}.", self.describe_leaders(ranking)),
-            means + ".",
-            self.describe_difference(gap),
-        ];
+        let mut sentences = vec![format!("{}{reservation}.", self.describe_leaders(ranking))];
+        match figures {
+            Figures::InSentences => sentences.extend([means + ".", self.describe_difference(gap)]),
+            Figures::InTable => {
+                sentences.push(format!("The deciding metric: {}.", self.title(gap.metric)));
+            }
+        }
         let best = self.name(group, leaders[0]);
         for gap in trade_offs.iter().take(MAX_LISTED) {
             sentences.push(format!(

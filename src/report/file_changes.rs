@@ -54,6 +54,24 @@ impl FileChanges {
         }
     }
 
+    /// Names the first few changes in one sentence.
+    pub(super) fn to_sentence(&self) -> String {
+        const MAX_NAMED: usize = 3;
+        const MAX_NAMED_LENGTH: usize = 30;
+        let mut changes = Vec::new();
+        for change in self.keys.iter().take(MAX_NAMED) {
+            let [before, after] = change
+                .values()
+                .map(|value| abbreviate(value, MAX_NAMED_LENGTH).replace(char::is_control, " "));
+            changes.push(format!("{} ({before} → {after})", change.path));
+        }
+        match self.keys.len() {
+            0 => self.heading() + ".",
+            1..=MAX_NAMED => format!("{}: {}.", self.heading(), join_with_and(&changes)),
+            _ => format!("{}, such as {}.", self.heading(), join_with_and(&changes)),
+        }
+    }
+
     pub(crate) fn to_text(&self) -> String {
         let mut text = self.heading() + if self.keys.is_empty() { ".\n" } else { ":\n" };
         for change in self.keys.iter().take(MAX_LISTED) {

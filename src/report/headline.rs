@@ -93,9 +93,16 @@ fn fax_sentences(faxes: &FaxCounts, limits: &LateLimits) -> Vec<String> {
         (faxes.damaged, "fax was damaged", "faxes were damaged"),
         (faxes.late, &*one_late, &*late),
     ];
+    let is_only_harm = harms.iter().filter(|(count, ..)| *count > 0).count() == 1;
     let delivered = match (faxes.delivered, faxes.offered) {
         (_, 0) => return vec!["No faxes were offered.".to_owned()],
         (1, 1) => "The fax was delivered".to_owned(),
+        (0, 1) if is_only_harm && faxes.lost > 0 => {
+            return vec!["The only fax was lost.".to_owned()];
+        }
+        (0, 1) if is_only_harm && faxes.failed > 0 => {
+            return vec!["The only fax was undelivered.".to_owned()];
+        }
         (0, 1) => "The fax was not delivered".to_owned(),
         (2, 2) => "Both faxes were delivered".to_owned(),
         (delivered, total) if delivered == total => {

@@ -22,7 +22,8 @@ pub fn text(sizing: &Sizing) -> String {
 
 /// Like [`text`], with `warnings` directly below the result and `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
-    let mut text = describe_minimum(sizing) + warnings;
+    let target = with_preferred_names(&sizing.target);
+    let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;
     // `tried` has one entry (a trial) for each value tried and each target.
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
     if !is_single_target || sizing.outage.is_some() {
@@ -61,13 +62,20 @@ pub(super) fn name_minimum(too_small: &str, enough: &str) -> &'static str {
     if are_adjacent { "the minimum" } else { "the smallest of the values given" }
 }
 
-/// Describes the minimum value that meets the target, as far as the runs determine it.
-fn describe_minimum(sizing: &Sizing) -> String {
-    let bold = Style::new().bold();
-    let Sizing {
-        target, path, answer: min_sufficient, undecided, misses: max_insufficient, ..
-    } = sizing;
-    let target = with_preferred_names(target);
+/// Returns the result in plain sentences. Several targets are left to a table.
+pub(super) fn minimum_sentences(sizing: &Sizing) -> Vec<String> {
+    let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
+    let target = if is_single_target {
+        with_preferred_names(&sizing.target)
+    } else {
+        "the targets".to_owned()
+    };
+    describe_minimum(sizing, &target, Style::new()).lines().map(str::to_owned).collect()
+}
+
+/// Describes the minimum value that meets `target`, as far as the runs determine it. `bold` marks it.
+fn describe_minimum(sizing: &Sizing, target: &str, bold: Style) -> String {
+    let Sizing { path, answer: min_sufficient, undecided, misses: max_insufficient, .. } = sizing;
     let mut means = sizing.tried.iter().filter_map(|trial| trial.mean).peekable();
     let confidence = if means.peek().is_some() && means.all(MeanEstimate::is_exact) {
         "exact for this traffic".to_owned()

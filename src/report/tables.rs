@@ -46,10 +46,6 @@ pub fn run_with_all_parts(record: &Record) -> String {
 /// How much of a run's results to show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Extent {
-    /// Only the findings and the servers, for a screen of this many columns.
-    Brief {
-        width: usize,
-    },
     /// Every table, with only the most notable causes and rows.
     EveryTable,
     All,
@@ -62,7 +58,6 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     let mut outages = results.run.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
     let (tables, max_causes) = match extent {
-        Extent::Brief { width } => return render_brief(results, &metrics, width),
         Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
         Extent::All => (
             render_tables(&results.record, &metrics),
@@ -93,30 +88,6 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
 }
 
 const MAX_CAUSES: SentenceLimits = SentenceLimits { harms: 5, outages: 3, reruns: 6 };
-const MAX_BRIEF_CAUSES: SentenceLimits = SentenceLimits { harms: 2, outages: 1, reruns: 3 };
-
-fn render_brief(results: &Results, metrics: &MetricTables, width: usize) -> String {
-    let (bold, record) = (Style::new().bold(), &results.record);
-    let wrap = |text: &str| format::wrap(text.trim_end(), width).join("\n");
-    let (causes, omitted) = headline::describe_findings(results, MAX_BRIEF_CAUSES);
-    let omitted = match omitted {
-        0 => String::new(),
-        count => headline::pluralise(count as u64, "more finding, ", "more findings, "),
-    };
-    let mut header = Vec::from_iter((!record.title.is_empty()).then(|| record.title.clone()));
-    header.extend(describe_run(record).lines().map(str::to_owned));
-    let mut lines = vec![format!("{bold}{}{bold:#}", wrap(&headline::summarise_faxes(results)))];
-    // The causes of harm come first, and may fill the screen.
-    let takeovers = takeovers::describe(results, takeovers::MAX_SENTENCES);
-    let shown = takeovers.iter().take(takeovers::MAX_SENTENCES.saturating_sub(causes.len()));
-    lines.extend(causes.iter().chain(shown).map(|sentence| wrap(sentence)));
-    lines.push(format!("\n{}\n", wrap(&header.join(", "))));
-    lines.push(metrics.lines_table(record) + &wrap(&metrics.load_balance_line()));
-    lines.push(wrap(&format!(
-        "`--all` also shows {omitted}outcomes, times, calls, disks and LANs."
-    )));
-    lines.join("\n") + "\n"
-}
 
 fn render_tables(record: &Record, metrics: &MetricTables) -> String {
     let sections = [

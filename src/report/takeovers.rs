@@ -34,7 +34,7 @@ fn describe_kind(TakenFaxes { kind, direction, count }: TakenFaxes, results: &Re
         TakeoverReason::DiskFull => "which was short of disk space",
         TakeoverReason::DiskDown => "whose disk had failed",
         TakeoverReason::LinesBusy => "which had no free line or channel",
-        TakeoverReason::LinesDown => "which had no free line after a line failure",
+        TakeoverReason::LinesDown => "whose lines were all busy or down",
         TakeoverReason::TrunkDown => "which had no working trunk",
         TakeoverReason::ModemDown => "whose modem was down",
         TakeoverReason::Rendering => "whose rendering was slow or down",

@@ -3,6 +3,7 @@
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
+use crate::report::screen::Summary;
 use crate::report::{comparison, format, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::StoreError;
@@ -60,14 +61,15 @@ impl<'m> StudyResults<'m> {
         self.opening(ranked) + &comparison::render_tables(ranked, true)
     }
 
-    /// Like [`Self::to_text`], but leaves the default metrics that make no difference to the page.
-    pub(crate) fn to_text_beside_page(&self, ranked: &RankedStudy<'_>) -> String {
-        if !ranked.table.has_default_metrics() {
-            return self.to_text(ranked);
-        }
-        self.opening(ranked)
-            + &comparison::render_clear_differences(ranked)
-            + "The report has the other metrics.\n"
+    pub(crate) fn summary(&self, ranked: &RankedStudy<'_>) -> Summary {
+        let mut summary = ranked.summary(&self.manifest.file_changes);
+        summary.next_steps.push(if self.stored.findings.exact_variations.contains(&false) {
+            let runs = manifest::format_replications(ranked.table.plan, &self.replications);
+            format!("These are means over whole runs ({runs} each), with 95 % confidence.")
+        } else {
+            EXACT_RESULTS.to_owned()
+        });
+        summary
     }
 
     fn opening(&self, ranked: &RankedStudy<'_>) -> String {

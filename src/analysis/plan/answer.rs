@@ -8,8 +8,9 @@ use crate::record::capacity::CapacityPlan;
 use crate::record::designs::DesignPlan;
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
-use crate::report::capacity::{self, advice, days, verdict};
+use crate::report::capacity::{self, advice, days, summary, verdict};
 use crate::report::format::with_patent_name;
+use crate::report::screen::Summary;
 use crate::report::{json, sizing};
 use crate::scenario::LoadedScenario;
 
@@ -63,6 +64,21 @@ impl Plan {
         let mut document = self.answer.to_json(self.revision);
         json::plan::add_advice(&mut document, &self.advice);
         json::pretty_print(&document)
+    }
+
+    pub(crate) fn summary(&self) -> Summary {
+        match &self.answer {
+            Answer::Capacity(plan) => summary::of_capacity(plan, &self.advice),
+            Answer::Designs(plan) => summary::of_designs(plan, &self.advice),
+            Answer::KeySearch(search) => {
+                let KeySearch { sizing, busy_day, warnings, findings, columns, .. } = &**search;
+                let mut summary = summary::of_key_search(sizing, columns, &self.advice);
+                summary.lead.extend(busy_day.iter().map(|day| days::describe_search(sizing, day)));
+                summary.findings.clone_from(findings);
+                summary.warnings.clone_from(warnings);
+                summary
+            }
+        }
     }
 
     pub(crate) fn to_text(&self) -> String {

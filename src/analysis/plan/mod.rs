@@ -162,12 +162,15 @@ impl Analysis {
         request.requirements(&[]).targets(loaded)?;
         let mut axes = Vec::new();
         for text in &request.choose {
-            let axis = Axis::parse(text)
-                .map_err(|message| invalid(format_args!("--choose {text}: {message}")))?;
-            axes.push(axis);
+            let parsed = Axis::parse(text);
+            axes.push(
+                parsed.map_err(|message| invalid(format_args!("--choose {text}: {message}")))?,
+            );
         }
         if !axes.iter().any(|axis| axis.path.ends_with("-only")) {
-            axes.iter_mut().for_each(|axis| self.skip_sizes_below_reservation(axis));
+            for chosen in &mut axes {
+                self.skip_sizes_below_reservation(chosen);
+            }
         }
         self.store.monitor.notes_for_choices(loaded, &ends_of(&axes));
         let limit = RunLimit::new(request.replications, &loaded.scenario);

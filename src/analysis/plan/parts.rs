@@ -41,7 +41,10 @@ impl PlanSearch<'_> {
             (true, true) => designer.smaller_sizes(Item::Line)?,
             (true, false) => designer.smaller_sizes(Item::Channel)?,
         };
-        let sizes = self.assess_sizes(set, are_listed, plan.resource)?;
+        let mut sizes = self.assess_sizes(set, are_listed, plan.resource)?;
+        if is_enough && sizes.design.verdict != TargetVerdict::Yes {
+            sizes = self.assess_sizes(Vec::new(), are_listed, plan.resource)?;
+        }
         // Where no sizes are enough, the remedies of the situations say more.
         Ok((is_only_answer || sizes.design.verdict == TargetVerdict::Yes).then_some(sizes))
     }

@@ -29,7 +29,7 @@ impl PlanSearch<'_> {
         let present = self.judge_present(situations)?;
         if self.site.scenario.simulated_faxes() >= MIN_ANNOUNCED_FAXES {
             let verdict = describe_present(&present);
-            self.analysis.store.monitor.message("", &format!("{verdict} Searching for sizes..."));
+            self.analysis.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
         }
         if present.verdict() == TargetVerdict::No {
             let purpose = "the site misses a target; trying free settings";

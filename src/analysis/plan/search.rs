@@ -22,6 +22,7 @@ use crate::experiment::offered::PilotRuns;
 use crate::experiment::sizing::Search;
 use crate::record::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetResult};
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
+use crate::report::capacity::summary::ResultColumn;
 use crate::report::capacity::{RunClock, details, verdict};
 use crate::report::format;
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
@@ -45,6 +46,10 @@ pub(crate) struct KeySearch {
     pub(super) as_written: Assessments,
     pub(super) warnings: Vec<String>,
     pub(super) notes: String,
+    /// The notes that are particular to the site, as paragraphs.
+    pub(super) findings: Vec<String>,
+    /// The results of the values that decide the answer, in their order.
+    pub(super) columns: Vec<ResultColumn>,
     /// The same result with the further figures of a report.
     pub(crate) page: Option<Answer>,
 }
@@ -86,9 +91,13 @@ impl PlanSearch<'_> {
         let candidates = Candidates { requirements: &current, ..candidates };
         let busy_day = bisection::search_busy_day(candidates, found.count, self.limit, &mut store)?;
         let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+        let mut findings = Vec::new();
+        let busy_calls = format_busy_calls(&source, claims, (&setting, index));
         let notes = describe_other_peaks(scenario, &outages)
-            + &self.explain(candidates, &found.search, &mut warnings)?
-            + &format_busy_calls(&source, claims, (&setting, index));
+            + &self.explain(candidates, &found.search, &mut warnings, &mut findings)?
+            + &busy_calls;
+        findings.extend(busy_calls.lines().map(str::to_owned));
+        let columns = deciding_columns(&found, axis);
         let mut page = self
             .request
             .wants_page
@@ -103,8 +112,17 @@ impl PlanSearch<'_> {
             candidates.assess(&[], self.limit, &mut store)?
         };
         let largest_verdict = found.tried[0].1.verdict;
-        let search =
-            KeySearch { sizing, largest_verdict, busy_day, as_written, warnings, notes, page };
+        let search = KeySearch {
+            sizing,
+            largest_verdict,
+            busy_day,
+            as_written,
+            warnings,
+            notes,
+            findings,
+            columns,
+            page,
+        };
         Ok(Plan::new(Answer::KeySearch(Box::new(search)), advice))
     }
 
@@ -206,11 +224,14 @@ impl PlanSearch<'_> {
     ///   suffices;
     /// - the bottleneck, if no value suffices;
     /// - the faxes that fail at the largest insufficient value.
+    ///
+    /// `findings` gets the same without the method.
     fn explain(
         &self,
         candidates: Candidates<'_>,
         search: &Search,
         warnings: &mut Vec<String>,
+        findings: &mut Vec<String>,
     ) -> Result<String, AnalysisError> {
         let (loaded, axis) = (candidates.loaded, &candidates.axes[0]);
         let clock = RunClock {
@@ -243,15 +264,21 @@ impl PlanSearch<'_> {
                 let _ = writeln!(notes, "  {sentence}");
             }
         };
+        let mut add_findings = |index: usize, sentences: &[String]| {
+            if !sentences.is_empty() {
+                let value = unquote(&axis.values[index]);
+                findings.push(format!("With {} = {value}: {}", axis.path, sentences.join(" ")));
+            }
+        };
         for (kind, assessment, _) in &assessments {
             warnings.extend(verdict::design_warnings(clock, kind, assessment));
             if kind.outage().is_none() {
-                add_notes(
-                    reported_index,
-                    verdict::describe_uncounted(assessment)
-                        .map(|harm| format!("On average, {harm}."))
-                        .as_slice(),
-                );
+                let harm = verdict::describe_uncounted(assessment)
+                    .map(|harm| format!("On average, {harm}."));
+                add_notes(reported_index, harm.as_slice());
+                add_findings(reported_index, harm.as_slice());
+            } else if !kind.is_further_time() {
+                add_findings(reported_index, &details::outage_effects(kind, assessment));
             }
             if let Some(outage) = kind.outage().filter(|_| !assessment.is_vacuous()) {
                 // The first assessment is that of the baseline.
@@ -270,7 +297,9 @@ impl PlanSearch<'_> {
             .filter(|_| search.answer().is_none());
         if let Some(cause) = bottleneck {
             let text = verdict::describe_bottleneck(cause, change_for(self.site, cause).as_slice());
-            add_notes(reported_index, &[format::capitalise(&text) + "."]);
+            let sentences = [format::capitalise(&text) + "."];
+            add_notes(reported_index, &sentences);
+            add_findings(reported_index, &sentences);
         }
         // The index just before the undecided range is the largest one known to be insufficient.
         if let Some(insufficient_index) =
@@ -280,10 +309,29 @@ impl PlanSearch<'_> {
                 assessments = assess(insufficient_index)?;
             }
             // The first assessment is that of the baseline.
-            add_notes(insufficient_index, &details::unsent_fax_notes(&assessments[0].1));
+            let sentences = details::unsent_fax_notes(&assessments[0].1);
+            add_notes(insufficient_index, &sentences);
+            add_findings(insufficient_index, &sentences);
         }
         Ok(notes)
     }
+}
+
+/// Returns the results of the last value that misses, the last inconclusive one and the answer. If there is
+/// none of them, returns those of the largest.
+fn deciding_columns(Bisection { search, tried, .. }: &Bisection, axis: &Axis) -> Vec<ResultColumn> {
+    let answer = search.answer().or(Some(tried[0].0));
+    let indices = [search.last_miss(), search.undecided().next_back(), answer];
+    let mut columns: Vec<ResultColumn> = Vec::new();
+    for index in indices.into_iter().flatten() {
+        let heading = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+        if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == index)
+            && columns.iter().all(|column| column.heading != heading)
+        {
+            columns.push(ResultColumn { heading, results: evaluation.targets.clone() });
+        }
+    }
+    columns
 }
 
 /// Returns the result of a search, without its outage and the estimates of formulas.

@@ -42,8 +42,9 @@ const EXAMPLES: &str = "  faxsim compare office.toml
 
 /// Rank policies, variations or scenario files over many runs
 ///
-/// In each replication, all alternatives get the same faxes, pages and faults. For each metric, a table shows the mean, the
-/// difference from the baseline, and whether that is significant. --out saves all values as CSV and JSON. Options that
+/// In each replication, all alternatives get the same faxes, pages and faults. A terminal gets the verdict and one table.
+/// With --all or in a pipe, each metric has a table of the means, the differences from the baseline, and whether they are
+/// significant. Intervals have 95 % confidence. Green and red mark what is clearly better or worse than the baseline. --out saves all values as CSV and JSON. Options that
 /// you leave out are taken from the scenario's `[study]` table.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
@@ -114,6 +115,9 @@ pub(in crate::cli) struct Compare {
     /// List the planned runs without running them
     #[arg(long)]
     list: bool,
+    /// On a terminal, show every metric with its intervals, instead of one screen
+    #[arg(long)]
+    all: bool,
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: OutputFormat,
@@ -248,13 +252,17 @@ impl Compare {
         }
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),
+            OutputFormat::Table if screen::is_brief(self.all) => {
+                let mut summary = results.summary(&ranked);
+                summary.findings.extend(study.remarks(&runs));
+                if self.report.is_none() {
+                    summary.next_steps.push("`--report DIR` draws the charts.".to_owned());
+                }
+                screen::render_summary(summary, self.report.as_deref())
+            }
             OutputFormat::Table => {
                 let location = self.report.as_deref().map(output::report_location);
-                let mut text = if screen::is_brief(self.report.is_none()) {
-                    results.to_text_beside_page(&ranked)
-                } else {
-                    results.to_text(&ranked)
-                };
+                let mut text = results.to_text(&ranked);
                 for paragraph in study
                     .remarks(&runs)
                     .iter()

@@ -1,8 +1,8 @@
 //! Prints notes and warnings about a scenario's values and image files to standard error.
 
-use std::io::{self, Write};
 use std::sync::{Mutex, PoisonError};
 
+use super::screen;
 use crate::analysis::monitor::Monitor as _;
 use crate::cli::study::console::Console;
 use crate::ordering::CompactSet;
@@ -32,6 +32,6 @@ pub(in crate::cli) fn remove_printed(warnings: &mut Vec<String>) {
 pub(in crate::cli) fn print_labelled(label: &str, notes: &[impl ToString]) {
     let mut printed = PRINTED.lock().unwrap_or_else(PoisonError::into_inner);
     for note in notes.iter().map(ToString::to_string).filter(|note| printed.insert(note.clone())) {
-        let _ = writeln!(io::stderr(), "{label}{note}");
+        screen::print_message(&format!("{label}{note}"));
     }
 }

@@ -9,7 +9,11 @@ use clap::CommandFactory as _;
 
 use crate::cli::Cli;
 use crate::cli::exit::{Exit, Failure};
-use crate::report::format;
+use crate::report::screen::{Summary, wrap};
+use crate::report::{format, page};
+
+/// The width of a terminal that does not tell its own.
+const DEFAULT_WIDTH: usize = 80;
 
 /// Returns the output width in columns, from `COLUMNS` or else the terminal; `None` if neither
 /// gives one.
@@ -22,6 +26,27 @@ pub(in crate::cli) fn width() -> Option<u16> {
 /// `all`.
 pub(in crate::cli) fn is_brief(all: bool) -> bool {
     !all && io::stdout().is_terminal()
+}
+
+/// Lays out `summary` for the terminal. Its first next step is the page in the folder `report`.
+pub(in crate::cli) fn render_summary(mut summary: Summary, report: Option<&Path>) -> String {
+    if let Some(folder) = report {
+        let page = folder.join(page::FILE);
+        summary.next_steps.insert(0, format!("The report is {}.", page.display()));
+    }
+    summary.render(width().map_or(DEFAULT_WIDTH, usize::from))
+}
+
+/// Prints `message` to standard error, ignoring write errors. On a terminal its first line is wrapped.
+/// Further lines quote a file or a command.
+pub(in crate::cli) fn print_message(message: &str) {
+    let mut text = message.to_owned();
+    if io::stderr().is_terminal() {
+        let first = message.lines().next().unwrap_or_default();
+        let lines = wrap(first, width().map_or(DEFAULT_WIDTH, usize::from));
+        text.replace_range(..first.len(), &lines.join("\n"));
+    }
+    let _ = writeln!(io::stderr(), "{text}");
 }
 
 /// Replaces `faxsim` with the running program's name in the commands that `text` suggests. The

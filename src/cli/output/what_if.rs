@@ -1,9 +1,10 @@
 //! Builds `what-if.html`, the interactive page of a report. It embeds the simulator, so that
 //! readers can change the inputs and rerun the scenario in their browser.
 
-use std::io::{self, IsTerminal as _, Write as _};
+use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
+use super::screen;
 use crate::report::page::what_if;
 use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::systems;
@@ -38,7 +39,7 @@ pub(in crate::cli) fn page(
     build_page(&name, loaded, options)
         .map_err(|reason| {
             if should_warn {
-                let _ = writeln!(io::stderr(), "note: what-if.html was not written: {reason}");
+                screen::print_message(&format!("note: what-if.html was not written: {reason}"));
             }
         })
         .ok()

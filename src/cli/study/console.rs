@@ -1,12 +1,13 @@
 //! Shows the progress and the notes of an analysis on standard error, and cancels it on Ctrl-C.
 
 use std::any::Any;
+use std::io::{self, IsTerminal as _};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::analysis::monitor::Monitor;
 use crate::cli::interrupts;
-use crate::cli::output::scenario_notes;
+use crate::cli::output::{scenario_notes, screen};
 use crate::cli::runner::CountProgress;
 
 #[derive(Default)]
@@ -28,6 +29,12 @@ impl Console {
 impl Monitor for Console {
     fn message(&self, label: &str, text: &str) {
         scenario_notes::print_labelled(label, &[text]);
+    }
+
+    fn announce(&self, text: &str) {
+        if io::stderr().is_terminal() {
+            screen::print_message(text);
+        }
     }
 
     fn should_continue(&self) -> bool {

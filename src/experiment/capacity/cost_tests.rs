@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use super::tests::build_request;
-use super::{CapacityRequest, RunSpec, plan_capacity_reporting};
+use super::{CapacityRequest, RunSpec, plan_capacity};
 use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
 use crate::record::capacity::CapacityPlan;
 
@@ -20,9 +20,9 @@ fn plan_with_cost(text: &str, targets: &[&str]) -> (CapacityPlan, [f64; 2]) {
         cost.set(cost.get() + faxes / faxes_per_run);
         Ok::<_, Infallible>(batch.iter().map(|run| run.measure(&mut || true).unwrap()).collect())
     };
-    let mut verdict_cost = 0.0;
-    let Ok(plan) =
-        plan_capacity_reporting(&request, &mut source, &mut |_| verdict_cost = cost.get());
+    let Ok(_) = request.situations[0].assessment(limit, &mut source, "");
+    let verdict_cost = cost.replace(0.0);
+    let Ok(plan) = plan_capacity(&request, &mut source);
     (plan, [verdict_cost, cost.get()])
 }
 

@@ -19,10 +19,15 @@ pub(crate) fn describe_present(present: &PresentSite) -> String {
     let Some((_, result)) = &present.shortfall else { return format!("{site} meets the targets.") };
     let verb = if result.verdict == TargetVerdict::No { "misses" } else { "may miss" };
     let labels = TargetLabels::new(&result.target);
-    let value = result.mean.map_or_else(String::new, |mean| {
-        format!(": the result is {}", labels.format_value(&result.target, mean.value))
-    });
-    format!("{site} {verb} the target of {}{}{value}.", labels.requirement(), condition(present))
+    let value =
+        result.short_value().map_or_else(String::new, |value| format!(": the result is {value}"));
+    let doubt =
+        if result.verdict == TargetVerdict::No { "" } else { ", but the runs are too few to tell" };
+    format!(
+        "{site} {verb} the target of {}{}{value}{doubt}.",
+        labels.requirement(),
+        condition(present)
+    )
 }
 
 /// Names the situation in which the site falls short, unless that is the baseline.
@@ -100,8 +105,8 @@ pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
     let mut sentences = Vec::new();
     if let Some(settings) = advice.settings.as_ref().filter(|own| !own.purchases.is_empty()) {
         sentences.push(format!(
-            "With a free change as well, {} enough: `{}`.",
-            parts::name_with_verb(&settings.purchases),
+            "If a setting changes too, it is enough to grow to {}: `{}`.",
+            parts::name(&settings.purchases),
             set_options(&settings.set)
         ));
         sentences.push(describe_changes(settings));

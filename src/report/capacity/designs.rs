@@ -18,7 +18,7 @@ use crate::statistics::interval::DEFAULT_CONFIDENCE;
 /// The most inconclusive designs that the table lists.
 const MAX_UNDECIDED_ROWS: usize = 8;
 
-const fn clock(plan: &DesignPlan) -> RunClock {
+pub(super) const fn clock(plan: &DesignPlan) -> RunClock {
     RunClock { start: plan.start, end: plan.end }
 }
 
@@ -73,28 +73,25 @@ fn describe_answer(plan: &DesignPlan) -> Vec<String> {
     } else {
         format!(", even {}", conditions.join(" or "))
     };
-    let (meets, meet) = if plan.undecided.is_empty() {
-        ("meets", "meet")
-    } else {
-        ("is known to meet", "are known to meet")
-    };
+    let verb = if plan.ranges.len() == 1 { "is" } else { "are" };
     let answer = match (design.cost, plan.sufficient.len()) {
-        (Some(cost), _) => format!(
-            "{name}, for {}, is the cheapest design that {meets} the targets{even}.",
-            format_cost(cost)
-        ),
-        (None, 1) => format!("{name} is the smallest design that {meets} the targets{even}."),
-        (None, count) => format!("{count} minimal designs {meet} the targets{even}."),
+        (Some(cost), _) => {
+            format!("{name} {verb} enough{even}, at a cost of {}.", format_cost(cost))
+        }
+        (None, 1) => format!("{name} {verb} enough{even}."),
+        (None, count) => format!("{count} minimal designs are enough{even}."),
     };
-    let answer = format!("Of the values given, {answer}");
-    let doubt = (!plan.undecided.is_empty()).then(|| {
+    let others = if plan.undecided.is_empty() {
+        let adjective = if plan.prices.is_some() { "cheaper" } else { "smaller" };
+        format!("Of the values given, no {adjective} design is.")
+    } else {
         let noun = if plan.prices.is_some() { "cheaper design" } else { "other design" };
         format!(
             "{} could not be ruled out; more replications may decide.",
             count_of(plan.undecided.len(), noun)
         )
-    });
-    std::iter::once(answer).chain(doubt).collect()
+    };
+    vec![answer, others]
 }
 
 /// Describes the largest design, called `name`, which is not known to meet the targets.
@@ -148,8 +145,8 @@ pub(crate) fn rows(plan: &DesignPlan) -> Vec<Vec<String>> {
     plan.sufficient.iter().chain(plan.undecided.iter().take(MAX_UNDECIDED_ROWS)).map(row).collect()
 }
 
-/// Returns the notes below the table of designs: the costs, and the limits of the search.
-pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
+/// Returns the costs, and the limits of the ranges.
+pub(super) fn search_notes(plan: &DesignPlan) -> Vec<String> {
     let Some(best) = plan.sufficient.first() else { return Vec::new() };
     let mut notes = Vec::new();
     if let Some(more @ 1..) = plan.undecided.len().checked_sub(MAX_UNDECIDED_ROWS) {
@@ -186,6 +183,15 @@ pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
     if plan.days_differ {
         notes.push("The targets hold on average over all days, not on every busy day.".to_owned());
     }
+    notes
+}
+
+/// Returns the notes below the table of designs: the [`search_notes`] and the method.
+pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
+    if plan.sufficient.is_empty() {
+        return Vec::new();
+    }
+    let mut notes = search_notes(plan);
     let rest = if plan.prices.is_some() { "cost more or follow" } else { "follow" };
     let rest = if plan.tried.len() < plan.candidates {
         format!("; the others {rest} from them, assuming that more is never worse")

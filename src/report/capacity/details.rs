@@ -7,7 +7,8 @@
 //! current capacity.
 
 use super::{
-    RunClock, TargetLabels, days, format_approx, name_parts, rate_period, spell_out_span, trunks,
+    RunClock, TargetLabels, days, format_approx, name_parts, parts, rate_period, spell_out_span,
+    trunks,
 };
 use crate::record::capacity::{
     Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
@@ -75,7 +76,14 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         ));
     }
     notes.extend(trunks::notes(plan, situation));
-    notes.extend(unsent_fax_notes(assessment));
+    notes.extend(findings(plan, situation));
+    notes
+}
+
+/// Returns the [`notes`] that are particular to the site: its unsent faxes, busy signals and open targets.
+pub(super) fn findings(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
+    let assessment = &situation.at_current_capacity;
+    let mut notes = unsent_fax_notes(assessment);
     if situation.kind == SituationKind::Baseline {
         let call_blocking =
             plan.call_blocking.iter().filter(|(_, fraction)| *fraction >= MIN_REPORTED_FRACTION);
@@ -116,7 +124,7 @@ pub(crate) fn describe_windows(clock: RunClock, assessment: &Assessment) -> Stri
         [] => windows.extend(
             assessment.targets.iter().any(has_busy_hour).then(|| "in the busy hour".to_owned()),
         ),
-        [hour] => windows.push(format!("in the peak hour, {}", clock.format_window(*hour))),
+        [hour] => windows.push(format!("in a peak hour, {}", clock.format_window(*hour))),
         hours => {
             let starts: Vec<_> = hours.iter().map(|hour| clock.format_instant(hour.from)).collect();
             windows.push(format!("in the peak hours from {}", format::join_with_and(&starts)));
@@ -141,14 +149,8 @@ pub(crate) fn outage_notes(
     kind: &SituationKind,
     assessment: &Assessment,
 ) -> Vec<String> {
-    let Assessment { failed_part, busy_hours, counts, .. } = assessment;
-    let mut sentences = Vec::new();
-    if let Some(parts) = failed_part
-        && kind.outage().is_some_and(|outage| outage.part.has_worst_case())
-    {
-        let verb = if parts.len() == 1 { "fails" } else { "fail" };
-        sentences.push(format!("Worst case: {} {verb}.", name_parts(parts)));
-    }
+    let busy_hours = &assessment.busy_hours;
+    let mut sentences = Vec::from_iter(describe_worst_case(kind, assessment));
     let hours: Vec<_> = busy_hours.iter().map(|hour| clock.format_window(*hour)).collect();
     sentences.push(match &hours[..] {
         [] => "Targets are evaluated over the outage.".to_owned(),
@@ -187,6 +189,36 @@ pub(crate) fn outage_notes(
             clock.format_window(window)
         )
     }));
+    sentences.extend(describe_harms(assessment));
+    let counts = &assessment.counts;
+    let unanswered_fraction = counts.get(Counter::Unanswered) / counts.get(Counter::IncomingCalls);
+    if unanswered_fraction >= MIN_REPORTED_FRACTION {
+        sentences.push(format!(
+            "Over the whole run, {} of incoming calls are answered, counting each redial.",
+            format::short_percentage(1.0 - unanswered_fraction)
+        ));
+    }
+    sentences
+}
+
+/// Returns the worst case and the harm of an outage, without the method. Other situations have none.
+pub(crate) fn outage_effects(kind: &SituationKind, assessment: &Assessment) -> Vec<String> {
+    if kind.outage().is_none() || assessment.is_vacuous() {
+        return Vec::new();
+    }
+    describe_worst_case(kind, assessment).into_iter().chain(describe_harms(assessment)).collect()
+}
+
+fn describe_worst_case(kind: &SituationKind, assessment: &Assessment) -> Option<String> {
+    let parts = assessment.failed_part.as_ref()?;
+    let verb = if parts.len() == 1 { "fails" } else { "fail" };
+    kind.outage()?
+        .part
+        .has_worst_case()
+        .then(|| format!("Worst case: {} {verb}.", name_parts(parts)))
+}
+
+fn describe_harms(Assessment { counts, .. }: &Assessment) -> Option<String> {
     let dropped_callers = counts.get(Counter::CallerDropped);
     let dropped_suffix = if dropped_callers < MIN_REPORTED_COUNT {
         String::new()
@@ -220,17 +252,8 @@ pub(crate) fn outage_notes(
         format!("{count} {}{suffix}", if count == "1" { singular } else { plural })
     };
     let harm_phrases: Vec<_> = harms.map(describe_harm).collect();
-    if !harm_phrases.is_empty() {
-        sentences.push(format!("On average {}.", format::join_with_and(&harm_phrases)));
-    }
-    let unanswered_fraction = counts.get(Counter::Unanswered) / counts.get(Counter::IncomingCalls);
-    if unanswered_fraction >= MIN_REPORTED_FRACTION {
-        sentences.push(format!(
-            "Over the whole run, {} of incoming calls are answered, counting each redial.",
-            format::short_percentage(1.0 - unanswered_fraction)
-        ));
-    }
-    sentences
+    (!harm_phrases.is_empty())
+        .then(|| format!("On average {}.", format::join_with_and(&harm_phrases)))
 }
 
 /// Describes the faxes that are not sent because of a configured limit: they expire, or exceed the
@@ -329,6 +352,39 @@ pub(crate) fn describe_headroom(plan: &CapacityPlan, headroom: &Headroom) -> [St
     [input, limit_phrase]
 }
 
+/// Returns a sentence on each headroom of the baseline, unless the site is far too small.
+pub(super) fn baseline_headroom(plan: &CapacityPlan) -> Vec<String> {
+    /// A lower share of the input is only a rough bound.
+    const MIN_MET_AT: f64 = 0.5;
+    let has_no_outages = plan.situations.iter().all(|situation| situation.kind.outage().is_none());
+    let qualifier = if has_no_outages { "" } else { " and no outage" };
+    let label = format!("Headroom with {}{qualifier}", parts::name_equipment(plan.equipment));
+    let mut sentences = Vec::new();
+    for headroom in plan.situations[0].headroom.iter().filter(|own| own.met_at >= MIN_MET_AT) {
+        let [input, limit] = describe_headroom(plan, headroom);
+        sentences.push(format!("{label}: {input} {limit}."));
+    }
+    sentences
+}
+
+/// Says when traffic peaks, and how many lines or channels faxes use then.
+pub(super) fn describe_peak_use(plan: &CapacityPlan) -> Option<String> {
+    let peak_hours = describe_peak_hours(plan)?;
+    let baseline = &plan.situations[0].at_current_capacity;
+    let [mean_in_use, max_in_use] = baseline.peak_use().map(format_approx);
+    let scope = match (plan.servers, plan.trunks.len()) {
+        (2.., _) => ", across all servers",
+        (_, 2..) => ", across all trunks",
+        _ => "",
+    };
+    let noun = if mean_in_use == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
+    let has_voice = baseline.targets.iter().any(TargetResult::is_of_voice);
+    let users = if has_voice { " by faxes" } else { "" };
+    Some(format!(
+        "{peak_hours}: {mean_in_use} {noun} in use{users} on average, {max_in_use} at most{scope}."
+    ))
+}
+
 /// Describes when traffic peaks. Returns `None` unless there are one or two peaks.
 pub(crate) fn describe_peak_hours(plan: &CapacityPlan) -> Option<String> {
     let time = |at| RunClock::for_plan(plan).time_of_day(at);
@@ -409,7 +465,10 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
         String::new()
     };
     let call_time = format::span(formula.call_seconds);
-    let calls = format!("{} calls of {call_time}{turnaround}", format_approx(formula.calls));
+    let count = format_approx(formula.calls);
+    let [noun_of_calls, take, are] =
+        if count == "1" { ["call", "takes", "is"] } else { ["calls", "take", "are"] };
+    let calls = format!("{count} {noun_of_calls} of {call_time}{turnaround}");
     let groups = match formula.groups {
         1 => String::new(),
         groups => format!(" in total, split between {groups} groups of lines"),
@@ -419,20 +478,23 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let at_most = if required == 1 && formula.other_lines > 0 { "at most " } else { "" };
     let required = format!("{at_most}{required}");
     // One erlang for an hour is one hour of calls, so this is also the total call time in hours.
-    let call_hours = format_approx(formula.erlangs());
+    let call_hours = match format_approx(formula.erlangs()) {
+        _ if formula.erlangs() < 0.5 => format::short_span(formula.erlangs() * 3_600.0),
+        hours if hours == "1" => "1 hour".to_owned(),
+        hours => format!("{hours} hours"),
+    };
     let text = match formula.bulk_deadline {
         Some(deadline) => format!(
-            "{calls} take {call_hours} {} in total. Finishing within {} requires {required} {noun}{scope}.",
-            if call_hours == "1" { "hour" } else { "hours" },
+            "{calls} {take} {call_hours} in total. Finishing within {} requires {required} {noun}{scope}.",
             spell_out_span(deadline),
         ),
         None if plan.busy_day_factor.is_some() => format!(
-            "On the average day, {calls} in one hour are {:.1} erlangs{groups}. Applied to quiet and busy days alike, {} gives {required} {noun}{scope}.",
+            "On the average day, {calls} in one hour {are} {:.1} erlangs{groups}. Applied to quiet and busy days alike, {} gives {required} {noun}{scope}.",
             formula.erlangs(),
             formula.name,
         ),
         None => format!(
-            "{calls} in one hour are {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{scope}.",
+            "{calls} in one hour {are} {:.1} erlangs{groups}. For this traffic, {} gives {required} {noun}{scope}.",
             formula.erlangs(),
             formula.name,
         ),

@@ -14,7 +14,8 @@
 //! - `days`: the average day and the busy day.
 //! - `trunks`: the meaning of a capacity if there are several trunks.
 //! - `target` and `costs`: labels for targets and prices.
-//! - `terminal`: the plain-text layout for the console.
+//! - `summary`: one screen for a terminal.
+//! - `terminal`: the full text, for `--all` and pipes.
 
 pub(crate) mod advice;
 pub(crate) mod costs;
@@ -22,6 +23,7 @@ pub(crate) mod days;
 pub(crate) mod designs;
 pub(crate) mod details;
 pub(crate) mod parts;
+pub(crate) mod summary;
 mod target;
 mod terminal;
 mod trunks;
@@ -139,7 +141,12 @@ impl RunClock {
     /// Formats a window, such as "from 10:00 to 14:00".
     pub(crate) fn format_window(self, Window { from, until }: Window) -> String {
         let end_note = if until == self.end { " (the end of the run)" } else { "" };
-        format!("from {} to {}{end_note}", self.format_instant(from), self.format_instant(until))
+        self.format_times(Window { from, until }) + end_note
+    }
+
+    /// Like [`Self::format_window`], without a note on the end of the run.
+    pub(crate) fn format_times(self, Window { from, until }: Window) -> String {
+        format!("from {} to {}", self.format_instant(from), self.format_instant(until))
     }
 }
 

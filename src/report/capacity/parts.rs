@@ -14,8 +14,8 @@ fn count_of(size: u32, plural: &str) -> String {
 }
 
 /// Returns a phrase such as "23 channels and 4 lines", with the totals of a site.
-pub(crate) fn name_equipment(Equipment { lines, channels, .. }: Equipment) -> String {
-    let lines = count_of(lines, "lines");
+pub(crate) fn name_equipment(Equipment { servers, lines, channels }: Equipment) -> String {
+    let lines = count_of(lines, "lines") + if servers > 1 { " in all" } else { "" };
     if channels == 0 { lines } else { format!("{} and {lines}", count_of(channels, "channels")) }
 }
 
@@ -35,7 +35,7 @@ pub(crate) fn name(parts: &[PartSize]) -> String {
 }
 
 /// Like [`name`], followed by "is" or "are".
-pub(super) fn name_with_verb(parts: &[PartSize]) -> String {
+fn name_with_verb(parts: &[PartSize]) -> String {
     let verb = if let [PartSize { size: 1, .. }] = parts { "is" } else { "are" };
     format!("{} {verb}", name(parts))
 }

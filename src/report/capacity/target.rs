@@ -7,6 +7,7 @@ use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
+use crate::report::screen::numbers::{self, Rounding};
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
@@ -280,16 +281,75 @@ impl TargetResult {
     pub(crate) fn value_and_limit(&self) -> Option<String> {
         let ServiceTarget { metric, text, .. } = &self.target;
         let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
-        let name = match metrics::span(metric) {
-            Some(span) if metric.starts_with("outgoing.") => format!("sent in {span}"),
-            Some(span) if metric.starts_with("incoming.") => format!("received in {span}"),
-            _ if metric.starts_with("calls.incoming.answered") => "answered".to_owned(),
-            _ => metrics::with_preferred_names(metric),
-        };
+        let name = self.participle().unwrap_or_else(|| metrics::with_preferred_names(metric));
         if self.mean.is_none() && self.verdict == TargetVerdict::No {
             return Some(format!("{name}: most never arrive ({text})"));
         }
         Some(format!("{name} {} ({text})", labels.format_value(&self.target, self.mean?.value)))
+    }
+
+    /// Returns the words that follow the value of a usual target, such as "sent in 10 min".
+    fn participle(&self) -> Option<String> {
+        let metric = &self.target.metric;
+        match metrics::span(metric) {
+            Some(span) if metric.starts_with("outgoing.") => Some(format!("sent in {span}")),
+            Some(span) if metric.starts_with("incoming.") => Some(format!("received in {span}")),
+            _ if metric.starts_with("calls.incoming.answered") => Some("answered".to_owned()),
+            _ => None,
+        }
+    }
+
+    /// Formats the value with as few digits as its interval and its limit allow.
+    pub(crate) fn short_value(&self) -> Option<String> {
+        let ServiceTarget { metric, unit, is_upper_bound, limit, text } = &self.target;
+        let mean = self.mean?;
+        let margin = numbers::margin(mean);
+        if *unit == "1" && !metrics::is_count(metric) {
+            return Some(if TargetLabels::new(&self.target).is_value_inverted {
+                numbers::percentage(1.0 - mean.value, margin, 1.0 - limit, Rounding::Down)
+            } else {
+                let rounding = if *is_upper_bound { Rounding::Up } else { Rounding::Down };
+                numbers::percentage(mean.value, margin, *limit, rounding)
+            });
+        }
+        let [value, rounded_limit] = [mean.value, *limit].map(|number| match *unit {
+            "s" => numbers::time(number),
+            "1" => numbers::amount(number),
+            "B" => format::octets(number),
+            _ => format::value_with_unit(number, unit),
+        });
+        let hides_difference = value == rounded_limit && mean.value.total_cmp(limit).is_ne();
+        Some(if hides_difference {
+            format::value_against_limit(mean.value, unit, *limit, text)
+        } else {
+            value
+        })
+    }
+
+    /// Returns a phrase such as "81 % answered".
+    pub(crate) fn short_result(&self) -> Option<String> {
+        let labels = TargetLabels::new(&self.target);
+        let metric = &self.target.metric;
+        let Some(value) = self.short_value() else {
+            return (self.verdict == TargetVerdict::No)
+                .then(|| "most faxes never arrive".to_owned());
+        };
+        Some(match self.participle() {
+            Some(participle) => format!("{value} {participle}"),
+            None if let Some((span, scope)) = metrics::span(metric).zip(scope_of(metric)) => {
+                format!("{value} in {span} ({scope})")
+            }
+            None if labels.threshold.starts_with(['<', '>']) => {
+                format!("{} {value}", labels.short_label)
+            }
+            None => format!("{value} {}", labels.short_label),
+        })
+    }
+
+    /// Returns a phrase such as "81 % answered; the target is 99 %".
+    pub(crate) fn result_against_target(&self) -> Option<String> {
+        let threshold = TargetLabels::new(&self.target).threshold;
+        Some(format!("{}; the target is {threshold}", self.short_result()?))
     }
 
     /// Returns the verdict as shown next to the measured value.

@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::{
-    RunClock, TargetLabels, capacity_scope, costs, designs, details, format_approx,
-    has_baseline_targets, parts, situation_name, verdict,
+    RunClock, TargetLabels, capacity_scope, costs, designs, details, has_baseline_targets, parts,
+    situation_name, verdict,
 };
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
 use crate::record::plan_advice::PlanAdvice;
@@ -116,24 +116,8 @@ fn situation_notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Stri
     if !is_baseline {
         return notes;
     }
-    notes.extend(details::describe_peak_hours(plan).map(|peak_hours| {
-        let [mean_in_use, max_in_use] = situation.at_current_capacity.peak_use().map(format_approx);
-        let scope = match (plan.servers, plan.trunks.len()) {
-            (2.., _) => ", across all servers",
-            (_, 2..) => ", across all trunks",
-            _ => "",
-        };
-        let noun =
-            if mean_in_use == "1" { plan.resource.trim_end_matches('s') } else { plan.resource };
-        format!(
-            "{peak_hours}: {mean_in_use} {noun} in use on average, {max_in_use} at most{scope}."
-        )
-    }));
-    let has_no_outages = plan.situations.iter().all(|it| it.kind.outage().is_none());
-    let qualifier = if has_no_outages { "" } else { " and no outage" };
-    let label = format!("Headroom with {}{qualifier}", parts::name_equipment(plan.equipment));
-    let headroom = situation.headroom.iter().map(|it| details::describe_headroom(plan, it));
-    notes.extend(headroom.map(|[input, limit]| format!("{label}: {input} {limit}.")));
+    notes.extend(details::describe_peak_use(plan));
+    notes.extend(details::baseline_headroom(plan));
     notes.extend(details::describe_formula(plan).map(|[_, description]| description));
     notes
 }

@@ -3,6 +3,22 @@
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::report::format;
 
+/// Names the size of each trunk that is enough in `situation`, if they differ.
+pub(super) fn describe_sizes(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {
+    if plan.by_part.is_some() || plan.trunks.iter().all(|trunk| trunk.floor == 0) {
+        return None;
+    }
+    let enough = situation.needed.min_sufficient?;
+    let sizes = plan.trunks.iter().map(|trunk| {
+        let (channels, current) = (trunk.channels(enough), trunk.channels(plan.current));
+        let change =
+            if channels == current { "as now".to_owned() } else { format!("now {current}") };
+        format!("{channels} on {} ({change})", trunk.name)
+    });
+    let sizes = format::join_with_and(&sizes.collect::<Vec<_>>());
+    Some(format!("These channels are enough: {sizes}."))
+}
+
 /// Returns the notes on the trunks in `situation`: the size of each if they differ, and for the
 /// baseline, how they were sized.
 pub(super) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<String> {
@@ -10,17 +26,7 @@ pub(super) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         return Vec::new();
     }
     let are_equal = plan.trunks.iter().all(|trunk| trunk.floor == 0);
-    let mut notes = Vec::new();
-    if let Some(enough) = situation.needed.min_sufficient.filter(|_| !are_equal) {
-        let sizes = plan.trunks.iter().map(|trunk| {
-            let (channels, current) = (trunk.channels(enough), trunk.channels(plan.current));
-            let change =
-                if channels == current { "as now".to_owned() } else { format!("now {current}") };
-            format!("{channels} on {} ({change})", trunk.name)
-        });
-        let sizes = format::join_with_and(&sizes.collect::<Vec<_>>());
-        notes.push(format!("These channels are enough: {sizes}."));
-    }
+    let mut notes = Vec::from_iter(describe_sizes(plan, situation));
     if situation.kind == SituationKind::Baseline {
         let method = if are_equal {
             "All trunks get the same number of channels, so one with less traffic may need fewer."

@@ -29,8 +29,8 @@ pub(crate) fn headline(plan: &CapacityPlan, advice: &PlanAdvice) -> Vec<String> 
             .iter()
             .filter(move |situation| situation.at_current_capacity.verdict == verdict)
     };
-    let mut sentences =
-        Vec::from_iter(plan.costs.iter().map(|analysis| costs::describe_cheapest(plan, analysis)));
+    let mut sentences: Vec<_> =
+        plan.costs.iter().map(|analysis| costs::describe_cheapest(plan, analysis)).collect();
     for situation in with_verdict(TargetVerdict::No).chain(with_verdict(TargetVerdict::Undecided)) {
         sentences.push(qualify_statement(plan, situation, &describe_shortfall(plan, situation)));
     }
@@ -137,7 +137,12 @@ fn has_none_to_spare(plan: &CapacityPlan, situation: &SituationResult) -> bool {
 /// set.
 fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
     let just = if is_minimum { "just " } else { "" };
-    format!("{} {} {just}enough", format_capacity(plan, plan.current), is_or_are(plan.current))
+    let in_all = if plan.has_unequal_servers { " in all" } else { "" };
+    format!(
+        "{}{in_all} {} {just}enough",
+        format_capacity(plan, plan.current),
+        is_or_are(plan.current)
+    )
 }
 
 /// Describes a situation whose targets are missed or inconclusive.
@@ -159,7 +164,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         let present = parts::name_equipment(plan.equipment);
         let verb = is_or_are(plan.equipment.lines + plan.equipment.channels);
         if assessment.verdict == TargetVerdict::No {
-            return format!("{present} {verb} not enough");
+            return format!("the present {present} {verb} not enough");
         }
         let comparison = deciding_target(assessment).and_then(compare_with_target);
         let comparison = comparison.map_or_else(String::new, |text| format!(" ({text})"));
@@ -260,7 +265,7 @@ fn describe_skipped(needed: &RequiredCapacity) -> Option<String> {
 
 /// Formats the capacity needed as a range, or as "at most 20" if smaller ones were skipped.
 /// Returns `None` if no capacity is known to be enough.
-fn format_needed(needed: &RequiredCapacity) -> Option<String> {
+pub(super) fn format_needed(needed: &RequiredCapacity) -> Option<String> {
     let range = needed.range()?;
     Some(match needed.skipped() {
         Some(_) => format!("at most {}", range[1]),
@@ -429,6 +434,8 @@ pub(crate) fn describe_needed(plan: &CapacityPlan, situation: &SituationResult) 
     };
     let difference =
         match (situation.at_current_capacity.verdict, describe_skipped(&situation.needed)) {
+            // The headline has the sizes to order.
+            _ if plan.by_part.as_ref().is_some_and(|sizes| sizes.are_listed) => String::new(),
             (TargetVerdict::Undecided, _) => "inconclusive".to_owned(),
             (TargetVerdict::Yes, None) if low == capacity => "none to spare".to_owned(),
             (TargetVerdict::Yes, None) => {
@@ -606,7 +613,7 @@ fn describe_missed_peak(
         "--target covers the whole run, but {lead}{condition}the peak hour {} misses it: {}. To size for the peak, \
          put it in the file's `targets` instead.",
         clock.format_window(result.window?),
-        result.value_and_limit()?
+        result.result_against_target()?
     ))
 }
 

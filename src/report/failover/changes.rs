@@ -190,15 +190,26 @@ pub(in crate::report) fn describe_reason(change: &Change) -> String {
             value.unwrap_or_default()
         ));
     }
-    match change.kind {
-        ChangeKind::Redundant { .. } => sentences.push("No other permitted change helps enough. This is an assumption, not a failure survived.".to_owned()),
-        ChangeKind::Failover => sentences.push("For callers, a load balancer or your carrier must forward the calls.".to_owned()),
-        ChangeKind::PairedBalancer { .. } => sentences.push("The partner is assumed to take over at once.".to_owned()),
-        ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
-            sentences.push("A fax that is accepted with one copy is lost if the disk that holds it fails.".to_owned());
-        }
-        ChangeKind::Policy { to: "shared-queue", .. } => sentences.push("This policy needs a central queue, which the cost leaves out. It fails with its LAN: that of the first server, unless `[queues.NAME]` has another `lan`.".to_owned()),
-        _ => {}
+    if matches!(change.kind, ChangeKind::Redundant { .. }) {
+        sentences.push("No other permitted change helps enough. This is an assumption, not a failure survived.".to_owned());
     }
+    sentences.extend(describe_condition(change).map(str::to_owned));
     sentences.join(" ")
+}
+
+/// Names what a change relies on, or risks.
+pub(super) fn describe_condition(change: &Change) -> Option<&'static str> {
+    Some(match change.kind {
+        ChangeKind::Failover => {
+            "For callers, a load balancer or your carrier must forward the calls."
+        }
+        ChangeKind::PairedBalancer { .. } => "The partner is assumed to take over at once.",
+        ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
+            "A fax that is accepted with one copy is lost if the disk that holds it fails."
+        }
+        ChangeKind::Policy { to: "shared-queue", .. } => {
+            "This policy needs a central queue, which the cost leaves out. It fails with its LAN: that of the first server, unless `[queues.NAME]` has another `lan`."
+        }
+        _ => return None,
+    })
 }

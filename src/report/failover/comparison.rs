@@ -1,7 +1,5 @@
 //! Words and tabulates the failures of several alternatives.
 
-use std::fmt::Write as _;
-
 use super::pair::heading;
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
@@ -21,9 +19,6 @@ use crate::report::file_changes::conditions_prefix;
 use crate::report::format::{join_with_and, policy_name};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
-
-/// The number of lines that the failures may take in a brief table.
-const BRIEF_LINES: usize = 8;
 
 impl<'a> FailoverComparison<'a> {
     /// Compares the policies of all `files`, whose later ones have these `changes`. Returns `None` if there
@@ -199,7 +194,7 @@ impl<'a> FailoverComparison<'a> {
         sentences
     }
 
-    fn reservations(&self) -> Vec<String> {
+    pub(super) fn reservations(&self) -> Vec<String> {
         let mut seen = CompactSet::new();
         self.pairs
             .iter()
@@ -292,33 +287,23 @@ impl<'a> FailoverComparison<'a> {
         })
     }
 
-    pub(crate) fn to_text(&self) -> String {
-        let details = match &self.pairs[..] {
+    /// Returns the further differences of two alternatives, or the reservations on more.
+    pub(super) fn details(&self) -> Vec<String> {
+        match &self.pairs[..] {
             [pair] => pair.details(),
             _ => self.reservations(),
-        };
-        let mut text = self.render_sentences(details);
+        }
+    }
+
+    pub(crate) fn to_text(&self) -> String {
+        let mut text = self.render_sentences();
         text.extend(self.file_changes.iter().map(FileChanges::to_text));
         text + &format!("{}\n{}\n", self.method(), terminal::render(self.table(usize::MAX)))
     }
 
-    /// Renders what fits on a screen.
-    pub(super) fn to_brief_text(&self) -> String {
-        const COLUMNS: [&str; 5] = ["failure", "alternative", "undelivered", "late", "change"];
-        let limit = BRIEF_LINES.div_ceil(self.alternatives.len());
-        let mut text = self.render_sentences(Vec::new());
-        let _ = write!(
-            text,
-            "{}\n{}",
-            self.method(),
-            terminal::render(self.table(limit).with_columns(&COLUMNS))
-        );
-        text
-    }
-
-    /// Renders the headline and the lines below it, which end with `details`. Text has no chart, so two
-    /// alternatives get their largest differences in words.
-    fn render_sentences(&self, details: Vec<String>) -> String {
+    /// Returns the headline and the sentences that qualify it. Text has no chart, so two alternatives get
+    /// their largest differences in words.
+    pub(super) fn conclusions(&self) -> Vec<String> {
         let mut lines = vec![self.headline()];
         if let [pair] = &self.pairs[..] {
             let plain_trend = if self.best() == Some(0) { Trend::Worse } else { Trend::Better };
@@ -331,7 +316,13 @@ impl<'a> FailoverComparison<'a> {
         } else {
             lines.extend(self.lead());
         }
-        lines.extend(self.tallies().into_iter().chain(details));
+        lines
+    }
+
+    /// Renders the headline and the lines below it.
+    fn render_sentences(&self) -> String {
+        let mut lines = self.conclusions();
+        lines.extend(self.tallies().into_iter().chain(self.details()));
         format!("{BOLD}{}{BOLD:#}\n{}\n\n", lines[0], lines[1..].join("\n"))
     }
 }

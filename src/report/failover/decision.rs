@@ -41,7 +41,7 @@ pub(in crate::report) fn describe_capacity(findings: &FailoverFindings) -> Strin
         Some(TargetVerdict::Undecided) => "it is inconclusive whether the site meets the targets",
         None => "no traffic that the targets cover is offered",
     };
-    let value = baseline.worst_target().and_then(TargetResult::value_and_limit);
+    let value = baseline.worst_target().and_then(TargetResult::result_against_target);
     let value = value.map(|value| format!(": {value}")).unwrap_or_default();
     let window =
         super::baseline_window(findings).map(|window| format!(" {window}")).unwrap_or_default();

@@ -1,6 +1,7 @@
 //! Phrases the findings of `faxsim failover`, for both the console and the HTML page.
 //!
 //! - `tables` has the cells of the tables, and `terminal` lays them out as text.
+//! - `summary` fits the findings on one screen.
 //! - `proposal` describes the proposed design, and `changes` each change.
 //! - `decision` has the sentences that only the page shows.
 //! - `comparison` sets several policies or files side by side, and `pair` judges two of them.
@@ -13,15 +14,19 @@ pub(crate) mod csv;
 pub(super) mod decision;
 mod pair;
 pub(super) mod proposal;
+mod summary;
 pub(super) mod tables;
 mod terminal;
 
 pub(crate) use self::proposal::describe_unreachable;
-pub(crate) use self::terminal::{render_brief, render_text, render_warnings};
+pub(crate) use self::summary::summary;
+pub(crate) use self::terminal::{render_text, render_warnings};
 use super::batch_advice;
 use super::capacity::{RunClock, TargetLabels};
 use super::format::{self, join_with_and, shell_quote};
+use super::headline::pluralise;
 use super::metric_labels::describe_late_limits;
+use super::screen::numbers;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
@@ -79,55 +84,82 @@ fn single_point_sentence(findings: &FailoverFindings) -> Option<String> {
     })
 }
 
-/// Returns the headline, and the sentences that follow it. The headline is about missed targets if
-/// there are any, and else about single points of failure.
-pub(super) fn summary(findings: &FailoverFindings) -> (String, Vec<String>) {
-    let main = findings.main();
-    let under = policy_clause(findings, main);
-    let mut sentences = vec![target_sentence(main, &under)];
-    // The exit code follows the worst policy.
-    if main.verdict() != findings.verdict() {
-        let worst = findings.policies.iter().filter(|it| it.verdict() == findings.verdict());
-        sentences.extend(worst.map(|it| target_sentence(it, &policy_clause(findings, it))));
+/// The sentences on the findings, by their role.
+struct Conclusions {
+    /// The first is the headline. It is about missed targets if there are any, and else about single points
+    /// of failure.
+    verdicts: Vec<String>,
+    /// The figures that a table of the failures has too.
+    figures: Vec<String>,
+    /// The harm that such a table does not show.
+    risks: Vec<String>,
+}
+
+impl Conclusions {
+    fn of(findings: &FailoverFindings) -> Self {
+        let main = findings.main();
+        let under = policy_clause(findings, main);
+        let mut verdicts = vec![target_sentence(main, &under)];
+        // The exit code follows the worst policy.
+        if main.verdict() != findings.verdict() {
+            for worst in findings.policies.iter().filter(|own| own.verdict() == findings.verdict())
+            {
+                verdicts.push(target_sentence(worst, &policy_clause(findings, worst)));
+            }
+        }
+        verdicts.extend(single_point_sentence(findings));
+        if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
+            verdicts.rotate_right(1);
+        }
+        verdicts.extend(batch_advice::sentences(findings.batch_advice.as_ref()));
+        let mut figures = Vec::from_iter(describe_baseline_miss(findings));
+        figures.push(describe_worst_failure(main, &under));
+        let mut risks = Vec::from_iter(describe_fatal_pairs(main, &under));
+        risks.extend(describe_lost(main));
+        risks.extend(
+            main.failures.iter().find_map(|failure| describe_repair_hour(findings, failure)),
+        );
+        Self { verdicts, figures, risks }
     }
-    sentences.extend(describe_baseline_miss(findings));
-    sentences.extend(single_point_sentence(findings));
-    if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
-        sentences.rotate_right(1);
-    }
+}
+
+/// Returns the headline, and all sentences that follow it.
+pub(super) fn conclusions(findings: &FailoverFindings) -> (String, Vec<String>) {
+    let Conclusions { verdicts, figures, risks } = Conclusions::of(findings);
+    let mut sentences = [verdicts, figures, risks, describe_uncounted(findings.main())].concat();
+    sentences.extend(describe_assumptions(findings));
+    (sentences.remove(0), sentences)
+}
+
+fn describe_worst_failure(main: &PolicyFindings, under: &str) -> String {
     let is_notable = |failure: &&FailureFinding| {
         failure.impact.is_harmful() || missed_target(&failure.impact, &main.baseline).is_some()
     };
-    sentences.push(match main.failures.iter().find(is_notable) {
-        Some(worst) => {
-            let harm = match missed_target(&worst.impact, &main.baseline) {
-                Some(value) if !worst.impact.is_harmful() => {
-                    format!("it misses a target, with {value}")
-                }
-                _ => describe_harm(&worst.impact),
-            };
-            format!("The worst failure{under} is {}: {harm}.", worst.title())
-        }
-        None => format!(
+    let Some(worst) = main.failures.iter().find(is_notable) else {
+        return format!(
             "No failure adds significantly to the undelivered or late faxes{under}{}.",
             backlog_clause(main)
-        ),
-    });
+        );
+    };
+    let harm = match missed_target(&worst.impact, &main.baseline) {
+        Some(value) if !worst.impact.is_harmful() => value,
+        _ => describe_harm(&worst.impact),
+    };
+    format!("The worst failure{under} is {}: {harm}.", worst.title())
+}
+
+/// Names the pairs that stop the service, although neither of their parts does.
+fn describe_fatal_pairs(main: &PolicyFindings, under: &str) -> Option<String> {
     let single_points: Vec<_> = main.single_points().flat_map(FailureFinding::all_names).collect();
-    let fatal_pairs = main.failures.iter().filter(|it| it.is_pair() && it.impact.stops_service());
-    let fatal_pairs =
-        fatal_pairs.filter(|it| it.parts.iter().all(|it| !single_points.contains(it)));
-    let fatal_pairs: Vec<_> = fatal_pairs.flat_map(FailureFinding::all_names).collect();
-    if !fatal_pairs.is_empty() {
-        let pairs = list(fatal_pairs, MAX_LISTED);
-        sentences.push(format!("Service{under} stops if both parts of a pair fail: {pairs}."));
+    let mut pairs = Vec::new();
+    for failure in &main.failures {
+        let has_single_point = failure.parts.iter().any(|part| single_points.contains(part));
+        if failure.is_pair() && failure.impact.stops_service() && !has_single_point {
+            pairs.extend(failure.all_names());
+        }
     }
-    sentences
-        .extend(main.failures.iter().find_map(|failure| describe_repair_hour(findings, failure)));
-    sentences.extend(describe_uncounted(main));
-    sentences.extend(describe_assumptions(findings));
-    sentences.splice(0..0, batch_advice::sentences(findings.batch_advice.as_ref()));
-    (sentences.remove(0), sentences)
+    pairs.first()?;
+    Some(format!("Service{under} stops if both parts of a pair fail: {}.", list(pairs, MAX_LISTED)))
 }
 
 /// Gives the worst result of the site without a failure, if it misses its target.
@@ -138,9 +170,9 @@ fn describe_baseline_miss(findings: &FailoverFindings) -> Option<String> {
         .worst_target()
         .filter(|result| result.verdict == TargetVerdict::No)?;
     Some(format!(
-        "With nothing down, the result {} is: {}.",
+        "With nothing down, {}: {}.",
         baseline_window(findings)?,
-        missed.value_and_limit()?
+        missed.result_against_target()?
     ))
 }
 
@@ -196,62 +228,60 @@ fn describe_moved_numbers(policies: &[PolicyFindings]) -> Option<String> {
     MovedNumber::describe(&mut failures.flat_map(|failure| &failure.impact.moved_numbers))
 }
 
-const NOT_SUBMITTED: &str = "faxes are not submitted, because their clients are down,";
-
 /// Fewer faxes than this in a run are not named beside a verdict.
 pub(super) const MIN_NAMED_FAXES: f64 = 0.05;
 
-/// Gives the largest mean `count` with its own failures, and names the others that have such
-/// faxes. `state` completes the number, as in "3 faxes are lost".
+/// Gives the largest mean `count` with its failures, and counts the others that have such faxes. `states`
+/// complete the number, in the singular and the plural, as in "3 faxes are lost".
 fn describe_count(
     policy: &PolicyFindings,
-    state: &str,
+    [singular, plural]: [&str; 2],
     count: fn(&Impact) -> f64,
 ) -> Option<String> {
     let mut failures: Vec<_> = policy.failures.iter().collect();
     failures.retain(|failure| count(&failure.impact) >= MIN_NAMED_FAXES);
     failures.stable_sort_by(|first, second| count(&second.impact).total_cmp(&count(&first.impact)));
-    let mean = tables::number(count(&failures.first()?.impact));
-    let (mut worst, mut others) = (Vec::new(), Vec::new());
+    let mean = count(&failures.first()?.impact);
+    let mut worst = Vec::new();
+    let mut others = 0;
     for failure in failures {
-        let names =
-            if tables::number(count(&failure.impact)) == mean { &mut worst } else { &mut others };
-        names.extend(failure.all_names());
+        if numbers::amount(count(&failure.impact)) == numbers::amount(mean) {
+            worst.extend(failure.all_names());
+        } else {
+            others += failure.all_names().count() as u64;
+        }
     }
-    let each = |names: Vec<String>| {
-        let prefix = if names.len() > 1 { "each of " } else { "" };
-        format!("{prefix}{}", list(names, MAX_LISTED))
+    let others = match others {
+        0 => String::new(),
+        _ => format!(
+            "; {} fewer",
+            pluralise(others, "other failure affects", "other failures affect")
+        ),
     };
-    let others = (!others.is_empty()).then(|| format!(", and fewer in that of {}", each(others)));
-    Some(format!(
-        "On average, {mean} {state} in the failure of {}{}.",
-        each(worst),
-        others.unwrap_or_default()
-    ))
+    let subject = match &worst[..] {
+        [only] => failure_title(only),
+        [first, second] => format!("{} or {}", failure_title(first), failure_title(second)),
+        _ => format!("{} or one of {} others", failure_title(&worst[0]), worst.len() - 1),
+    };
+    Some(format!("If {subject} fails, {}{others}.", numbers::amount_of(mean, singular, plural)))
 }
 
-/// Names the faxes that are lost, unreadable or undelivered without deciding a verdict.
+/// Names the faxes that are lost, which no target need count.
+fn describe_lost(policy: &PolicyFindings) -> Option<String> {
+    describe_count(policy, ["fax is lost", "faxes are lost"], |impact| impact.faxes.lost.value)
+}
+
+/// Names the faxes that are unreadable or not submitted, which no target counts.
 fn describe_uncounted(policy: &PolicyFindings) -> Vec<String> {
-    let mut sentences = Vec::new();
-    let mut describe = |state, count| sentences.extend(describe_count(policy, state, count));
-    describe("more faxes are undelivered, although the targets hold,", |impact| {
-        let is_unnoticed =
-            impact.verdict() == Some(TargetVerdict::Yes) && is_above_zero(&impact.faxes.missed);
-        if is_unnoticed { impact.faxes.missed.value } else { 0.0 }
-    });
-    describe("faxes are lost", |impact| {
-        if impact.verdict() == Some(TargetVerdict::No) { 0.0 } else { impact.faxes.lost.value }
-    });
-    describe("received faxes cannot be read for a time", |impact| impact.unreadable);
-    describe(NOT_SUBMITTED, |impact| impact.not_submitted);
-    let undelivered = policy.baseline.faxes.missed.value;
-    if undelivered >= MIN_NAMED_FAXES {
-        sentences.push(format!(
-            "Without any failure, {} faxes of a run are undelivered.",
-            tables::number(undelivered)
-        ));
-    }
-    sentences
+    let states =
+        ["received fax cannot be read for a time", "received faxes cannot be read for a time"];
+    let unreadable = describe_count(policy, states, |impact| impact.unreadable);
+    let states = [
+        "fax is not submitted, because its client is down",
+        "faxes are not submitted, because their clients are down",
+    ];
+    let not_submitted = describe_count(policy, states, |impact| impact.not_submitted);
+    [unreadable, not_submitted].into_iter().flatten().collect()
 }
 
 /// Returns " under" and the name of `policy`, or nothing if there is no other.
@@ -309,7 +339,10 @@ fn missed_target(impact: &Impact, baseline: &Impact) -> Option<String> {
     if baseline.verdict() == Some(TargetVerdict::No) {
         return None;
     }
-    impact.worst_target().filter(|result| result.verdict == TargetVerdict::No)?.value_and_limit()
+    impact
+        .worst_target()
+        .filter(|result| result.verdict == TargetVerdict::No)?
+        .result_against_target()
 }
 
 /// Describes what a failure adds, such as "498 more faxes undelivered and 120 more late".
@@ -318,8 +351,12 @@ pub(super) fn describe_harm(impact: &Impact) -> String {
     let counts = impact.faxes.all().into_iter().zip(STATES);
     let significant = counts.filter(|(count, state)| !state.is_empty() && is_above_zero(count));
     let phrases = significant.enumerate().map(|(index, (count, state))| {
-        let noun = if index == 0 && state != "duplicates" { " faxes" } else { "" };
-        format!("{} more{noun} {state}", tables::number(count.value))
+        let [singular, plural] = match state {
+            "duplicates" => ["more duplicate".to_owned(), "more duplicates".to_owned()],
+            _ if index == 0 => [format!("more fax {state}"), format!("more faxes {state}")],
+            _ => [format!("more {state}"), format!("more {state}")],
+        };
+        numbers::amount_of(count.value, &singular, &plural)
     });
     let phrases: Vec<_> = phrases.collect();
     match (phrases.is_empty(), impact.is_harmful()) {
@@ -384,7 +421,10 @@ pub(super) fn method(findings: &FailoverFindings) -> String {
 fn outage_times(findings: &FailoverFindings) -> Vec<String> {
     let mut outages = findings.outages.clone();
     outages.stable_sort_by_key(|outage| outage.from);
-    outages.into_iter().map(|outage| clock(findings).format_window(outage)).collect()
+    match outages[..] {
+        [only] => vec![clock(findings).format_window(only)],
+        _ => outages.into_iter().map(|outage| clock(findings).format_times(outage)).collect(),
+    }
 }
 
 const fn clock(findings: &FailoverFindings) -> RunClock {

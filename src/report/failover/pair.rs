@@ -24,7 +24,7 @@ impl FailureChange<'_> {
     fn cell(&self, respect: Respect) -> String {
         let value = |impact: &Impact| match respect {
             Respect::Targets => tables::verdict(impact).to_owned(),
-            Respect::Target(index) => impact.targets[index].value_and_limit().unwrap_or_default(),
+            Respect::Target(index) => impact.targets[index].short_result().unwrap_or_default(),
             Respect::Service => tables::service(impact),
             Respect::Count(count) => tables::number(impact.total(count)),
         };

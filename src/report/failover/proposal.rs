@@ -23,7 +23,32 @@ use crate::scenario::{LoadedScenario, Scenario};
 const ABOUT_HARDENED: &str =
     "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";
 
+/// Says what the proposal achieves, and in exactly which failures.
 pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
+    let other = if proposal.assumed_redundant().is_empty() { "" } else { "other " };
+    let scope = match (findings.has_chosen_parts, has_pairs(findings)) {
+        (true, false) => format!("in the {other}failures tried"),
+        (true, true) => format!("in the {other}single failures tried"),
+        (false, _) if !findings.assumed_redundant.is_empty() => {
+            "whenever one part fails that is not assumed redundant".to_owned()
+        }
+        (false, _) if other.is_empty() => "whenever one part fails".to_owned(),
+        (false, _) => "whenever one part fails that is not made redundant".to_owned(),
+    };
+    heading_with_scope(findings, proposal, &scope)
+}
+
+/// Like [`heading`], for a text that names the untested parts itself.
+pub(super) fn short_heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
+    let scope = if has_pairs(findings) {
+        "in every single failure tried"
+    } else {
+        "in every failure tried"
+    };
+    heading_with_scope(findings, proposal, scope)
+}
+
+fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &str) -> String {
     let changes = pluralise(proposal.changes.len() as u64, "change", "changes");
     let Some(outcome) = &proposal.outcome else {
         return if proposal.changes.is_empty() {
@@ -35,22 +60,13 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
     let [missed, undecided] =
         [TargetVerdict::No, TargetVerdict::Undecided].map(|verdict| outcome.count(verdict));
     let (total, verdict) = (outcome.failure_count(), outcome.verdict());
-    let other = if proposal.assumed_redundant().is_empty() { "" } else { "other " };
-    let mut scope = match (findings.has_chosen_parts, has_pairs(findings)) {
-        _ if total == 0 => "while nothing fails".to_owned(),
-        (true, false) => format!("in the {other}failures tried"),
-        (true, true) => format!("in the {other}single failures tried"),
-        (false, _) if !findings.assumed_redundant.is_empty() => {
-            "whenever one part fails that is not assumed redundant".to_owned()
-        }
-        (false, _) if other.is_empty() => "whenever one part fails".to_owned(),
-        (false, _) => "whenever one part fails that is not made redundant".to_owned(),
-    };
+    let mut scope = if total == 0 { "while nothing fails" } else { scope }.to_owned();
     if proposal.has_chosen_time && total > 0 {
         let start = clock(findings).format_instant(findings.outages[0].from);
         scope = format!("{scope}, if the outage starts at {start}");
     }
     let under = policy_clause(findings, outcome);
+    let failures = pluralise(total as u64, "failure", "failures");
     let result = match verdict {
         Some(TargetVerdict::Yes) if proposal.changes.is_empty() => {
             return format!("No change is needed{under}: the targets hold {scope}");
@@ -66,10 +82,10 @@ pub(in crate::report) fn heading(findings: &FailoverFindings, proposal: &Proposa
             "a target is still missed even without a failure".to_owned()
         }
         Some(TargetVerdict::No) => {
-            format!("a target is still missed in {missed} of {total} failures")
+            format!("a target is still missed in {missed} of {failures}")
         }
         _ if undecided == 0 => "the result is inconclusive".to_owned(),
-        _ => format!("the result is inconclusive in {undecided} of {total} failures"),
+        _ => format!("the result is inconclusive in {undecided} of {failures}"),
     };
     let harm = match Harm::Undelivered.rises(findings.main(), outcome).len() {
         0 => "",
@@ -153,8 +169,8 @@ pub(in crate::report) fn open_risks(
                 names(&single_points)
             ));
         }
-        let state = "faxes are still lost for good";
-        sentences.extend(describe_count(outcome, state, |impact| impact.faxes.lost.value));
+        let states = ["fax is still lost for good", "faxes are still lost for good"];
+        sentences.extend(describe_count(outcome, states, |impact| impact.faxes.lost.value));
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());

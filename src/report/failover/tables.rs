@@ -26,18 +26,6 @@ pub(in crate::report) struct TextTable {
     pub(in crate::report) rows: Vec<Vec<String>>,
 }
 
-impl TextTable {
-    /// Keeps only the columns with these `headings`.
-    pub(super) fn with_columns(self, headings: &[&str]) -> Self {
-        let kept: Vec<_> = (0..self.headings.len())
-            .filter(|&it| headings.contains(&&*self.headings[it]))
-            .collect();
-        let select =
-            |cells: &Vec<String>| kept.iter().map(|&column| cells[column].clone()).collect();
-        Self { headings: select(&self.headings), rows: self.rows.iter().map(select).collect() }
-    }
-}
-
 /// Formats a mean number of faxes, with one decimal if it is small.
 pub(in crate::report) fn number(value: f64) -> String {
     match value.abs() {
@@ -117,7 +105,7 @@ pub(in crate::report) fn worst_target(impact: &Impact) -> String {
     impact.worst_target().and_then(TargetResult::value_and_limit).unwrap_or_default()
 }
 
-pub(super) const WORST_TIME: &str = "worst\ntime";
+const WORST_TIME: &str = "worst\ntime";
 
 /// The number of counts that tables show: all, or all but the unfinished faxes.
 fn shown_counts(findings: &FailoverFindings) -> usize {

@@ -7,8 +7,7 @@ use anstyle::Style;
 
 use super::tables::{self, TextTable};
 use super::{
-    baseline_note, changes, describe_assumptions, method, notes, proposal, remedy_notes,
-    replay_command, set_options, summary,
+    changes, conclusions, method, notes, proposal, remedy_notes, replay_command, set_options,
 };
 use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
@@ -23,11 +22,8 @@ const NAME_WIDTH: usize = 48;
 
 pub(super) const BOLD: Style = Style::new().bold();
 
-/// The number of failures that a brief table lists.
-const BRIEF_ROWS: usize = 8;
-
 fn render_conclusions(findings: &FailoverFindings) -> String {
-    let (headline, sentences) = summary(findings);
+    let (headline, sentences) = conclusions(findings);
     let mut text = format!("{BOLD}{headline}{BOLD:#}\n");
     for sentence in sentences.into_iter().chain(findings.caveats.iter().map(|it| warning(it))) {
         let _ = writeln!(text, "{sentence}");
@@ -37,48 +33,6 @@ fn render_conclusions(findings: &FailoverFindings) -> String {
 
 pub(crate) fn render_warnings(caveats: &[String]) -> String {
     caveats.iter().map(|caveat| warning(caveat) + "\n").collect()
-}
-
-/// Renders what fits on a screen: the conclusions, the worst failures, and any proposal.
-pub(crate) fn render_brief(findings: &FailoverFindings, decision: Option<&Decision>) -> String {
-    const COLUMNS: [&str; 7] = [
-        "failure",
-        "undelivered",
-        "late",
-        "service",
-        "targets",
-        tables::WORST_TIME,
-        tables::WORST_TARGET,
-    ];
-    let (mut text, omitted);
-    if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
-        text = comparison.to_brief_text() + &render_warnings(&findings.caveats);
-        text.extend(describe_assumptions(findings).map(|sentence| sentence + "\n"));
-        omitted = "every failure, ".to_owned();
-    } else {
-        let mut table = tables::ranking(findings).with_columns(&COLUMNS);
-        let failures = findings.main().failures.len();
-        omitted = match table.rows.drain(failures.min(BRIEF_ROWS)..failures).count() {
-            0 => String::new(),
-            1 => "1 more row, ".to_owned(),
-            count => format!("{count} more rows, "),
-        };
-        text = render_conclusions(findings) + &render(table);
-        text.extend(baseline_note(findings).map(|note| note + "\n"));
-    }
-    text += &render_remedies(findings, decision);
-    text.push('\n');
-    if let Some(year) = &findings.year {
-        let _ = writeln!(
-            text,
-            "{}: {}",
-            crate::report::year::HEADING,
-            crate::report::year::summary(year).join(" ")
-        );
-    }
-    let further = if findings.has_chosen_parts { "notes" } else { "the effect of single remedies" };
-    text + &format!("`--all` shows {omitted}more columns and {further}.\n")
-        + &render_proposal(findings, decision)
 }
 
 /// Renders any comparison of policies, the conclusions, the ranking and the remedies. `file` is the
@@ -141,7 +95,7 @@ fn render_proposal(findings: &FailoverFindings, decision: Option<&Decision>) -> 
         }
         .to_owned();
     };
-    let mut text = format!("\n{BOLD}{}.{BOLD:#}\n", proposal::heading(findings, proposal));
+    let mut text = format!("\n{BOLD}{}.{BOLD:#}\n", proposal::short_heading(findings, proposal));
     for (number, change) in (1..).zip(&proposal.changes) {
         let item = format!(
             "{number:2}. {}\n    {}",

@@ -152,7 +152,7 @@ fn run_first_command(folder: &Path) -> String {
 fn first_command_fits_one_screen_and_prints_report_path() {
     let folder = TempDir::new().expect("a temporary folder can be created");
     let printed = run_first_command(folder.path());
-    assert!(printed.lines().count() <= 30, "{printed}");
+    assert!(printed.lines().count() <= 24, "{printed}");
     let page = folder.path().join("index.html");
     assert!(page.is_file() && printed.contains(&page.display().to_string()), "{printed}");
     assert!(folder.path().join(FIRST_CHART).is_file());

@@ -19,11 +19,10 @@ use crate::cli::options::arguments::load_for_study;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
-use crate::cli::study::output::{publish, report_location};
+use crate::cli::study::output::publish;
 use crate::cli::study::{StudyArguments, shard};
 use crate::cli::{help_footer, interrupts};
 use crate::experiment::design::path_of;
-use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::released::{self, SavedProposal};
@@ -292,9 +291,9 @@ impl Failover {
         format: OutputFormat,
     ) -> Result<(), Failure> {
         let shown = saved.filter(|_| self.propose.is_some() || self.report.is_some());
-        let text = output::render(&result, shown, format, self.all);
-        let (finished, status) =
-            (analysis.check_finished(&result), check_targets(result.findings()));
+        let text = output::render(&result, shown, format, self.all, self.report.as_deref());
+        let finished = analysis.check_finished(&result);
+        let status = check_targets(&result);
         // The files of a folder refer to the copies beside them.
         result.file.clone_from(&analysis.files[analysis.files.len() - 1].name);
         if let Some(decision) = result.decision.as_mut().filter(|_| self.report.is_some()) {
@@ -325,26 +324,26 @@ impl Failover {
         }
         screen::print(&text)?;
         finished?;
-        let render = || [output::text(&result, result.findings(), false), result.render_json()];
+        let render = || [output::text(&result, result.findings()), result.render_json()];
         AnswerFile::of(analysis, command).save(result.findings().revision, &render, &status)?;
-        if let Some(folder) = &self.report {
-            if format == OutputFormat::Table {
-                screen::print(&format!("\n{}", report_location(folder)))?;
-            }
-            if self.open {
-                screen::open(&folder.join(page::FILE))?;
-            }
+        if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
+            screen::open(&folder.join(page::FILE))?;
         }
         status
     }
 }
 
 /// Succeeds if the targets hold under every policy, in every failure.
-fn check_targets(findings: &FailoverFindings) -> Result<(), Failure> {
+fn check_targets(result: &analysis::Failover) -> Result<(), Failure> {
+    let findings = result.findings();
+    let has_changes = result.decision.iter().any(|decision| !decision.proposal.changes.is_empty());
     let (exit, message) = match findings.verdict() {
         Some(TargetVerdict::Yes) => return Ok(()),
         Some(TargetVerdict::No) if findings.policies.len() > 1 => {
             (Exit::CheckFailed, "a target is missed under at least one of the policies")
+        }
+        Some(TargetVerdict::No) if has_changes => {
+            (Exit::CheckFailed, "a target is missed without the changes")
         }
         Some(TargetVerdict::No) => (Exit::CheckFailed, "a target is missed"),
         Some(TargetVerdict::Undecided) => (

@@ -1,25 +1,32 @@
 //! Writes the findings of `faxsim failover` to the console and to its folder.
 
+use std::path::Path;
+use std::slice;
+
 use crate::analysis::{Analysis, Failover};
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
+use crate::cli::study::output::report_location;
 use crate::record::failover::FailoverFindings;
+use crate::record::failover_comparison::FailoverComparison;
 use crate::released::SavedProposal;
 use crate::report::diagram::Diagram;
-use crate::report::failover::{csv, render_brief, render_text, render_warnings};
+use crate::report::failover::{csv, render_text, render_warnings, summary};
 use crate::report::origin::Command;
 use crate::report::page::failover::ComparisonView;
 use crate::report::{json, page};
 use crate::study_store::result_files::ResultFiles;
 
-/// Formats `result` for standard output, with any proposal that an earlier model has `saved`.
+/// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is
+/// the folder of the page.
 pub(super) fn render(
     result: &Failover,
     saved: Option<&SavedProposal>,
     format: OutputFormat,
     shows_all: bool,
+    report: Option<&Path>,
 ) -> String {
     match (format, saved) {
         (OutputFormat::Json, None) => result.render_json(),
@@ -41,17 +48,25 @@ pub(super) fn render(
             if let [policy] = &mut findings.policies[..] {
                 policy.merge_copies();
             }
-            text(result, &findings, screen::is_brief(shows_all))
-                + &saved.map(SavedProposal::to_text).unwrap_or_default()
+            let saved = saved.map(SavedProposal::to_text).unwrap_or_default();
+            if screen::is_brief(shows_all) {
+                let comparison = match result.by_file.len() {
+                    1 => FailoverComparison::of(slice::from_ref(&findings), &[]),
+                    _ => result.comparison(),
+                };
+                let summary = summary(&findings, comparison.as_ref(), result.decision.as_ref());
+                return screen::render_summary(summary, report) + &saved;
+            }
+            let location = report.map(|folder| format!("\n{}", report_location(folder)));
+            text(result, &findings) + &saved + &location.unwrap_or_default()
         }
     }
 }
 
 /// `findings` are those of `result`, with the warnings to show.
-pub(super) fn text(result: &Failover, findings: &FailoverFindings, is_brief: bool) -> String {
+pub(super) fn text(result: &Failover, findings: &FailoverFindings) -> String {
     match result.comparison().filter(|_| result.by_file.len() > 1) {
         Some(comparison) => comparison.to_text() + &render_warnings(&findings.caveats),
-        None if is_brief => render_brief(findings, result.decision.as_ref()),
         None => render_text(findings, result.decision.as_ref(), &result.file),
     }
 }
@@ -65,7 +80,7 @@ pub(super) fn stage_data(
     files.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
     files.stage_bytes(
         json::failover::FILE,
-        render(result, saved, OutputFormat::Json, false).as_bytes(),
+        render(result, saved, OutputFormat::Json, false, None).as_bytes(),
     )?;
     Ok(())
 }

@@ -4,7 +4,7 @@
 mod prices;
 mod status;
 
-use std::path::{self, PathBuf};
+use std::path::{self, Path, PathBuf};
 
 use clap::{ArgGroup, Args, value_parser};
 
@@ -97,6 +97,9 @@ pub(in crate::cli) struct Plan {
     /// Open the report in your browser
     #[arg(long, requires = "report")]
     open: bool,
+    /// On a terminal, show every situation, the method and the formulas, instead of one screen
+    #[arg(long)]
+    all: bool,
     /// Print the findings as JSON instead of text
     #[arg(long)]
     json: bool,
@@ -126,7 +129,7 @@ impl Plan {
         }
         let mut plan = analysis.plan_until_cancelled(&request)?;
         if let Some(progress) = &plan.cancellation {
-            screen::print(&if self.json { plan.render_json() } else { plan.to_text() })?;
+            screen::print(&self.render(&plan, None))?;
             return Err(AnalysisError::Cancelled(progress.clone()).into());
         }
         let status = status::of(&plan);
@@ -136,18 +139,26 @@ impl Plan {
         if let Some(report) = report {
             self.write_report(report, analysis.site(), &plan)?;
         }
-        if self.json {
-            screen::print(&plan.render_json())?;
-        } else {
+        if !self.json {
             scenario_notes::remove_printed(plan.answer.warnings_mut());
-            let location =
-                self.report.as_ref().map(|folder| format!("\n{}", report_location(folder)));
-            screen::print(&(plan.to_text() + &location.unwrap_or_default()))?;
         }
+        screen::print(&self.render(&plan, self.report.as_deref()))?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
         }
         status
+    }
+
+    /// Formats `plan` for standard output. `report` is the folder of a page that has been written.
+    fn render(&self, plan: &analysis::Plan, report: Option<&Path>) -> String {
+        if self.json {
+            return plan.render_json();
+        }
+        if screen::is_brief(self.all) {
+            return screen::render_summary(plan.summary(), report);
+        }
+        let location = report.map(|folder| format!("\n{}", report_location(folder)));
+        plan.to_text() + &location.unwrap_or_default()
     }
 
     /// A report replaces its whole folder, so the runs need another.

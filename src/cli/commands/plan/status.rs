@@ -8,15 +8,13 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::capacity;
 
 pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
+    let condition = if advice.settings.is_some() { " without the free change" } else { "" };
     match answer {
         Answer::Capacity(plan) => match &plan.by_part {
-            Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design),
-            _ => check_conclusive(
-                plan,
-                advice.settings.is_some() || plan.sufficient_parts().is_some(),
-            ),
+            Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design, condition),
+            _ => check_conclusive(plan, condition),
         },
-        Answer::Designs(plan) => check_found(plan.assessed()),
+        Answer::Designs(plan) => check_found(plan.assessed(), condition),
         Answer::KeySearch(search) if search.sizing.answer.is_some() => Ok(()),
         Answer::KeySearch(search) => Err(no_answer(search.largest_verdict)),
     }
@@ -25,7 +23,7 @@ pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
 /// Succeeds if the required capacity was found for every situation that has traffic. As with a
 /// `--choose` search, it does not matter whether the current capacity is sufficient. The busy day
 /// does not count, because the user did not ask for the targets to hold on it.
-fn check_conclusive(answer: &CapacityPlan, has_other_fix: bool) -> Result<(), Failure> {
+fn check_conclusive(answer: &CapacityPlan, condition: &str) -> Result<(), Failure> {
     let situations_with_traffic = answer.situations.iter().filter(|situation| {
         !situation.at_current_capacity.is_vacuous()
             && !matches!(situation.kind, SituationKind::BusyDay(_))
@@ -40,11 +38,13 @@ fn check_conclusive(answer: &CapacityPlan, has_other_fix: bool) -> Result<(), Fa
     let noun = answer.resource;
     if let Some(needed) = unresolved.clone().find(|needed| needed.is_out_of_reach()) {
         let scope = capacity::capacity_scope(answer);
-        let unchanged = if has_other_fix { ", if nothing else changes" } else { "" };
-        let message = format_args!(
-            "a target is missed even with {} {noun}{scope}{unchanged}",
-            needed.max_tried
-        );
+        let message = match answer.by_part {
+            Some(_) => format!("more {noun} alone do not meet the targets{condition}"),
+            None => format!(
+                "a target is missed even with {} {noun}{scope}{condition}",
+                needed.max_tried
+            ),
+        };
         return Err(Failure::result(Exit::CheckFailed, message));
     }
     if unresolved.next().is_some() {
@@ -57,12 +57,13 @@ fn check_conclusive(answer: &CapacityPlan, has_other_fix: bool) -> Result<(), Fa
 }
 
 /// Succeeds if `design`, the best that was found or else the largest, is known to meet the targets.
-fn check_found(design: &Design) -> Result<(), Failure> {
+/// `condition` ends the message on a miss.
+fn check_found(design: &Design, condition: &str) -> Result<(), Failure> {
     match design.verdict {
         TargetVerdict::Yes => Ok(()),
         TargetVerdict::No => Err(Failure::result(
             Exit::CheckFailed,
-            "a target is missed even with the largest design",
+            format_args!("a target is missed even with the largest design{condition}"),
         )),
         TargetVerdict::Undecided => Err(Failure::result(
             Exit::Undecided,

@@ -28,7 +28,7 @@ use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
 use crate::report::tables::{self, Extent};
-use crate::report::{csv, json, page};
+use crate::report::{csv, json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::TimelineRecorder;
 use crate::units::Span;
@@ -57,8 +57,8 @@ enum CauseBudget {
 pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub(in crate::cli) scenario: ScenarioArguments,
-    /// Show every table, cause, server and LAN. By default, a terminal gets only the main tables, and a table of more
-    /// than ten servers or LANs has only the top three.
+    /// Show every table, cause, server and LAN. By default, a terminal gets one screen, and in a pipe a table of
+    /// more than ten servers or LANs has only the top three.
     #[arg(long)]
     all: bool,
     /// If faxes were harmed, test why: repeat the run without each fault, batch or shortage
@@ -102,14 +102,10 @@ impl Run {
             crate::cli::output::scenario_notes::print_new(&results.run.findings.caveats);
             results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
+        } else if screen::is_brief(self.all) {
+            screen::render_summary(run_summary::summary(&results), self.report.as_deref())
         } else {
-            let extent = match (self.all, screen::is_brief(self.all)) {
-                (true, _) => Extent::All,
-                (_, true) => {
-                    Extent::Brief { width: screen::width().map_or(usize::MAX, usize::from) }
-                }
-                _ => Extent::EveryTable,
-            };
+            let extent = if self.all { Extent::All } else { Extent::EveryTable };
             let tables = tables::render_results(&results, extent);
             let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
             tables

@@ -1,9 +1,7 @@
 //! Prints notes to standard error before a run, about behaviour that the user may not expect.
 
-use std::io::{self, Write};
-
 use crate::analysis::policies::queue_warning;
-use crate::cli::output::skipped_rows;
+use crate::cli::output::{screen, skipped_rows};
 use crate::experiment::lan_load::lan_loads;
 use crate::scenario::{Arrivals, Scenario, ServerBehaviour};
 use crate::units::Time;
@@ -11,7 +9,7 @@ use crate::units::Time;
 pub(super) fn print(scenario: &Scenario) {
     note_skipped_input(scenario);
     if let Some(warning) = queue_warning(scenario, [scenario.rules]) {
-        let _ = writeln!(io::stderr(), "note: {warning}");
+        screen::print_message(&format!("note: {warning}"));
     }
     note_missing_single_numbers(scenario);
     note_monitoring_cost(scenario);
@@ -25,9 +23,8 @@ fn note_missing_single_numbers(scenario: &Scenario) {
     if behaviours.any(ServerBehaviour::groups_by_number_without_profile)
         && scenario.facsimiles.iter().all(|facsimile| facsimile.lines > 1)
     {
-        let _ = writeln!(
-            io::stderr(),
-            "note: `faxes-per-call` and `hold-number-during-retry` have no effect, because no remote fax machine has `lines = 1`"
+        screen::print_message(
+            "note: `faxes-per-call` and `hold-number-during-retry` have no effect, because no remote fax machine has `lines = 1`",
         );
     }
 }
@@ -46,11 +43,10 @@ fn note_overloaded_lans(scenario: &Scenario) {
         1 => " (1 other LAN is overloaded too)".to_owned(),
         others => format!(" ({others} other LANs are overloaded too)"),
     };
-    let _ = writeln!(
-        io::stderr(),
+    screen::print_message(&format!(
         "note: faxes need {load:.1} times the capacity of {}{others_suffix}, so the backlog at the clients keeps growing",
         lan.name
-    );
+    ));
 }
 
 /// Up to this many servers can all monitor each other without a note about the cost.
@@ -65,11 +61,10 @@ fn note_monitoring_cost(scenario: &Scenario) {
     let has_peer_limit = scenario.neighbours.is_some()
         || scenario.servers.iter().any(|server| server.peers.is_some());
     if server_count > MAX_FULL_MESH_SERVERS && monitors_peers && !has_peer_limit {
-        let _ = writeln!(
-            io::stderr(),
+        screen::print_message(&format!(
             "note: each of the {server_count} servers monitors all the others; with `neighbours = 8` each monitors eight, and the run \
              takes less time and memory"
-        );
+        ));
     }
 }
 
@@ -82,16 +77,15 @@ fn note_skipped_input(scenario: &Scenario) {
             (replay.rows.len(), replay.rows.iter().filter(|row| row.at > end).count());
         // If all rows are late, the scenario's caveats name this traffic.
         if traffic.active && (1..row_count).contains(&late_count) {
-            let _ = writeln!(
-                io::stderr(),
+            screen::print_message(&format!(
                 "note: {}: the run ends before {late_count} of the {row_count} faxes in its log; remove `length` to replay them all",
                 traffic.name
-            );
+            ));
         }
         if replay.left_out.is_empty() {
             continue;
         }
         let summary = skipped_rows::summarize(&replay.left_out);
-        let _ = writeln!(io::stderr(), "note: {}: skipped in its log: {summary}", traffic.name);
+        screen::print_message(&format!("note: {}: skipped in its log: {summary}", traffic.name));
     }
 }

@@ -8,8 +8,6 @@ use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
 use super::changes::changed_keys;
 use super::sizer::{Fit, Sizer, by_kind};
 use super::{price_list, reservations, sizing};
-use crate::experiment::capacity::resource::SizedResource;
-use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::plan_advice::SettingAdvice;
@@ -125,11 +123,32 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         groups: &[SizeGroup],
     ) -> Result<Vec<String>, J::Error> {
         loop {
-            let (design, _) = self.size(structure, groups)?;
-            if self.judge.confirm(&self.load(&design)?)?.is_some() {
-                return Ok(options(&design));
+            let (design, is_screened) = self.size(structure, groups)?;
+            match self.judge.confirm(&self.load(&design)?)? {
+                Some(TargetVerdict::Yes) if !is_screened => {
+                    return Ok(options(&self.shrink_in_full_runs(design, groups)?));
+                }
+                Some(_) => return Ok(options(&design)),
+                None => {}
             }
         }
+    }
+
+    /// Lowers `ample` sizes that meet a target too narrowly for the screening to show it.
+    fn shrink_in_full_runs(
+        &mut self,
+        ample: Candidate,
+        groups: &[SizeGroup],
+    ) -> Result<Candidate, J::Error> {
+        let mut sizer = Sizer {
+            kinds: by_kind(groups, &self.prices),
+            ample_size: self.ample_size,
+            test: &mut |candidate| {
+                let verdict = self.judge.confirm(&self.load(candidate)?)?;
+                Ok(if verdict == Some(TargetVerdict::Yes) { Fit::Enough } else { Fit::TooSmall })
+            },
+        };
+        sizer.shrink(ample)
     }
 
     /// Returns the least sizes of `groups` that pass the screening, or else ample ones, and whether they pass.
@@ -158,12 +177,11 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
     /// Returns `group` with the sizes below the present one that are valid and can be bought.
     fn without_floor(&self, group: &SizeGroup) -> SizeGroup {
         let site = &self.site.loaded;
-        let mut least = 1;
-        for (part, ..) in sized_parts(&site.scenario) {
-            if group.parts.iter().any(|name| name == part.owner(&site.scenario)) {
-                least = least.max(resource_of(part).min_capacity(&site.scenario));
-            }
-        }
+        let present = self.candidate(Vec::new());
+        // Reservations and faults need a number of lines or channels to exist.
+        let is_valid =
+            |size: &u32| site.with_overrides(&present.size_options(group, *size)).is_ok();
+        let mut least = (1..group.owned).find(is_valid).unwrap_or(group.owned);
         let mut listed = Vec::new();
         if let Some(sizes) = site.listed_sizes(&group.parts[0]) {
             listed.extend(sizes.iter().filter(|size| (least..group.owned).contains(size)));
@@ -282,13 +300,13 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
 
     /// Describes `design`, unless it has no setting.
     fn advice(&self, design: &Candidate) -> Result<Option<SettingAdvice>, J::Error> {
-        let changed = self.load(design)?;
+        let new_site = self.load(design)?;
         let mut changes = Vec::new();
         for (_, edit) in &design.structure.edits {
-            let keys = changed_keys(&edit.set, &self.site.loaded, &changed);
+            let keys = changed_keys(&edit.set, &self.site.loaded, &new_site);
             changes.push(Change { kind: edit.kind.clone(), keys, cost: 0.0, reason: None });
         }
-        let purchases = changed.scenario.sizes_that_differ(&self.site.loaded.scenario);
+        let purchases = new_site.scenario.sizes_that_differ(&self.site.loaded.scenario);
         Ok((!changes.is_empty()).then(|| SettingAdvice {
             changes,
             purchases,
@@ -300,13 +318,6 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
 fn sorted(mut actions: Vec<Action>) -> Vec<Action> {
     actions.stable_sort();
     actions
-}
-
-fn resource_of(part: Part) -> SizedResource {
-    match part {
-        Part::Trunk(trunk) => SizedResource::Channels(trunk.index()),
-        _ => SizedResource::Lines(Vec::from_iter(part.server().map(|server| server.index()))),
-    }
 }
 
 /// Like [`Candidate::options`], but also with the parts that have become smaller.

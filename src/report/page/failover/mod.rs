@@ -45,7 +45,7 @@ pub(crate) fn files(
         b { (title) } span { "Failure analysis" } span { "Policy " (format::policy_name(main.policy)) }
     };
     let data_files = [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE, file];
-    let (headline, sentences) = text::summary(findings);
+    let (headline, sentences) = text::conclusions(findings);
     let [verdict, lead] = text::decision::opening(findings);
     let has_remedies =
         main.failures.iter().any(|failure| failure.remedies.iter().flatten().next().is_some());

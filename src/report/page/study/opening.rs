@@ -8,6 +8,7 @@ use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, DELIVERED_SHARE, MAX_LEFT_OUT};
 use crate::record::ranking::{Gap, RankedStudy, Ranking};
+use crate::report::conclusion::Figures;
 use crate::report::conclusion::{decisive_gap, name_or_count};
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format::join_with_and;
@@ -39,7 +40,7 @@ impl<'a> Opening<'a> {
 
     /// Words the result. `changes` are those between the study's files.
     pub(super) fn summary(&self, changes: &[FileChanges]) -> Summary {
-        let mut sentences = self.study.describe_result();
+        let mut sentences = self.study.describe_result(Figures::InSentences);
         let headline = match decisive_gap(self.ranking) {
             _ if let Some(shortfall) = self.ranking.shortfall => {
                 format!("{} leads, but delivers fewer faxes.", self.name(shortfall.leader))

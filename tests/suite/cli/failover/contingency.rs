@@ -427,7 +427,7 @@ fn summary_warns_of_harm_that_the_targets_do_not_measure() {
     let options = "--part|small|--target|calls.busy < 90 %";
     let text = failover(&TestDir::new(&balanced()), options).expect_success();
     assert!(
-        text.contains("undelivered, although the targets hold, in the failure of small"),
+        text.contains("The worst failure is small: ") && text.contains(" more faxes undelivered"),
         "{text}"
     );
 }

@@ -495,7 +495,7 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
     let site = site.on_progress(move |runs| runs < shared.load(Ordering::Relaxed));
     let mut interruptions = 0;
     let plan = loop {
-        limit.fetch_add(20, Ordering::Relaxed);
+        limit.fetch_add(10, Ordering::Relaxed);
         match site.plan(&PlanRequest::default().replications(20)) {
             Err(AnalysisError::Cancelled(status)) => {
                 let others = status.replace("are 4 lines enough?", "");
@@ -513,7 +513,7 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
 fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
     let dir = site("servers.hq.lines = 8\nservers.branch.lines = 6\n");
     let text = dir.faxsim("plan office.toml --replications 10").expect_success();
-    assert!(text.starts_with("14 lines are enough"), "{text}");
+    assert!(text.starts_with("14 lines in all are enough"), "{text}");
 
     let dir = site(
         "servers.hq.lines = 8\nservers.branch.lines = 6\ntrunks.sip = { channels = 1, servers = ['hq'] }\n",

@@ -100,7 +100,8 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
         [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
     let evaluated = run_plan(&dir, &["server down for 1 h"], &target).expect_success();
     let searched = run_plan(&dir, &[], &search_options).expect_success();
-    for warning in [&evaluated, &searched].map(|text| text.lines().nth(1).unwrap()) {
+    for text in [&evaluated, &searched] {
+        let warning = text.lines().take(3).find(|line| line.starts_with("Warning")).expect(text);
         assert_contains_all(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
     }
     assert!(!run_plan(&dir, &[], &target).expect_success().contains("Warning"));

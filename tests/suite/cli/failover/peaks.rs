@@ -90,7 +90,8 @@ fn batches_and_deferred_faxes_fail_when_they_are_sent() {
         let scenario = SITE.to_owned() + &traffic;
         let expected = missed(&findings(&scenario, &format!("--part sip --at {time}")), "sip");
         assert!(expected > 10.0, "{expected}");
-        assert!((missed(&findings(&scenario, "--part sip"), "sip") - expected).abs() < 1e-9);
+        // An outage just before the first calls end can be worse still.
+        assert!(missed(&findings(&scenario, "--part sip"), "sip") >= expected, "{time}");
     }
 }
 

@@ -13,6 +13,8 @@ mod presentation;
 mod recount;
 mod report_outlines;
 mod run;
+#[cfg(target_os = "linux")]
+mod terminal;
 mod trace;
 #[cfg(unix)]
 mod unix_files;

@@ -1,10 +1,8 @@
-//! Features that several commands share: the site's diagram, `--policy`, and short output on a terminal.
+//! Features that several commands share: the site's diagram and `--policy`.
 
 use std::fs;
 
 use crate::cli::{OFFICE, TestDir};
-#[cfg(target_os = "linux")]
-use crate::support::programs;
 
 const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
 
@@ -70,46 +68,6 @@ fn policy_option_stands_for_the_key() {
         assert!(error.starts_with("--policy hardend: ") && error.contains("`hardened`"), "{error}");
     }
     dir.faxsim("run office.toml --policy patent --set rules=hardened").expect_error(2);
-}
-
-/// Returns what `faxsim` prints on a pseudo-terminal, without styles.
-#[cfg(target_os = "linux")]
-fn on_terminal(dir: &TestDir, arguments: &str) -> String {
-    let command = format!("'{}' {arguments} 2> /dev/null", programs::faxsim_path());
-    let mut script = dir.command_for("script", ["--quiet", "--command", &command, "/dev/null"]);
-    let output =
-        script.env("NO_COLOR", "1").env("COLUMNS", "80").output().expect("util-linux has `script`");
-    String::from_utf8(output.stdout).unwrap().replace('\r', "")
-}
-
-#[test]
-#[cfg(target_os = "linux")]
-fn terminal_gets_one_screen_and_all_gets_the_rest() {
-    let dir = TestDir::new(BUSY_OFFICE);
-    for (command, detail) in [
-        ("run office.toml", "\nTimes "),
-        ("failover office.toml --replications 2", "To replay one of"),
-        (
-            "failover office.toml --replications 2 --policy conventional,patent",
-            "Under conventional",
-        ),
-        ("check --policy patent --losses 0", "\n  timer for"),
-    ] {
-        let (brief, piped) = (on_terminal(&dir, command), dir.faxsim(command).stdout);
-        assert!(brief.lines().count() <= 30 && brief.contains("`--all`"), "{brief}");
-        assert!(brief.replace('\n', " ").starts_with(piped.lines().next().unwrap()), "{brief}");
-        assert!(!brief.contains(detail) && piped.contains(detail), "{command}");
-        assert!(on_terminal(&dir, &format!("{command} --all")).contains(detail), "{command}");
-    }
-}
-
-#[test]
-#[cfg(target_os = "linux")]
-fn run_of_the_example_office_fits_80_by_24_with_a_prompt() {
-    let dir = TestDir::new(include_str!("../../../../scenarios/office-1993.toml"));
-    let text = on_terminal(&dir, "run office.toml");
-    assert!(text.contains("server16") && text.lines().count() < 24, "{text}");
-    assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
 }
 
 #[test]

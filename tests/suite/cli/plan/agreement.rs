@@ -331,16 +331,14 @@ fn answer_is_found_below_a_design_that_is_too_large() {
         1,
         [
             ("", "send.lines = 10 is the minimum"),
-            (
-                "--choose=recv.lines=8..23;--line-cost=10",
-                "Of the values given, send.lines = 10 and recv.lines",
-            ),
+            ("--choose=recv.lines=8..23;--line-cost=10", "send.lines = 10 and recv.lines"),
             ("--set=pri.when-full=no-answer", "send.lines = 10 is the minimum"),
             ("--set=send.lines=23;--also=late-after=1 h", "23 lines on send are too many"),
         ],
     ) {
         let output = run(&dir, "plan", &format!("{requirements};{options}"));
-        assert!(output.code == 0 && output.stdout.starts_with(answer), "{output:?}");
+        let is_answer = output.stdout.lines().take(2).any(|line| line.starts_with(answer));
+        assert!(output.code == 0 && is_answer, "{output:?}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! A plan judges the site as it is, tries the free changes, and sizes parts that differ or come in listed sizes.
 
+use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -22,7 +23,7 @@ fn a_peak_hour_counts_although_callers_have_the_same_rate_all_day() {
     assert_eq!(mailing["verdict"], "missed");
     assert_eq!(mailing["targets"][0]["window_s"], json!([7_200.0, 10_800.0]));
     // The Markov chain of the outgoing peak blocks 1.9 % with 7 lines.
-    let rush = baseline(&fixture("rush"), "--replications 100");
+    let rush = fixture("rush").faxsim("plan office.toml --json").json()["situations"][0].take();
     let answered = rush["targets"][0]["interval"].as_array().unwrap();
     assert!(answered[0].as_f64() < Some(0.981) && answered[1].as_f64() < Some(0.99), "{rush}");
 }
@@ -102,10 +103,10 @@ fn unequal_servers_get_sizes_that_erlang_b_finds_enough_and_not_wasteful() {
         for index in 0..random.random_range(2..=4) {
             let rate = random.random_range(10..150);
             let lines = 2 + 3 * index + 6 * (seed % 2);
-            site += &format!(
+            writeln!(site, 
                 "[servers.s{index}]\nlines = {lines}\ndisk = '20 GiB'\n[clients.c{index}]\nserver = 's{index}'\n\
-                 [[traffic]]\nfrom = 'remote'\nto = 'c{index}'\nrate = '{rate} /h'\nredials = 0\n"
-            );
+                 [[traffic]]\nfrom = 'remote'\nto = 'c{index}'\nrate = '{rate} /h'\nredials = 0"
+            ).unwrap();
             loads.push(f64::from(rate) / 30.0);
         }
         let output = TestDir::new(&site).faxsim("plan office.toml --json");

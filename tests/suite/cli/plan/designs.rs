@@ -195,8 +195,7 @@ fn larger_trunks_keep_their_size_unless_all_need_more() {
     };
     let (dir, outage) = (with_primary(8), ["provider down at 00:10"]);
     let text = plan(&dir, &outage, "--replications 20").expect_success();
-    assert_contains(&text, "the channels of the trunks are too few: raise each to at least 6.");
-    assert_contains(&text, "8 on primary (as now) and 6 on backup (now 2)");
+    assert_contains(&text, "\n6 channels on backup are enough: `--set trunks.backup.channels=6`.");
     let output = plan(&with_primary(4), &outage, "--replications 20 --json").json();
     assert_eq!(
         [0, 1].map(|index| &output["situations"][index]["needed"]["trunks"]),
@@ -263,20 +262,13 @@ fn designs_are_reported_as_text_and_as_a_page() {
     let (dir, outage) = (server_group(), ["server down at 00:10"]);
     let choose = "--choose fax.count=2..5 --choose fax.lines=1..8";
     let minimal = plan(&dir, &outage, choose).expect_success();
-    assert!(
-        minimal.starts_with(
-            "Of the values given, 3 minimal designs meet the targets, even with a server down"
-        ),
-        "{minimal}"
-    );
+    assert_contains(&minimal, "\n3 minimal designs are enough, even with a server down");
     let options = format!("{choose} --server-cost 10 --line-cost 7.25 --report answer");
     let text = plan(&dir, &outage, &options).expect_success();
     let page = read_page(&dir, "answer");
     for output in [&text, &page] {
-        assert_contains(
-            output,
-            "fax.count = 3 and fax.lines = 3, for 95.25, is the cheapest design",
-        );
+        assert_contains(output, "fax.count = 3 and fax.lines = 3 are enough");
+        assert_contains(output, "at a cost of 95.25.");
         assert_contains(output, "3 servers for 30 and 9 lines for 65.25");
     }
     assert_contains(&page, "--server-cost 10 --line-cost 7.25");
@@ -294,7 +286,7 @@ fn exit_code_tells_whether_a_design_was_found() {
     let missed =
         plan(&dir, &outage, &format!("{choose} --set failover=false --set office.number=fax1"));
     assert_eq!(missed.code, 1);
-    assert_contains(&missed.stdout, "None of these designs meets the targets");
+    assert_contains(&missed.stdout, "none of these designs meets the targets");
     assert_contains(&missed.stdout, "`--set failover=true`");
     // Two runs are too few, unless chance cannot change them.
     for (chance, code) in [(0.0, 0), (0.001, 5)] {

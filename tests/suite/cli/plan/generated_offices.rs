@@ -1,5 +1,7 @@
 //! Every size that `plan` calls enough for a generated office is tried hour by hour, in plain runs with other seeds.
 
+use std::fmt::Write as _;
+
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 use rand::{RngExt as _, SeedableRng as _};
@@ -46,7 +48,7 @@ struct Office {
 /// Returns an office with a batch, voice calls or both. Callers have the same rate all day.
 fn office(seed: u64) -> Office {
     let random = &mut ChaCha8Rng::seed_from_u64(seed);
-    let has_batch = seed % 3 != 0;
+    let has_batch = !seed.is_multiple_of(3);
     let has_voice = seed % 3 != 1;
     let mut text = format!(
         "policy = 'conventional'\nstart = 'Mon 08:00'\nlength = '{HOURS} h'\n\
@@ -56,34 +58,36 @@ fn office(seed: u64) -> Office {
     if has_voice {
         let load: f64 = random.random_range(2.0..10.0);
         let peak = 9 + random.random_range(0..4);
-        text += &format!(
+        writeln!(text, 
             "[trunks.pri]\nchannels = {}\nother-traffic = [{{ at = '08:00', load = '{:.1} erlang' }}, \
-             {{ at = '{peak:02}:00', load = '{load:.1} erlang' }}, {{ at = '{}:00', load = '{:.1} erlang' }}]\n",
+             {{ at = '{peak:02}:00', load = '{load:.1} erlang' }}, {{ at = '{}:00', load = '{:.1} erlang' }}]",
             random.random_range(10..=30),
             0.5 * load,
             peak + 1,
             0.7 * load
-        );
+        ).unwrap();
     }
     for server in 0..random.random_range(1..=2) {
-        text += &format!(
+        writeln!(
+            text,
             "[servers.s{server}]\nlines = {}\ndisk = '20 GiB'\nimaging-rate = '400 Mbit/s'\n\
-             [clients.c{server}]\nserver = 's{server}'\n",
+             [clients.c{server}]\nserver = 's{server}'",
             random.random_range(3..=10)
-        );
+        )
+        .unwrap();
         for ends in [format!("from = 'c{server}'"), format!("from = 'remote'\nto = 'c{server}'")] {
             let rate = random.random_range(15..60);
-            text += &format!(
-                "[[traffic]]\n{ends}\nstages = [{{ at = '08:00', rate = '{rate} /h' }}, {{ at = '13:30', rate = '0 /h' }}]\n"
-            );
+            writeln!(text, 
+                "[[traffic]]\n{ends}\nstages = [{{ at = '08:00', rate = '{rate} /h' }}, {{ at = '13:30', rate = '0 /h' }}]"
+            ).unwrap();
         }
     }
     if has_batch {
-        text += &format!(
-            "[[traffic]]\nname = 'mailing'\nfrom = 'c0'\nat = '{:02}:00'\nbatch = {}\ndeadline = '2 h'\n",
+        writeln!(text, 
+            "[[traffic]]\nname = 'mailing'\nfrom = 'c0'\nat = '{:02}:00'\nbatch = {}\ndeadline = '2 h'",
             random.random_range(9..=11),
             random.random_range(15..120)
-        );
+        ).unwrap();
     }
     Office { text, has_voice }
 }

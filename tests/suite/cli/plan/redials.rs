@@ -31,7 +31,7 @@ fn plan_suggests_calls_busy_when_callers_redial() {
     let text = plan_for("blocked < 60 %");
     assert!(text.contains(expected), "{text}");
     let text = plan_for("calls.busy < 60 %");
-    assert!(text.starts_with("fax.lines = 2 ") && !text.contains("Callers"), "{text}");
+    assert!(text.contains("\nfax.lines = 2 ") && !text.contains("Callers"), "{text}");
     // The prefix `in` restricts a metric to the traffic source of that name.
     let text = plan_for("in.blocked < 60 %");
     assert!(text.contains(" --target \"in.calls.busy < 60 %\"."), "{text}");

@@ -124,7 +124,7 @@ fn a_deadline_beyond_the_expiry_gets_a_warning() {
 fn plan_names_the_batch_that_decides_the_size_and_its_advice_works() {
     let dir = TestDir::new(NIGHT_BATCH);
     let text = dir.faxsim("plan office.toml").expect_success();
-    assert!(text.starts_with("The batch statements decides the size"), "{text}");
+    assert!(text.contains("\nThe batch statements decides the size"), "{text}");
     let sentence = text.lines().find(|line| line.contains("[[traffic]]")).unwrap();
     let line = sentence.split('`').skip(1).step_by(2).collect::<Vec<_>>().join("\n");
     let before = dir.faxsim("plan office.toml --json").json();

@@ -204,7 +204,7 @@ fn lines_for_1_percent_blocking_match_erlang_tables() {
 fn inclusive_limit_met_exactly_by_every_run_passes() {
     let dir = line_limited_dir("3 h", "interval = \"1 h\"");
     let text = run_plan(&dir, "s.lines=1..3", &["s.not_answered <= 0"], "").expect_success();
-    assert!(text.starts_with("s.lines = 1, the smallest value in the range, meets "), "{text}");
+    assert!(text.contains("\ns.lines = 1, the smallest value in the range, meets "), "{text}");
     assert!(text.contains("\n1           0  ± 0    15  met\n"), "{text}");
     // A strict limit is not met by equality, and any positive value misses a limit of zero.
     for target in ["s.not_answered < 0", "offered <= 0"] {
@@ -274,7 +274,7 @@ fn plan_survives_a_server_failure_in_the_busy_hour() {
     let target = ["outgoing.within(10 min) >= 90 %"];
     let no_failure = run_plan(&dir, "fax.lines=2", &target, "").expect_success();
     assert!(
-        no_failure.starts_with("fax.lines = 2, the smallest value in the range, meets "),
+        no_failure.contains("\nfax.lines = 2, the smallest value in the range, meets "),
         "{no_failure}"
     );
     assert!(
@@ -481,12 +481,13 @@ fn warning_covers_capacity_that_only_may_be_spare() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
 fn verdict_on_present_capacity_precedes_the_answer() {
     let site = "length = '4 h'\n[servers.fax]\nlines = 6\n[documents.letter]\npages = ['itu1']\n\
                 holding-time = '1 min'\n[[traffic]]\nfrom = 'remote'\nrate = '300 /h'\nredials = 0";
-    let output = TestDir::new(site).faxsim("plan office.toml --replications 10");
-    assert!(output.stderr.starts_with("In the baseline, 6 lines are not enough."), "{output:?}");
-    assert!(output.stdout.starts_with("6 lines are too few"), "{output:?}");
+    let text = TestDir::new(site).on_terminal("plan office.toml --replications 10");
+    assert!(text.starts_with("As it is, with 6 lines, the site misses"), "{text}");
+    assert!(text.contains("\n6 lines are too few"), "{text}");
 }
 
 #[test]

@@ -91,7 +91,7 @@ fn no_advice_or_proposal_takes_the_channels_of_voice() {
             "policy = 'conventional'\nstart = 'Mon 09:00'\nlength = '2 h'\n\
              servers.fax = {{ lines = 5, disk = '20 GiB', imaging-rate = '400 Mbit/s' }}\n\
              trunks.pri = {{ channels = {channels}, other-traffic = '{load:.2} erlang' }}\n\
-             trunks.spare = {{ channels = 1, servers = [] }}\n\
+             lans.office.rate = '1 Gbit/s'\n\
              documents.letter = {{ pages = ['itu1'], holding-time = '90 s' }}\n\
              traffic = [{{ from = 'remote', rate = '60 /h' }}, {{ at = '09:30', batch = 100 }}]\n"
         );
@@ -100,7 +100,7 @@ fn no_advice_or_proposal_takes_the_channels_of_voice() {
                        --replications 20 --json";
         let plan = dir.faxsim(&format!("plan office.toml {options}")).json();
         let failover = dir
-            .faxsim(&format!("failover office.toml --part spare --propose new.toml {options}"))
+            .faxsim(&format!("failover office.toml --part office --at 10:55 --for 1s --propose new.toml {options}"))
             .json();
         let mut changes = vec![&plan["change_with_purchase"]["set"], &failover["proposal"]["set"]];
         assert!(changes.iter().all(|set| set[0].is_string()), "{site}{changes:?}");

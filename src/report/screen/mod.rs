@@ -1,0 +1,162 @@
+//! Lays out the answer of `run`, `compare`, `plan` and `failover` for one screen.
+//!
+//! Each command gives a [`Summary`] as data. This module owns the width, the colours and the number of rows.
+//! `table` fits tables, `wrap` breaks lines, and `numbers` rounds.
+
+pub(crate) mod numbers;
+mod table;
+mod wrap;
+
+use anstyle::{AnsiColor, Style};
+
+pub(crate) use self::table::{Cell, Table};
+pub(crate) use self::wrap::wrap;
+use super::capacity::verdict::warning;
+use super::headline::pluralise;
+use crate::record::sizing::TargetVerdict;
+
+/// The meaning of a verdict or a cell, which its colour repeats.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tone {
+    #[default]
+    Neutral,
+    Good,
+    Doubtful,
+    Bad,
+}
+
+impl Tone {
+    fn style(self) -> Style {
+        match self {
+            Self::Neutral => Style::new(),
+            Self::Good => AnsiColor::Green.on_default(),
+            Self::Doubtful => AnsiColor::Yellow.on_default(),
+            Self::Bad => AnsiColor::Red.on_default(),
+        }
+    }
+}
+
+impl From<TargetVerdict> for Tone {
+    fn from(verdict: TargetVerdict) -> Self {
+        match verdict {
+            TargetVerdict::Yes => Self::Good,
+            TargetVerdict::Undecided => Self::Doubtful,
+            TargetVerdict::No => Self::Bad,
+        }
+    }
+}
+
+/// The size beyond which a summary leaves out details.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Budget {
+    rows: usize,
+    words: usize,
+}
+
+impl Budget {
+    /// A terminal of 24 rows, less three for standard error and the prompt.
+    const SCREEN: Self = Self { rows: 21, words: 200 };
+    /// The same for 40 rows and 300 words.
+    pub(crate) const PROPOSAL: Self = Self { rows: 37, words: 285 };
+
+    fn allows(self, text: &str) -> bool {
+        text.lines().count() <= self.rows && text.split_whitespace().count() <= self.words
+    }
+}
+
+/// The answer of a command, in the order in which it is shown. A text between backticks is never broken.
+#[derive(Clone, Debug)]
+pub(crate) struct Summary {
+    pub(crate) verdict: String,
+    pub(crate) tone: Tone,
+    /// The sentences that complete the verdict.
+    pub(crate) lead: Vec<String>,
+    pub(crate) tables: Vec<Table>,
+    /// The findings on this site that could change a decision. They always show.
+    pub(crate) findings: Vec<String>,
+    /// Further findings, the most important first. They show as far as the budget allows.
+    pub(crate) details: Vec<String>,
+    /// The reasons to doubt the answer, without a label. They always show.
+    pub(crate) warnings: Vec<String>,
+    pub(crate) next_steps: Vec<String>,
+    pub(crate) budget: Budget,
+}
+
+impl Summary {
+    /// Starts a summary whose verdict is the first of the `sentences`, and whose lead is the rest.
+    pub(crate) fn new(sentences: Vec<String>, tone: Tone) -> Self {
+        let mut sentences = sentences.into_iter();
+        Self {
+            verdict: sentences.next().unwrap_or_default(),
+            tone,
+            lead: sentences.collect(),
+            tables: Vec::new(),
+            findings: Vec::new(),
+            details: Vec::new(),
+            warnings: Vec::new(),
+            next_steps: Vec::new(),
+            budget: Budget::SCREEN,
+        }
+    }
+
+    /// Renders the summary with ANSI styles, for a terminal of `width` columns.
+    pub(crate) fn render(&self, width: usize) -> String {
+        let mut shown = self.details.len();
+        loop {
+            let text = self.render_with_details(shown, width);
+            if shown == 0 || self.budget.allows(&text) {
+                return text;
+            }
+            shown -= 1;
+        }
+    }
+
+    fn render_with_details(&self, shown: usize, width: usize) -> String {
+        let style = self.tone.style().bold();
+        let verdict = wrap(&self.verdict, width).into_iter();
+        let mut opening: Vec<_> = verdict.map(|line| format!("{style}{line}{style:#}")).collect();
+        opening.extend(wrap(&self.lead.join(" "), width));
+        let mut blocks = vec![opening];
+        blocks.extend(self.tables.iter().map(|table| table.render(width)));
+
+        let mut sentences = [&self.findings, &self.details[..shown]].concat();
+        sentences.extend(self.warnings.iter().map(|sentence| warning(sentence)));
+        blocks.push(sentences.iter().flat_map(|sentence| wrap(sentence, width)).collect());
+
+        let rest = match self.details.len() - shown {
+            0 => "the details".to_owned(),
+            hidden => pluralise(hidden as u64, "more finding", "more findings"),
+        };
+        blocks.push(wrap(&format!("{} `--all` shows {rest}.", self.next_steps.join(" ")), width));
+
+        blocks.retain(|lines| !lines.is_empty());
+        let paragraphs: Vec<_> = blocks.iter().map(|lines| lines.join("\n") + "\n").collect();
+        paragraphs.join("\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn details_give_way_but_findings_and_warnings_do_not() {
+        let numbered = |noun: &str, count: usize| -> Vec<_> {
+            (0..count).map(|number| format!("{noun} {number}.")).collect()
+        };
+        for count in 0..30 {
+            let summary = Summary {
+                findings: numbered("Finding", count / 2),
+                warnings: numbered("doubt", count / 2),
+                details: numbered("Detail", 30),
+                ..Summary::new(vec!["Verdict.".to_owned()], Tone::Bad)
+            };
+            let text = summary.render(80);
+            let shown = text.matches("Detail").count();
+            assert_eq!(text.matches("Finding").count(), count / 2);
+            assert_eq!(text.matches("Warning: doubt").count(), count / 2);
+            assert!(shown == 0 || text.lines().count() == Budget::SCREEN.rows, "{text}");
+            assert!(text.ends_with(&format!("shows {} more findings.\n", 30 - shown)), "{text}");
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! On a terminal, each main command answers on one screen.
+
+use std::fs;
+
+use crate::cli::TestDir;
+use crate::support::size::first_if_quick;
+use crate::support::{programs, recipes, repository};
+
+const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
+
+/// Returns what `faxsim` shows on a terminal of 80 columns, with these `variables` in its environment.
+fn show(dir: &TestDir, arguments: &str, variables: &str) -> String {
+    let command = format!("{variables} COLUMNS=80 '{}' {arguments}", programs::faxsim_path());
+    let mut script = dir.command_for("script", ["--quiet", "--command", &command, "/dev/null"]);
+    let output = script.output().expect("util-linux has `script`");
+    String::from_utf8(output.stdout).unwrap().replace('\r', "")
+}
+
+impl TestDir {
+    /// Returns both output streams of `faxsim` on a terminal that has neither styles nor progress bars.
+    pub(in crate::cli) fn on_terminal(&self, arguments: &str) -> String {
+        show(self, arguments, "TERM=dumb")
+    }
+}
+
+/// Only a command, or the quotation of a file in an error, may be wider.
+fn assert_fits_80_columns(text: &str) {
+    for line in text.lines().filter(|line| line.chars().count() > 80) {
+        let is_command =
+            line.trim_start_matches('(').starts_with('`') && line.matches('`').count() == 2;
+        assert!(is_command || line.contains(" | "), "{line}\nin\n{text}");
+    }
+}
+
+fn assert_four_commands_fit(dir: &TestDir, file: &str) {
+    for command in [
+        "run --causes none",
+        "compare --replications 2",
+        "plan --replications 2",
+        "failover --replications 2",
+    ] {
+        let text = dir.on_terminal(&format!("{command} {file}"));
+        assert!(text.contains("`--all`") || text.contains("error: "), "{command} {file}: {text}");
+        assert_fits_80_columns(&text);
+    }
+}
+
+#[test]
+fn every_example_fits_80_columns() {
+    let dir = TestDir::new("");
+    let list = dir.faxsim("new --list-examples").expect_success();
+    let names: Vec<_> = list.lines().filter_map(|line| line.split_whitespace().next()).collect();
+    assert!(names.len() > 40, "{list}");
+    for name in first_if_quick(1, names) {
+        let dir = TestDir::new("");
+        assert_eq!(dir.faxsim(&format!("new site.toml --example {name}")).code, 0, "{name}");
+        assert_four_commands_fit(&dir, "site.toml");
+    }
+}
+
+#[test]
+fn every_recipe_fits_80_columns() {
+    for recipe in first_if_quick(1, recipes::all()) {
+        assert_four_commands_fit(&TestDir::new(&recipes::site_with(&[&recipe])), "office.toml");
+    }
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn readme_commands_fit_one_screen() {
+    let readme = fs::read_to_string(repository().join("README.md")).unwrap();
+    let dir = TestDir::new("");
+    let mut transcript = Vec::new();
+    for command in readme.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
+        let text = dir.on_terminal(command.trim_end_matches(" --open"));
+        if ["run", "compare", "plan", "failover"].iter().any(|name| command.starts_with(name)) {
+            let has_proposal = text.contains("The design is in");
+            let rows = text.lines().count();
+            let words = text.split_whitespace().count();
+            assert!(if has_proposal { rows <= 40 && words <= 300 } else { rows <= 24 }, "{text}");
+            assert_fits_80_columns(&text);
+            transcript.push(format!("$ faxsim {command}\n{text}"));
+        }
+    }
+    insta::assert_snapshot!(transcript.join("\n"));
+}
+
+#[test]
+fn terminal_gets_one_screen_and_all_gets_the_rest() {
+    let dir = TestDir::new(BUSY_OFFICE);
+    for (command, detail) in [
+        ("run office.toml", "\nTimes "),
+        ("compare office.toml --replications 2 --policy conventional,patent", "Bonferroni"),
+        ("plan office.toml --replications 2", "Targets are evaluated"),
+        ("failover office.toml --replications 2", "To replay one of"),
+        (
+            "failover office.toml --replications 2 --policy conventional,patent",
+            "Under conventional",
+        ),
+        ("check --policy patent --losses 0", "\n  timer for"),
+    ] {
+        let brief = show(&dir, &format!("{command} 2> /dev/null"), "TERM=dumb");
+        let piped = dir.faxsim(command).stdout;
+        let max_rows = if command.starts_with("check") { 30 } else { 23 };
+        assert!(brief.lines().count() <= max_rows && brief.contains("`--all`"), "{brief}");
+        assert!(brief.replace('\n', " ").starts_with(piped.lines().next().unwrap()), "{brief}");
+        assert!(!brief.contains(detail) && piped.contains(detail), "{command}");
+        assert!(dir.on_terminal(&format!("{command} --all")).contains(detail), "{command}");
+    }
+}
+
+#[test]
+fn colour_marks_met_and_missed_unless_it_is_unwanted() {
+    let [red, green] = ["\u{1b}[31m", "\u{1b}[32m"];
+    let dir = TestDir::new(&recipes::site_with(&[]));
+    let command = "failover office.toml --part fax --at 10:00 2> /dev/null";
+    let text = show(&dir, command, "TERM=xterm");
+    assert!(
+        text.contains(&format!("{red}missed")) && text.contains(&format!("{green}met")),
+        "{text}"
+    );
+    assert!(!show(&dir, command, "TERM=xterm NO_COLOR=1").contains('\u{1b}'));
+}
+
+#[test]
+fn warnings_of_a_pipe_show_on_a_terminal_too() {
+    let dir = TestDir::new(&recipes::site_with(&[]));
+    let plan =
+        "plan office.toml --replications 5 --target 'calls.busy<50%' --also 'server down at 10:00'";
+    for command in [
+        plan,
+        &format!("{plan} --choose fax.lines=3..4"),
+        &format!("{plan} --choose fax.lines=3..4 --choose load=1"),
+    ] {
+        let brief = dir.on_terminal(command).replace('\n', " ");
+        let full = dir.on_terminal(&format!("{command} --all"));
+        let warnings: Vec<_> = full.lines().filter(|line| line.starts_with("Warning")).collect();
+        assert!(!warnings.is_empty(), "{full}");
+        assert!(warnings.iter().all(|warning| brief.contains(warning)), "{brief}");
+    }
+}
