@@ -103,7 +103,7 @@ fn unequal_servers_get_sizes_that_erlang_b_finds_enough_and_not_wasteful() {
         for index in 0..random.random_range(2..=4) {
             let rate = random.random_range(10..150);
             let lines = 2 + 3 * index + 6 * (seed % 2);
-            writeln!(site, 
+            writeln!(site,
                 "[servers.s{index}]\nlines = {lines}\ndisk = '20 GiB'\n[clients.c{index}]\nserver = 's{index}'\n\
                  [[traffic]]\nfrom = 'remote'\nto = 'c{index}'\nrate = '{rate} /h'\nredials = 0"
             ).unwrap();

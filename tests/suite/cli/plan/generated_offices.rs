@@ -58,7 +58,7 @@ fn office(seed: u64) -> Office {
     if has_voice {
         let load: f64 = random.random_range(2.0..10.0);
         let peak = 9 + random.random_range(0..4);
-        writeln!(text, 
+        writeln!(text,
             "[trunks.pri]\nchannels = {}\nother-traffic = [{{ at = '08:00', load = '{:.1} erlang' }}, \
              {{ at = '{peak:02}:00', load = '{load:.1} erlang' }}, {{ at = '{}:00', load = '{:.1} erlang' }}]",
             random.random_range(10..=30),
@@ -77,13 +77,13 @@ fn office(seed: u64) -> Office {
         .unwrap();
         for ends in [format!("from = 'c{server}'"), format!("from = 'remote'\nto = 'c{server}'")] {
             let rate = random.random_range(15..60);
-            writeln!(text, 
+            writeln!(text,
                 "[[traffic]]\n{ends}\nstages = [{{ at = '08:00', rate = '{rate} /h' }}, {{ at = '13:30', rate = '0 /h' }}]"
             ).unwrap();
         }
     }
     if has_batch {
-        writeln!(text, 
+        writeln!(text,
             "[[traffic]]\nname = 'mailing'\nfrom = 'c0'\nat = '{:02}:00'\nbatch = {}\ndeadline = '2 h'",
             random.random_range(9..=11),
             random.random_range(15..120)

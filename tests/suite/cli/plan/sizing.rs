@@ -461,7 +461,7 @@ fn design_search_says_that_its_values_have_gaps() {
     let text = plan("isdn.channels=1..5:4");
     assert!(text.contains("have gaps") && !text.contains("wider range"), "{text}");
     let text = plan("isdn.channels=1..5");
-    assert!(text.contains("isdn.channels = 3, for 3,") && !text.contains("have gaps"), "{text}");
+    assert!(text.contains("isdn.channels = 3 is enough, at a cost of 3.") && !text.contains("have gaps"), "{text}");
 }
 
 #[test]
