@@ -72,9 +72,10 @@ pub(crate) struct ScenarioFile {
 }
 
 impl ScenarioFile {
-    /// Returns whether it has no golden record, and gets none from `--bless` either.
-    pub(crate) fn lacks_golden_record(&self) -> bool {
-        !self.is_named && !self.path.with_extension(GOLDEN_EXTENSION).exists()
+    /// Returns whether it has no record of any kind, and gets none from `--bless` either.
+    pub(crate) fn lacks_record(&self) -> bool {
+        let records = [GOLDEN_EXTENSION, STORY_EXTENSION, LETTERS_EXTENSION];
+        !self.is_named && !records.iter().any(|kind| self.path.with_extension(kind).exists())
     }
 }
 

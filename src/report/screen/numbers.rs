@@ -23,7 +23,7 @@ pub(crate) fn percentage(fraction: f64, margin: f64, limit: f64, rounding: Round
     /// Absorbs the floating-point error of a complement.
     const TOLERANCE: f64 = 1e-7;
     let percent = fraction * 100.0;
-    let distance_from_end = percent.min(100.0 - percent);
+    let distance_from_end = percent.min(100.0 - percent).abs();
     let mut decimals = match distance_from_end {
         ..TOLERANCE => return format!("{:.0} %", percent.abs()),
         ..0.1 if margin < 0.001 => 2,
@@ -84,6 +84,7 @@ mod tests {
         assert_eq!([show(0.8144, 0.001), show(0.9944, 0.002)], ["81 %", "99.4 %"]);
         assert_eq!([show(0.967, 0.002), show(0.967, 0.02)], ["96.7 %", "96 %"]);
         assert_eq!([show(0.999_99, 0.0), show(1.0, 0.0)], ["99.99 %", "100 %"]);
+        assert_eq!(percentage(1.304, 0.01, 1.3, Rounding::Up), "131 %");
         assert_eq!([1.0, 0.26, 0.001, -3.04, 1234.4].map(amount), ["1", "0.3", "0", "-3", "1,234"]);
     }
 

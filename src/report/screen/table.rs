@@ -93,8 +93,11 @@ impl Table {
         }
     }
 
-    /// Returns the lines of the table, none wider than `width`.
+    /// Returns the lines of the table, none wider than `width`. A table without rows has none.
     pub(super) fn render(&self, width: usize) -> Vec<String> {
+        if self.rows.len() == 1 {
+            return Vec::new();
+        }
         let mut table = self.clone();
         if self.may_turn && !self.fits(width) && self.turned().fits(width) {
             table = self.turned();

@@ -98,7 +98,7 @@ pub(in crate::cli) struct Test {
 
 /// Says how to start the golden record of a scenario that was found in a folder.
 fn note_missing_records(scenarios: &[ScenarioFile]) {
-    let mut lacking = scenarios.iter().filter(|file| file.lacks_golden_record());
+    let mut lacking = scenarios.iter().filter(|file| file.lacks_record());
     let Some(first) = lacking.next() else { return };
     let others = match lacking.count() {
         0 => String::new(),

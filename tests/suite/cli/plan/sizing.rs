@@ -41,7 +41,7 @@ fn unreachable_target_fails() {
         (1, "result: the largest value does not meet the target\n")
     );
     assert!(
-        output.stdout.starts_with("No value of server14.lines was shown to meet "),
+        output.stdout.contains("\nNo value of server14.lines was shown to meet "),
         "{}",
         output.stdout
     );
@@ -99,7 +99,7 @@ fn result_matches_erlang_b_where_it_is_exact() {
     ];
     let overrides = ["--set", "calls.rate=7 /min", "--set", "length=20 h"];
     let text = dir.run(arguments.into_iter().chain(overrides)).expect_success();
-    assert!(text.starts_with("s.lines = 14 is the minimum that meets blocked < 1 % "), "{text}");
+    assert!(text.contains("\ns.lines = 14 is the minimum that meets blocked < 1 % "), "{text}");
     assert!(text.contains("\nErlang B, s alone "), "{text}");
     let erlang_row = text.lines().find(|line| line.starts_with("Erlang B, s alone")).unwrap();
     assert!(erlang_row.ends_with(" 14"), "{text}");
@@ -157,7 +157,7 @@ fn calls_that_spread_over_the_day_need_5_lines() {
     let dir = line_limited_dir("6 h", "rate = \"5000 /d\"");
     let text = run_plan(&dir, "s.lines=4..5", &[DELIVERY_TARGET], "").expect_success();
     assert!(
-        text.starts_with("s.lines = 5 is the minimum that meets outgoing.within(5 min) "),
+        text.contains("\ns.lines = 5 is the minimum that meets outgoing.within(5 min) "),
         "{text}"
     );
     assert!(text.contains("\nErlang C, s alone                 5\n"), "{text}");
@@ -169,7 +169,7 @@ fn calls_concentrated_in_8_hours_need_12_lines() {
     let dir = line_limited_dir("1 d", OFFICE_HOURS_TRAFFIC);
     let text = run_plan(&dir, "s.lines=1..20", &[DELIVERY_TARGET], "").expect_success();
     assert!(
-        text.starts_with("s.lines = 12 is the minimum that meets outgoing.within(5 min) "),
+        text.contains("\ns.lines = 12 is the minimum that meets outgoing.within(5 min) "),
         "{text}"
     );
     assert!(text.contains("\nErlang C in the busy hour, s alone     12\n"), "{text}");
@@ -182,7 +182,7 @@ fn borderline_values_are_reported_as_inconclusive() {
     let dir = line_limited_dir("2 h", "rate = \"625 /h\"");
     let options = "--set s.waiting-room=0 --replications 10";
     let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
-    let answer = text.lines().next().unwrap();
+    let answer = text.lines().nth(1).unwrap();
     assert!(
         answer.contains(" meets blocked < 1 % (95 % confidence). The minimum may be lower: "),
         "{text}"
@@ -197,7 +197,7 @@ fn lines_for_1_percent_blocking_match_erlang_tables() {
     let dir = line_limited_dir("200 h", "rate = \"625 /h\"");
     let options = "--set s.waiting-room=0 --set warm-up=1h";
     let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
-    assert!(text.starts_with("s.lines = 18 is the minimum that meets blocked < 1 % "), "{text}");
+    assert!(text.contains("\ns.lines = 18 is the minimum that meets blocked < 1 % "), "{text}");
 }
 
 #[test]
@@ -461,7 +461,11 @@ fn design_search_says_that_its_values_have_gaps() {
     let text = plan("isdn.channels=1..5:4");
     assert!(text.contains("have gaps") && !text.contains("wider range"), "{text}");
     let text = plan("isdn.channels=1..5");
-    assert!(text.contains("isdn.channels = 3 is enough, at a cost of 3.") && !text.contains("have gaps"), "{text}");
+    assert!(
+        text.contains("isdn.channels = 3 is enough, at a cost of 3.")
+            && !text.contains("have gaps"),
+        "{text}"
+    );
 }
 
 #[test]

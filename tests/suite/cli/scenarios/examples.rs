@@ -103,7 +103,7 @@ fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
 
 #[test]
 fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
-    let [disk, line, modem] = ["disk space", "free line", "modem"];
+    let [disk, line, modem] = ["disk space", "line", "modem"];
     let cases: [(&str, &[_]); 11] = [
         ("embodiment-1", &[(15, 14, disk)]),
         ("embodiment-2", &[(15, 14, line)]),
