@@ -86,7 +86,8 @@ fn lines_needed(set: &[String; 2]) -> String {
     faxsim.args(["--target", "calls.incoming.busy.busiest_hour < 1 %"]);
     let output = faxsim.args(["--set", &set[0], "--set", &set[1]]).output().unwrap();
     let answer = String::from_utf8(output.stdout).unwrap();
-    let lines = answer.strip_prefix("fax.lines = ").and_then(|rest| rest.split(' ').next());
+    let design = answer.lines().find_map(|line| line.strip_prefix("fax.lines = "));
+    let lines = design.and_then(|rest| rest.split(' ').next());
     lines.unwrap_or_else(|| panic!("{answer}")).to_owned()
 }
 
