@@ -10,6 +10,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+import network
 import sites
 from clock import Clock, EventLog
 from exchange import Exchange
@@ -17,10 +18,7 @@ from experiment import Fax, Outage, Part
 from sandbox import WORK, run
 from sites import BACKUP, PRIMARY, Daemons, Modems, Site
 
-# From the block that RFC 5737 reserves for examples.
-CLIENT_ADDRESS = "192.0.2.1"
 FLOATING_ADDRESS = "192.0.2.10"
-ADDRESSES = {PRIMARY: "192.0.2.11", BACKUP: "192.0.2.12"}
 # The backup has the priority of the example in keepalived.conf(5), which sets its skew time.
 PRIORITIES = {PRIMARY: 150, BACKUP: 100}
 TRACKING_SCRIPT = WORK / "check_service"
@@ -31,30 +29,13 @@ RESUBMIT_SECONDS = 1
 
 
 def configure(modems: Modems) -> None:
-    run("ip", "link", "add", "name", "switch", "up", "type", "bridge")
-    run("ip", "address", "add", f"{CLIENT_ADDRESS}/24", "dev", "switch")
-    # hfaxd looks up the name of each client.
-    with Path("/etc/hosts").open("a") as hosts:
-        hosts.write(f"{CLIENT_ADDRESS} client\n{FLOATING_ADDRESS} fax\n")
+    network.connect_servers(modems.servers())
+    network.name_host(FLOATING_ADDRESS, "fax")
     # keepalived rejects a script in a folder that anyone but root can change.
     shutil.copyfile(Path(__file__).with_name(TRACKING_SCRIPT.name), TRACKING_SCRIPT)
     TRACKING_SCRIPT.chmod(0o755)
     for site in modems.servers():
-        connect(site)
         configure_keepalived(site, modems)
-        with (site.spool / "etc/hosts.hfaxd").open("a") as clients:
-            clients.write(f"{CLIENT_ADDRESS}\n")
-
-
-def connect(site: Site) -> None:
-    """Creates the site's namespace. Its port on the switch has the site's name."""
-    run("ip", "netns", "add", site.name)
-    cable = ["type", "veth", "peer", "name", "eth0", "netns", site.name]
-    run("ip", "link", "add", "name", site.name, *cable)
-    run("ip", "link", "set", "dev", site.name, "master", "switch", "up")
-    run(*site.command("ip", "address", "add", f"{ADDRESSES[site]}/24", "dev", "eth0"))
-    for interface in "lo", "eth0":
-        run(*site.command("ip", "link", "set", "dev", interface, "up"))
 
 
 def configure_keepalived(site: Site, modems: Modems) -> None:
@@ -163,12 +144,4 @@ class Pair:
                 self.daemons |= sites.start_daemons(self.modems, [PRIMARY], self.output)
                 self.start_keepalived(PRIMARY)
             case Part.MODEMS:
-                self.replace_modems()
-
-    def replace_modems(self) -> None:
-        daemons, lines = self.daemons[PRIMARY], self.modems.of(PRIMARY)
-        # A faxgetty that has survived may still hold the old device.
-        sites.kill_processes(daemons.gettys)
-        daemons.modems = [sites.start_modem(modem, self.output) for modem in lines]
-        time.sleep(sites.GETTY_DELAY_SECONDS)
-        daemons.gettys = [sites.start_getty(modem, self.output) for modem in lines]
+                sites.replace_modems(self.modems.of(PRIMARY), self.daemons[PRIMARY], self.output)
