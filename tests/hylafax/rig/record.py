@@ -4,7 +4,7 @@
     tests/hylafax/rig/record.py tests/hylafax/smoke.toml target/smoke --speed 5
 
 The folder receives events.tsv, states.tsv, the server's xferfaxlog, and logs/ for finding causes.
-With a pair of servers, each has its states.tsv and xferfaxlog in a folder of its name.
+With several servers, each has its states.tsv and xferfaxlog in a folder of its name.
 
 Needs root on Debian 12, with gcc, iproute2 and libtiff-tools. HylaFAX, iaxmodem and keepalived
 are unpacked under target/, not installed. They run in namespaces of their own, with no link to the
@@ -19,7 +19,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from experiment import ExperimentError, load_experiment
+from experiment import GROUP_POLICIES, ExperimentError, load_experiment
 
 RIG = Path(__file__).resolve().parent
 TARGET = RIG.parents[2] / "target"
@@ -86,13 +86,18 @@ def main() -> None:
         metavar="1..10",
         help="run the clock this many times as fast; processing then appears slower",
     )
+    parser.add_argument(
+        "--policy",
+        choices=GROUP_POLICIES,
+        help="for a group of three servers: whether they work alone or share their load",
+    )
     arguments = parser.parse_args()
     try:
-        experiment = load_experiment(arguments.scenario)
+        experiment = load_experiment(arguments.scenario, arguments.policy)
     except ExperimentError as error:
         sys.exit(f"{arguments.scenario}: {error}")
-    if experiment.is_pair and arguments.speed > 1:
-        sys.exit("a pair runs only in real time, because --speed cannot reach the timers of TCP")
+    if experiment.networked_servers and arguments.speed > 1:
+        sys.exit("several servers run only in real time: --speed cannot reach the timers of TCP")
     if (arguments.folder / "events.tsv").exists():
         sys.exit(f"{arguments.folder} already holds a recording; name another folder")
     if os.geteuid() != 0:
@@ -107,7 +112,8 @@ def main() -> None:
     supervise = ["setpriv", "--pdeathsig=KILL", "unshare", "--kill-child"]
     namespaces = ["--net", "--mount", "--pid", "--uts", "--ipc", "--mount-proc"]
     paths = [path.resolve() for path in (arguments.scenario, arguments.folder, unpacked)]
-    lab: list[str | Path] = [sys.executable, "-B", RIG / "lab.py", *paths, str(arguments.speed)]
+    options = [str(arguments.speed), arguments.policy or ""]
+    lab: list[str | Path] = [sys.executable, "-B", RIG / "lab.py", *paths, *options]
     try:
         sys.exit(subprocess.call([*supervise, *namespaces, "--propagation=private", *lab]))
     except KeyboardInterrupt:
