@@ -1,37 +1,25 @@
 //! Compares failover with that of two real servers behind keepalived's floating address.
-//!
-//! Each fax of these runs has a number of its own, which identifies it on either server.
 
 use std::fmt::{self, Write as _};
 use std::path::PathBuf;
 
-use serde_json::Value as Json;
-
 use super::comparison::Pair;
-use super::experiment::{Experiment, read, rows};
-use crate::support::{doc_figures, programs, repository};
+use super::deliveries::{self, Delivery, MAX_RIG_DELAY_SECONDS, take_delivery};
+use super::experiment::{Experiment, read};
+use crate::support::{doc_figures, repository};
 
 const CRASH: &str = "v-pair-crash";
 const CUT_LINK: &str = "v-pair-link";
 const DEAD_MODEMS: &str = "v-pair-modems";
 const VALIDATION: [&str; 3] = [CRASH, CUT_LINK, DEAD_MODEMS];
 
-/// In the order of the scenarios, which is that of the process IDs in a Chrome trace.
+/// In the order of the scenarios.
 const SERVERS: [&str; 2] = ["primary", "backup"];
 
 // These limits were set before the runs.
 const MIN_SAME_SERVER_PERCENT: usize = 90;
 const MAX_MEAN_ERROR_PERCENT: f64 = 10.0;
 const MAX_RESUMPTION_ERROR_SECONDS: f64 = 5.0;
-const MAX_RIG_DELAY_SECONDS: f64 = 0.5;
-
-/// A call that delivered a fax. Times are in seconds from the start.
-struct Delivery {
-    number: String,
-    server: &'static str,
-    dial: f64,
-    hang_up: f64,
-}
 
 struct PairRun {
     folder: PathBuf,
@@ -46,12 +34,6 @@ impl PairRun {
         Self { experiment, events: read(&folder.join("events.tsv")), folder }
     }
 
-    /// Returns the time of the last `event` whose row ends with `subject`.
-    fn time_of_last(&self, event: &str, subject: &str) -> f64 {
-        let matches = rows(&self.events).filter(|row| row[1] == event && row.ends_with(&[subject]));
-        matches.last().unwrap()[0].parse().unwrap()
-    }
-
     /// Returns the times of the fault and of its repair.
     fn outage(&self) -> (f64, f64) {
         let root: toml::Table = read(&self.experiment.scenario).parse().unwrap();
@@ -61,31 +43,9 @@ impl PairRun {
         (at, at + duration)
     }
 
-    /// Reads the deliveries from the servers' logs, and their times from the exchange's.
-    fn measured(&self) -> Vec<Delivery> {
-        let mut deliveries = Vec::new();
-        for server in SERVERS {
-            let log = read(&self.folder.join(server).join("xferfaxlog"));
-            for row in rows(&log).filter(|row| row[1] == "SEND" && row[13] == "\"\"") {
-                let number = row[7].trim_matches('"');
-                deliveries.push(Delivery {
-                    number: number.to_owned(),
-                    server,
-                    dial: self.time_of_last("dial", number),
-                    hang_up: self.time_of_last("end", number),
-                });
-            }
-        }
-        deliveries
-    }
-
     /// Compares the recording with a simulation that has the further `options`.
     fn compare(&self, options: &[&str]) -> Failover {
-        let mut faxsim = programs::faxsim();
-        faxsim.arg("trace").arg(&self.experiment.scenario).args(["--format", "chrome"]);
-        let output = faxsim.args(options).output().unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        self.compare_with_trace(&String::from_utf8(output.stdout).unwrap())
+        self.compare_with_trace(&deliveries::simulate(&self.experiment.scenario, options))
     }
 
     /// Compares the recording with the prediction that was saved before the run.
@@ -94,7 +54,8 @@ impl PairRun {
     }
 
     fn compare_with_trace(&self, trace: &str) -> Failover {
-        let (mut measured, mut predicted) = (self.measured(), read_trace(trace));
+        let mut measured = deliveries::read_recording(&self.folder, &SERVERS);
+        let mut predicted = deliveries::read_trace(trace, &SERVERS);
         let (fault_at, repair_at) = self.outage();
         let faxes = self.experiment.faxes.iter().map(|fax| ComparedFax {
             at: fax.at,
@@ -103,34 +64,6 @@ impl PairRun {
         });
         Failover { fault_at, repair_at, faxes: faxes.collect() }
     }
-}
-
-/// Reads the deliveries in a Chrome trace, which has one event per line.
-fn read_trace(trace: &str) -> Vec<Delivery> {
-    let mut deliveries = Vec::new();
-    for event in trace.lines().filter(|event| event.contains(r#""ph":"X""#)) {
-        let span: Json = serde_json::from_str(event.trim_end_matches(',')).unwrap();
-        if span["args"]["end"] == "complete" {
-            let [dial, duration] = ["ts", "dur"].map(|key| span[key].as_f64().unwrap() / 1e6);
-            let machine = span["args"]["facsimile"].as_str().unwrap();
-            let process = usize::try_from(span["pid"].as_u64().unwrap()).unwrap();
-            deliveries.push(Delivery {
-                number: machine.trim_start_matches('n').to_owned(),
-                server: SERVERS[process - 1],
-                dial,
-                hang_up: dial + duration,
-            });
-        }
-    }
-    deliveries
-}
-
-/// Removes the delivery to `number`, if there is one. A duplicate fails the test.
-fn take_delivery(deliveries: &mut Vec<Delivery>, number: &str) -> Option<Delivery> {
-    let index = deliveries.iter().position(|delivery| delivery.number == number)?;
-    let delivery = deliveries.remove(index);
-    assert!(deliveries.iter().all(|other| other.number != number), "{number} got a duplicate");
-    Some(delivery)
 }
 
 struct ComparedFax {
@@ -234,9 +167,8 @@ impl fmt::Display for Failover {
 #[test]
 fn the_rig_kept_time_while_it_ran_the_pair() {
     for name in VALIDATION {
-        let run = PairRun::load(name);
-        let stop = rows(&run.events).find(|row| row[1] == "stop").unwrap();
-        assert!(stop[3].parse::<f64>().unwrap() <= MAX_RIG_DELAY_SECONDS, "{name}: {stop:?}");
+        let delay = deliveries::longest_rig_delay(&PairRun::load(name).events);
+        assert!(delay <= MAX_RIG_DELAY_SECONDS, "{name}: {delay} s");
     }
 }
 
@@ -309,10 +241,11 @@ fn published_hylafax_failover() {
         let run = PairRun::load(name);
         let failover = run.compare_as_predicted();
         let (count, mean) = (failover.during_outage().count(), failover.mean_completion_time());
+        let address_moves_at = deliveries::time_of_last(&run.events, "takes-address", "backup");
         let cells = [
             format!("[{name}](../tests/hylafax/validation/{name}/scenario.toml)"),
             run.experiment.title.clone(),
-            format!("{:.1} s", run.time_of_last("takes-address", "backup") - failover.fault_at),
+            format!("{:.1} s", address_moves_at - failover.fault_at),
             format!(
                 "{:.1} s, {:+.1} s",
                 failover.resumption().measured,

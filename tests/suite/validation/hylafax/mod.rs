@@ -6,6 +6,7 @@
 
 mod comparison;
 mod crashes;
+mod deliveries;
 mod experiment;
 mod failover;
 mod live;
