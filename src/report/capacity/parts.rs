@@ -36,7 +36,8 @@ pub(crate) fn name(parts: &[PartSize]) -> String {
 
 /// Like [`name`], followed by "is" or "are".
 fn name_with_verb(parts: &[PartSize]) -> String {
-    let verb = if let [PartSize { size: 1, .. }] = parts { "is" } else { "are" };
+    let is_singular = parts.iter().all(|part| part.size == 1 && part.key == parts[0].key);
+    let verb = if is_singular { "is" } else { "are" };
     format!("{} {verb}", name(parts))
 }
 

@@ -97,10 +97,29 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
             let design = self.without_needless_settings(cheapest)?;
             match self.judge.confirm(&self.load(&design)?)? {
                 Some(TargetVerdict::Yes) => return self.advice(&design),
-                Some(_) => return Ok(None),
+                Some(TargetVerdict::Undecided) => return self.advice_with_margin(&design),
+                Some(TargetVerdict::No) => return Ok(None),
                 None => {}
             }
         }
+    }
+
+    /// Enlarges an inconclusive `design` until full runs confirm it. The least sizes that pass the screening are
+    /// near a limit, so a fixed number of runs often cannot decide them.
+    fn advice_with_margin(
+        &mut self,
+        design: &Candidate,
+    ) -> Result<Option<SettingAdvice>, J::Error> {
+        let mut sizer = Sizer {
+            kinds: by_kind(&design.structure.groups, &self.prices),
+            ample_size: self.ample_size,
+            test: &mut |candidate| self.confirmed_fit(candidate),
+        };
+        let grown = sizer.grow(design)?;
+        if self.confirmed_fit(&grown)? != Fit::Enough {
+            return Ok(None);
+        }
+        self.advice(&grown)
     }
 
     /// Returns the options that enlarge the site until it meets its targets, or else give it ample sizes.
@@ -296,6 +315,16 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
             Some(miss) if miss.is_of_voice() => Fit::BlocksVoice,
             Some(_) => Fit::TooSmall,
         })
+    }
+
+    /// Like [`Self::fit`], but only a design that full runs confirm is enough.
+    fn confirmed_fit(&mut self, candidate: &Candidate) -> Result<Fit, J::Error> {
+        let fit = self.fit(candidate)?;
+        if fit != Fit::Enough {
+            return Ok(fit);
+        }
+        let verdict = self.judge.confirm(&self.load(candidate)?)?;
+        Ok(if verdict == Some(TargetVerdict::Yes) { Fit::Enough } else { Fit::TooSmall })
     }
 
     /// Describes `design`, unless it has no setting.

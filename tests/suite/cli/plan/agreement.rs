@@ -337,7 +337,8 @@ fn answer_is_found_below_a_design_that_is_too_large() {
         ],
     ) {
         let output = run(&dir, "plan", &format!("{requirements};{options}"));
-        let is_answer = output.stdout.lines().take(2).any(|line| line.starts_with(answer));
+        // The verdict on the present site and a free change can precede the size.
+        let is_answer = output.stdout.lines().take(3).any(|line| line.contains(answer));
         assert!(output.code == 0 && is_answer, "{output:?}");
     }
 }

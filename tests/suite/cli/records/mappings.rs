@@ -120,11 +120,11 @@ fn weekly_files_give_the_model_of_the_joined_file() {
 #[ignore = "sizes three sites"]
 fn sites_get_the_lines_that_their_calls_need() {
     for (logs, options, expected) in [
-        (&["inbox.csv.gz"][..], " --replications 40", "5 needed, none to spare"),
+        (&["inbox.csv.gz"][..], "", "5 needed, none to spare"),
         (&WEEKS, "", "6 lines are enough"),
         (
             &["many-numbers-freeswitch.csv.gz"],
-            " --choose server1.lines=1..25 --replications 20",
+            " --choose server1.lines=1..25 --replications 300",
             "server1.lines = 16 is the minimum",
         ),
     ] {
