@@ -9,13 +9,14 @@ import sys
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
+from statistics import fmean
 
 import agent
 import network
 import sites
 from clock import EventLog
 from exchange import Exchange
-from experiment import Fax, Group, ModemFault
+from experiment import GROUP_SERVERS, Experiment, Fax, Group, ModemFault
 from sites import Daemons, Modems, Site
 
 
@@ -75,3 +76,26 @@ class GroupServers:
         exchange.events.write("repair", f"{site.name}.modem")
         exchange.dead_ports = set()
         sites.replace_modems(lines, daemons[site], output)
+
+
+def read_rows(path: Path) -> list[list[str]]:
+    return [line.split("\t") for line in path.read_text().splitlines()]
+
+
+def describe_deliveries(experiment: Experiment, folder: Path) -> str:
+    """Returns the faxes of each server and their mean completion time, from a recording."""
+    submissions = {fax.machine.number: fax.at for fax in experiment.outbound}
+    events = read_rows(folder / "events.tsv")
+    hang_ups = {row[3]: float(row[0]) for row in events if row[1] == "end"}
+    completion_times: list[float] = []
+    counts: list[str] = []
+    for server in GROUP_SERVERS:
+        # xferfaxlog(5): the eighth field is the number, and the fourteenth any error.
+        log = read_rows(folder / server / "xferfaxlog")
+        numbers = [row[7].strip('"') for row in log if row[1] == "SEND" and row[13] == '""']
+        completion_times += [hang_ups[number] - submissions[number] for number in numbers]
+        counts.append(f"{server} {len(numbers)}")
+    if not completion_times:
+        return "No fax was sent."
+    mean = fmean(completion_times)
+    return f"Faxes sent: {', '.join(counts)}. Mean completion time: {mean:.1f} s."
