@@ -111,7 +111,8 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
         count => format!(" The details have {}.", pluralise(count as u64, "warning", "warnings")),
     };
     format!(
-        "{}. Load sharing between fax servers has not been compared with a real system.{warnings}",
+        "{}. Load sharing has been compared with real fax servers only for outgoing faxes under the \
+         policy patent, and with faxsim's own test agent beside each server.{warnings}",
         format::capitalise(&values)
     )
 }

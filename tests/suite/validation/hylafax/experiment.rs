@@ -66,8 +66,8 @@ impl Experiment {
             let text = |key| row.get(key).and_then(toml::Value::as_str);
             Fax {
                 at: text("at").unwrap().trim_end_matches(" s").parse().unwrap(),
-                number: text("from").or(text("to")).unwrap().trim_start_matches('n').to_owned(),
-                is_inbound: text("from").is_some(),
+                number: text("to").or(text("from")).unwrap().trim_start_matches('n').to_owned(),
+                is_inbound: text("to").is_none(),
             }
         });
         Self {

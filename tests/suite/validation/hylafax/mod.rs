@@ -9,9 +9,11 @@ mod crashes;
 mod deliveries;
 mod experiment;
 mod failover;
+mod gain_plot;
 mod live;
 mod plot;
 mod published;
+mod sharing;
 
 use std::path::PathBuf;
 

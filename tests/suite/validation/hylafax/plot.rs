@@ -33,7 +33,7 @@ const HEIGHT: f64 = TOP + SIDE + 50.0;
 const TICK_SECONDS: usize = 120;
 
 /// The colours are those of the reports.
-const STYLE: &str = "\
+pub(super) const STYLE: &str = "\
 :root{color-scheme:light dark;--bg:#fff;--ink:#1a1d21;--pale:#5c656f;--line:#d9dde1;--work:#0072b2}
 @media (prefers-color-scheme:dark){\
 :root{--bg:#12161b;--ink:#e8ecf0;--pale:#9da8b3;--line:#333c46;--work:#56b4e9}}
