@@ -22,6 +22,19 @@ struct Example {
     logs: &'static [(&'static str, &'static str)],
 }
 
+impl Example {
+    /// Returns the scenario for a copy at `path`. The commands in its comments then name that copy
+    /// instead of the file in the repository.
+    fn text_for(&self, path: &Path) -> String {
+        let argument = format::path_argument(path);
+        // TOML allows no control character in a comment.
+        if argument.contains(char::is_control) {
+            return self.text.to_owned();
+        }
+        self.text.replace(&format!("scenarios/{}.toml", self.name), &argument)
+    }
+}
+
 macro_rules! include_scenario {
     ($($path:literal),+) => {
         include_str!(concat!("../../../../scenarios/", $($path),+))
@@ -111,14 +124,15 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
     let example = find(name)?;
     let Some(path) = path else {
         if example.logs.is_empty() {
-            return screen::print(example.text);
+            return screen::print(&example.text_for(Path::new("FILE")));
         }
         let message = format_args!(
             "this example comes with log files; use `faxsim new FILE --example {name}`"
         );
         return Err(Failure::new(Exit::Usage, message));
     };
-    let mut files = vec![(path.to_owned(), example.text)];
+    let scenario = example.text_for(path);
+    let mut files = vec![(path.to_owned(), scenario.as_str())];
     files.extend(example.letters.map(|text| (path.with_extension("letters"), text)));
     let logs = example.logs.iter().map(|(name, text)| (path.with_file_name(name), *text));
     // An earlier copy of the example may have written the same logs.

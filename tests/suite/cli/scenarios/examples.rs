@@ -28,11 +28,58 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
         let name = name.replace("patent/", "seed/");
         // A `.letters` file holds the expected message sequence. Not every example has one.
         for extension in ["toml", "letters"] {
-            let original = fs::read(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
-            let copy = fs::read(dir.path(&format!("site.{extension}"))).ok();
-            assert_eq!(copy, original, "{name}.{extension}");
+            let original = fs::read_to_string(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
+            let expected =
+                original.map(|text| text.replace(&format!("scenarios/{name}.toml"), "site.toml"));
+            let copy = fs::read_to_string(dir.path(&format!("site.{extension}"))).ok();
+            assert_eq!(copy, expected, "{name}.{extension}");
         }
         dir.faxsim("explain site.toml").expect_success();
+    }
+}
+
+/// Returns the arguments of each command in the comments of `scenario`. Between backticks, a command
+/// without arguments is only a mention.
+fn commands_in_comments(scenario: &str) -> Vec<&str> {
+    let mut commands = Vec::new();
+    for comment in scenario.lines().filter_map(|line| line.strip_prefix('#')) {
+        if let Some(command) = comment.trim().strip_prefix("faxsim ") {
+            commands.extend(command.split('#').next().map(str::trim));
+        }
+        let quotations = comment.split('`').filter_map(|text| text.strip_prefix("faxsim "));
+        commands.extend(quotations.filter(|text| text.contains(".toml") || text.contains("trace")));
+    }
+    commands
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn commands_in_the_comments_of_examples_work_outside_the_repository() {
+    let list = TestDir::new("").faxsim("new --list-examples").expect_success();
+    let mut count = 0;
+    for name in list.lines().filter_map(|line| line.split(' ').next()) {
+        let dir = TestDir::new("");
+        dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
+        let scenario = fs::read_to_string(dir.path("site.toml")).unwrap();
+        for command in commands_in_comments(&scenario) {
+            // Two replications keep the studies short, and can leave a verdict inconclusive.
+            let is_study = command.starts_with("compare") || command.starts_with("failover");
+            let options = if is_study { "--replications 2" } else { "" };
+            let output = dir.faxsim(&format!("{} {options}", command.trim_end_matches(" --open")));
+            assert!([0, 1, 5].contains(&output.code), "{name}: {command}: {}", output.stderr);
+            count += 1;
+        }
+    }
+    assert!(count > 0);
+}
+
+#[test]
+fn index_of_the_examples_names_each_file_or_its_folder() {
+    let index = fs::read_to_string(format!("{EXAMPLES_DIR}/README.md")).unwrap();
+    for entry in fs::read_dir(EXAMPLES_DIR).unwrap() {
+        let name = entry.unwrap().file_name().into_string().unwrap();
+        let is_example = name != "README.md" && !name.starts_with('.');
+        assert!(!is_example || index.contains(&format!("]({name})")), "{name}");
     }
 }
 
