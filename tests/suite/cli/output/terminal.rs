@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::cli::TestDir;
 use crate::support::size::first_if_quick;
-use crate::support::{programs, recipes, repository};
+use crate::support::{doc_figures, programs, recipes, repository};
 
 const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
 
@@ -65,11 +65,32 @@ fn every_recipe_fits_80_columns() {
     }
 }
 
+/// Returns the README, and a folder that has its small scenario.
+fn readme_and_its_folder() -> (String, TestDir) {
+    let readme = fs::read_to_string(repository().join("README.md")).unwrap();
+    let (_, rest) = readme.split_once("```toml\n").unwrap();
+    let (scenario, _) = rest.split_once("```").unwrap();
+    let dir = TestDir::new("");
+    fs::write(dir.path("small.toml"), scenario).unwrap();
+    (readme, dir)
+}
+
+#[test]
+fn published_readme_shows_what_a_terminal_gets() {
+    let (readme, dir) = readme_and_its_folder();
+    dir.faxsim("new departments.toml --example three-departments").expect_success();
+    for name in ["run", "compare"] {
+        let mut commands = readme.lines().filter_map(|line| line.strip_prefix("    faxsim "));
+        let command = commands.find(|command| command.starts_with(name)).unwrap();
+        let text = dir.on_terminal(command.trim_end_matches(" --open"));
+        doc_figures::check_section("README.md", name, &format!("```text\n{text}```\n"));
+    }
+}
+
 #[test]
 #[ignore = "makes thousands of runs"]
 fn readme_commands_fit_one_screen() {
-    let readme = fs::read_to_string(repository().join("README.md")).unwrap();
-    let dir = TestDir::new("");
+    let (readme, dir) = readme_and_its_folder();
     let mut transcript = Vec::new();
     for command in readme.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
         let text = dir.on_terminal(command.trim_end_matches(" --open"));
