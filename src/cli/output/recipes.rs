@@ -1,7 +1,7 @@
 //! Finds the recipes of the manual by the user's words.
 
 const MANUAL: &str = include_str!("../../../docs/recipes.md");
-const CONTEXT: &str = "The names are those of `faxsim new FILE --example one-office`. If your file already has a table, add only its keys.\n";
+const CONTEXT: &str = "The names are those of `faxsim new FILE --example one-office`. If your file already has a table, add or replace only its keys.\n";
 
 /// Returns the recipes whose title or introduction has all words of `query`, as text. A path such as
 /// `servers.lines` asks for a key, and has none.

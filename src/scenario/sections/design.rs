@@ -41,9 +41,10 @@ section! {
         /// The numbers of lines or channels that can be bought, with names as in `keep`. The most
         /// specific name applies. Default: any number.
         sizes: Option<Vec<SizeList>> = SizesParser, optional;
-        /// The price of a line, also for `faxsim plan`. Default: a relative weight of 1.
+        /// The price of a line in a proposal. `faxsim plan` uses it only when it compares designs, as
+        /// with several `--choose` options or parts of different sizes. Default: a relative weight of 1.
         line_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
-        /// The price of a trunk's channel, also for `faxsim plan`. Default: a relative weight of 1.
+        /// The price of a trunk's channel, used like `line-cost`. Default: a relative weight of 1.
         channel_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a larger disk. Default: a relative weight of 10.
         disk_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
@@ -53,7 +54,7 @@ section! {
         load_balancer_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
         /// The price of a trunk without its channels. Default: a relative weight of 50.
         trunk_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
-        /// The price of a server without its lines, also for `faxsim plan`. Default: a relative
+        /// The price of a server without its lines, used like `line-cost`. Default: a relative
         /// weight of 100.
         server_cost: Option<f64> = float(0.0, MAX_PRICE), optional;
     }

@@ -82,7 +82,8 @@ section! {
         load: f64 = float(0.0, MAX_LOAD), default "1.0";
         /// Weekday and time of day at the start.
         start: Clock = clock(), default r#""Mon 00:00""#;
-        /// A fax whose result takes longer than this counts as late, unless its source has a `deadline`.
+        /// A fax that takes longer than this to arrive is late, unless its source has a `deadline`. The
+        /// metric `late` applies the same limit to the time until the client has a result.
         late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
         /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
         acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;

@@ -177,6 +177,18 @@ fn published_readme_and_tutorial_work_in_one_empty_folder() {
 
 #[test]
 #[ignore = "makes hundreds of runs"]
+fn published_sweep_of_load_and_imbalance() {
+    let mut shell = Shell::in_clone();
+    shell.run("faxsim new office.toml");
+    shell.follow(Path::new("docs/studies.md"));
+    for name in ["load", "imbalance"] {
+        let chart = format!("by-{name}/01-outgoing.within(5 min)-means.svg");
+        shell.check_picture(&chart, &format!("docs/sweep-{name}.svg"));
+    }
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
 fn published_study_of_routing_methods() {
     let mut shell = Shell::in_clone();
     shell.follow(Path::new("docs/redundancy.md"));

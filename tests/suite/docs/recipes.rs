@@ -22,7 +22,7 @@ const CASES: [(&str, &str, &str); 9] = [
 
 fn recipes() -> Vec<String> {
     let recipes = recipes::all();
-    assert_eq!(recipes.len(), CASES.len() + 3);
+    assert_eq!(recipes.len(), CASES.len() + 5);
     recipes
 }
 
@@ -90,6 +90,31 @@ fn growth_multiplies_the_rates() {
     let offered = documents.next().unwrap().unwrap()["metrics"]["extra.offered"].as_f64().unwrap();
     // Four standard deviations of a Poisson count.
     assert!((offered - 2000.0).abs() < 180.0, "{offered}");
+}
+
+/// Returns the metrics of one run of the example, with the recipe that `words` find.
+fn metrics_with_recipe(words: &str, options: &str) -> serde_json::Value {
+    let text = run_with_recipe(words, "", &format!("run site.toml --json --causes none {options}"));
+    let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<serde_json::Value>();
+    documents.next().unwrap().unwrap()["metrics"].take()
+}
+
+#[test]
+fn daily_volume_is_offered_on_each_day() {
+    let metrics = metrics_with_recipe("daily volume", "--set length=2d --set fax.lines=12");
+    let offered = metrics["daily.offered"].as_f64().unwrap();
+    // Four standard deviations of a Poisson count.
+    assert!((offered - 2_800.0).abs() < 212.0, "{offered}");
+}
+
+#[test]
+fn faxes_have_three_pages_on_average() {
+    let metrics = metrics_with_recipe("pages average", "--set load=10 --set fax.lines=30");
+    let [pages, sent, received] =
+        ["fax.pages", "fax.sent", "fax.received"].map(|name| metrics[name].as_f64().unwrap());
+    let mean = pages / (sent + received);
+    // Four standard errors of 2,000 geometric counts, whose variance is 6.
+    assert!((mean - 3.0).abs() < 0.22, "{mean}");
 }
 
 #[test]

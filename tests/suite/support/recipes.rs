@@ -12,7 +12,7 @@ pub(crate) fn all() -> Vec<String> {
     blocks.map(str::to_owned).collect()
 }
 
-/// Returns the example with the tables and keys of all `additions`.
+/// Returns the example with the tables and keys of all `additions`, which replace its own keys.
 pub(crate) fn site_with(additions: &[&str]) -> String {
     let mut site: Table = include_str!("../../../scenarios/one-office.toml").parse().unwrap();
     for text in additions {
@@ -25,8 +25,10 @@ fn merge(site: &mut Table, more: Table) {
     for (key, value) in more {
         match (site.get_mut(&key), value) {
             (Some(Value::Table(old)), Value::Table(new)) => merge(old, new),
-            (Some(Value::Array(old)), Value::Array(new)) => old.extend(new),
-            (_, value) => assert!(site.insert(key, value).is_none()),
+            (Some(Value::Array(old)), Value::Array(new)) if old.iter().all(Value::is_table) => {
+                old.extend(new);
+            }
+            (_, value) => _ = site.insert(key, value),
         }
     }
 }

@@ -162,7 +162,7 @@ fn sizing_guide_commands_print_the_documented_output() {
     let mut printed = String::new();
     let unwrapped_guide = guide.replace("\\\n", "");
     for command in unwrapped_guide.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
-        if command.contains("scenarios/study/packet-loss.toml") {
+        if command == "compare packet-loss.toml" {
             // `voip::study` runs it, and checks its table.
             continue;
         }
