@@ -1,7 +1,9 @@
 //! Compares the policies with two programs that were written from the manual: a queueing model, and the
 //! patent's protocol as a Python node.
 
+#[cfg(unix)]
 use std::fs;
+#[cfg(unix)]
 use std::path::Path;
 use std::process::{Command, Output};
 
@@ -11,6 +13,7 @@ use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
 use crate::support::tools::is_installed;
 
+#[cfg(unix)]
 const PATENT_NODE: &str = "examples/patent.py";
 
 /// The exit code of both scripts if the programs differ.
@@ -27,6 +30,7 @@ fn replay(options: &str) -> Output {
     compare("tests/policies/replay.py", &options.split(' ').collect::<Vec<_>>())
 }
 
+#[cfg(unix)]
 fn compare_messages(node: &Path, options: &[&str]) -> Output {
     compare("tests/patent/messages.py", &[&[node.to_str().unwrap()], options].concat())
 }
