@@ -111,8 +111,7 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
         count => format!(" The details have {}.", pluralise(count as u64, "warning", "warnings")),
     };
     format!(
-        "{}. Load sharing has been compared with real fax servers only for outgoing faxes under the \
-         policy patent, and with faxsim's own test agent beside each server.{warnings}",
+        "{}. Only the patent's outgoing load sharing was validated: real servers, our own agent.{warnings}",
         format::capitalise(&values)
     )
 }
