@@ -12,11 +12,18 @@ pub(crate) fn all() -> Vec<String> {
     blocks.map(str::to_owned).collect()
 }
 
-/// Returns the example with the tables and keys of all `additions`, which replace its own keys.
+/// Returns the example with the tables and keys of all `additions`.
 pub(crate) fn site_with(additions: &[&str]) -> String {
     let mut site: Table = include_str!("../../../scenarios/one-office.toml").parse().unwrap();
     for text in additions {
-        merge(&mut site, text.parse().unwrap());
+        let addition: Table = text.parse().unwrap();
+        // Only the recipe for pages replaces keys of the example. `merge` refuses any other conflict.
+        if addition.contains_key("documents") {
+            let letter = site["documents"]["letter"].as_table_mut().unwrap();
+            letter.remove("pages");
+            letter.remove("count");
+        }
+        merge(&mut site, addition);
     }
     site.to_string()
 }
@@ -25,10 +32,8 @@ fn merge(site: &mut Table, more: Table) {
     for (key, value) in more {
         match (site.get_mut(&key), value) {
             (Some(Value::Table(old)), Value::Table(new)) => merge(old, new),
-            (Some(Value::Array(old)), Value::Array(new)) if old.iter().all(Value::is_table) => {
-                old.extend(new);
-            }
-            (_, value) => _ = site.insert(key, value),
+            (Some(Value::Array(old)), Value::Array(new)) => old.extend(new),
+            (_, value) => assert!(site.insert(key, value).is_none()),
         }
     }
 }
