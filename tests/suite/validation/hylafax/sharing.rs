@@ -201,11 +201,18 @@ fn the_gain_of_load_sharing_meets_every_limit() {
     }
 }
 
+#[test]
+fn every_recording_of_load_sharing_rejects_servers_that_work_alone() {
+    for name in VALIDATION {
+        let outcome = GroupRun::load(name).compare_with_simulation(SHARING, &["--policy", ALONE]);
+        assert!(!outcome.agrees(), "{name}\n{outcome}");
+    }
+}
+
 /// A model that shared the load in another way would miss a limit in at least one experiment.
 #[test]
 fn the_recordings_reject_other_ways_to_share_the_load() {
-    let others: [&[&str]; 3] = [
-        &["--policy", ALONE],
+    let others: [&[&str]; 2] = [
         &["--policy", SHARING, "--set", "settings.patent.waiting-threshold=3"],
         &["--policy", SHARING, "--set", "support.own-lines=1", "--set", "legal.own-lines=1"],
     ];
