@@ -80,6 +80,7 @@ impl RankedStudy<'_> {
             }
         }
         let mut table = Table::new([title].into_iter().chain(names.clone()));
+        table.verdict_row = groups.iter().position(|group| group.members.contains(&self.leader()));
         for (group, condition) in groups.into_iter().zip(conditions) {
             let mut row = vec![Cell::from(condition)];
             for name in &names {
@@ -121,7 +122,16 @@ impl RankedStudy<'_> {
             table.push(row);
         }
         table.may_turn = members.len() > 2;
-        if plan.variations.len() > 2 { table.turned() } else { table }
+        if plan.variations.len() > 2 {
+            table = table.turned();
+            table.verdict_row = members.iter().position(|&member| member == self.leader());
+        }
+        table
+    }
+
+    /// Returns the alternative that leads in the ranking of the verdict.
+    fn leader(&self) -> Alternative {
+        self.main(self.subject).leaders[0]
     }
 
     /// Returns the metrics that the user has named, or else the delivery time, the harms that occur, and

@@ -1,7 +1,6 @@
 //! Builds `what-if.html`, the interactive page of a report. It embeds the simulator, so that
 //! readers can change the inputs and rerun the scenario in their browser.
 
-use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use super::screen;
@@ -32,10 +31,8 @@ pub(in crate::cli) fn page(
     options: PageInput,
 ) -> Option<String> {
     let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy();
-    // If this build lacks the feature `what-if`, say so only on a terminal or if `--vary` asks for
-    // sliders. Scripts would otherwise get the note on every run.
-    let should_warn =
-        !WASM_MODULE.is_empty() || !options.vary.is_empty() || io::stderr().is_terminal();
+    // Most builds lack the feature `what-if`. They say so only if `--vary` asks for sliders.
+    let should_warn = !WASM_MODULE.is_empty() || !options.vary.is_empty();
     build_page(&name, loaded, options)
         .map_err(|reason| {
             if should_warn {

@@ -48,6 +48,8 @@ pub(crate) struct Table {
     pub(crate) optional_columns: usize,
     /// Whether rows and columns may change places.
     pub(crate) may_turn: bool,
+    /// The row that the verdict names, counted from 0 below the headings.
+    pub(crate) verdict_row: Option<usize>,
     /// A line below the table.
     pub(crate) note: String,
 }
@@ -64,10 +66,15 @@ impl Table {
         self.rows.push(row);
     }
 
-    /// Keeps about `count` rows, and says how many are missing.
+    /// Keeps about `count` rows, including the verdict's row, and says how many are missing.
     pub(crate) fn truncate(&mut self, count: usize) {
         // The note takes a line too.
         if let Some(hidden @ 2..) = self.rows.len().checked_sub(count + 1) {
+            if let Some(row) = self.verdict_row
+                && row >= count
+            {
+                self.rows.swap(count, row + 1);
+            }
             self.rows.truncate(count + 1);
             self.note = format!("and {hidden} more rows");
         }

@@ -131,6 +131,37 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
 }
 
 #[test]
+fn long_table_keeps_the_row_that_the_verdict_names() {
+    let dir = TestDir::new(
+        "length = '4 h'\nservers.fax = { count = 2, lines = 1 }\n\
+         clients.desk = { server = 'fax1' }\ntraffic = [{ rate = '30 /h' }]",
+    );
+    for sweep in [
+        "--policy conventional,patent --vary load=0.2..2:0.1",
+        "--policy conventional --vary fax1.turnaround-before-dial=\
+         300s,280s,260s,240s,220s,200s,180s,160s,140s,120s,100s,80s,0s",
+    ] {
+        let command = "compare office.toml --replications 5 --metric outgoing.delivery_time.mean";
+        let text = show(&dir, &format!("{command} {sweep} 2> /dev/null"), "TERM=dumb");
+        let (verdict, table) = text.split_once('\n').unwrap();
+        let setting = verdict.split(' ').find(|word| word.contains('=')).expect(&text);
+        let row_start = format!("{} ", setting.trim_end_matches('.'));
+        assert!(table.contains(" more rows\n"), "{text}");
+        assert!(table.lines().any(|row| row.starts_with(&row_start)), "{text}");
+    }
+}
+
+#[test]
+#[cfg(not(feature = "what-if"))]
+fn missing_what_if_page_is_mentioned_only_if_a_slider_is_requested() {
+    let dir = TestDir::new(BUSY_OFFICE);
+    let command = "run office.toml --causes none --report";
+    assert!(!dir.on_terminal(&format!("{command} plain")).contains("what-if"));
+    let text = dir.on_terminal(&format!("{command} sliders --vary load=1..2:1"));
+    assert!(text.contains("--features what-if"), "{text}");
+}
+
+#[test]
 fn colour_marks_met_and_missed_unless_it_is_unwanted() {
     let [red, green] = ["\u{1b}[31m", "\u{1b}[32m"];
     let dir = TestDir::new(&recipes::site_with(&[]));
