@@ -38,7 +38,7 @@ pub(super) fn status(findings: &RunFindings) -> Option<&'static str> {
             Some("There was time for only some reruns; `--causes all` makes the others.")
         }
         _ if reruns.iter().any(needs_sizing) => {
-            Some("Reruns have 32 times the lines or channels; `faxsim plan` finds enough.")
+            Some("Here, \"more\" means 32 times as many. `faxsim plan` finds how many you need.")
         }
         TestStatus::NotRequested | TestStatus::Complete => None,
     }
@@ -77,7 +77,7 @@ fn describe_relief(relief: &Relief, findings: &RunFindings) -> String {
         ReliefKind::Voice => format!("without the voice calls on {owners}"),
         ReliefKind::TrunkErrors => format!("without errors or a time limit on {owners}"),
         ReliefKind::CallRate => format!("without a limit on the call rate of {owners}"),
-        ReliefKind::FarEnd => format!("with {owners} always answering, on enough `lines`"),
+        ReliefKind::FarEnd => format!("with {owners} never busy and always answering"),
         ReliefKind::Rendering => format!("with faster rendering on {owners}"),
         ReliefKind::Network => format!("with more bandwidth on {owners}"),
         ReliefKind::Lines => format!("with more lines on {owners}"),
