@@ -38,7 +38,7 @@ pub(super) fn status(findings: &RunFindings) -> Option<&'static str> {
             Some("There was time for only some reruns; `--causes all` makes the others.")
         }
         _ if reruns.iter().any(needs_sizing) => {
-            Some("Here, \"more\" means 32 times as many. `faxsim plan` finds how many you need.")
+            Some("More lines or channels means 32 times as many. `faxsim plan` sizes them.")
         }
         TestStatus::NotRequested | TestStatus::Complete => None,
     }

@@ -111,7 +111,7 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
         count => format!(" The details have {}.", pluralise(count as u64, "warning", "warnings")),
     };
     format!(
-        "{}. Only the patent's outgoing load sharing was validated, on real servers with our agent.{warnings}",
+        "{}. Real servers validated load sharing only for outgoing faxes, under patent, with our agent.{warnings}",
         format::capitalise(&values)
     )
 }
