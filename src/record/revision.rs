@@ -14,5 +14,5 @@
 /// | 5 | `980094f6` |
 /// | 6 | `852759ee` |
 /// | 7 | `478abab4` |
-/// | 8 | not yet released |
+/// | 8 | `e5eba6e1` |
 pub const REVISION: u32 = 8;

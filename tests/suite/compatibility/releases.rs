@@ -13,8 +13,8 @@ use tempfile::TempDir;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 7] =
-    ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4"];
+const RELEASES: [&str; 8] =
+    ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4", "e5eba6e1"];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -468,7 +468,7 @@ fn saved_proposal_and_its_page_stay() {
 
 #[test]
 fn comparison_of_two_files_is_merged_to_the_same_results() {
-    for files in ["852759ee", "478abab4"].map(ReleaseFiles::new) {
+    for files in ["852759ee", "478abab4", "e5eba6e1"].map(ReleaseFiles::new) {
         let tables =
             ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
         let read_tables = || tables.each_ref().map(|table| files.read(table));
@@ -487,7 +487,7 @@ fn comparison_of_two_files_is_merged_to_the_same_results() {
 /// extension is the fax.
 #[test]
 fn saved_mapping_keeps_its_meaning() {
-    for files in ["852759ee", "478abab4"].map(ReleaseFiles::new) {
+    for files in ["852759ee", "478abab4", "e5eba6e1"].map(ReleaseFiles::new) {
         files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
         for name in ["fitted.toml", "again.toml"] {
             let model = files.read(name);
@@ -542,12 +542,13 @@ fn action_logs_replay_completely_and_end_in_a_violation() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 6] = [
+    let commits: [(_, &[&str]); 7] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
         ("980094f6", &["front", "back"]),
         ("852759ee", &["front", "back"]),
         ("478abab4", &["front", "back"]),
+        ("e5eba6e1", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -568,6 +569,12 @@ fn journals_with_two_copies_match_the_simulation() {
         let replayed = files.faxsim("replay live-two-copies", 0);
         assert!(replayed.contains("cannot be reproduced beyond 00:00:41."), "{replayed}");
     }
+}
+
+#[test]
+fn journals_of_e5eba6e1_with_two_copies_match_to_their_end() {
+    let replayed = ReleaseFiles::new("e5eba6e1").faxsim("replay live-two-copies", 0);
+    assert!(replayed.contains("match the simulation"), "{replayed}");
 }
 
 /// The servers of this run keep two copies by a protocol that has since been replaced.
@@ -695,6 +702,27 @@ fn python_node_of_852759ee_matches_its_golden_record_and_counterexample() {
 #[test]
 fn python_node_of_478abab4_matches_its_golden_record_and_counterexample() {
     assert_python_node_matches_its_files("478abab4", 3);
+}
+
+#[test]
+fn python_node_of_e5eba6e1_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("e5eba6e1", 3);
+}
+
+/// The rules of the built-in policies for full disks, slow rendering and expiry must not reach
+/// a custom protocol that has not asked for them.
+#[test]
+fn nodes_of_e5eba6e1_keep_their_results_on_a_stressed_site() {
+    if !tools::is_installed("python3") {
+        return;
+    }
+    let files = ReleaseFiles::new("e5eba6e1");
+    for (name, script) in [("ring", "node.py"), ("patent", "stressed/patent.py")] {
+        let node = format!("--node mine=python3\u{a0}{script} --policy mine");
+        files.faxsim(&format!("run stressed/site.toml {node} --causes none --out {name}"), 0);
+        let expected = files.read(&format!("stressed/{name}-jobs.csv"));
+        assert!(files.read(&format!("{name}/jobs.csv")) == expected, "{name} has other results");
+    }
 }
 
 fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
