@@ -2,7 +2,7 @@
 """Times Linux TCP transfers through a shaped link that also carries random UDP traffic.
 
 Writes one CSV row per transfer, and reports progress on standard error. Needs root and iproute2,
-and takes about 5 minutes. All traffic stays in network namespaces that this script creates.
+and takes about 15 minutes. All traffic stays in network namespaces that this script creates.
 """
 
 import argparse
@@ -23,6 +23,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
+from enum import StrEnum
 from pathlib import Path
 from types import FrameType
 
@@ -31,7 +32,8 @@ FRAMING_BYTES = 24
 MIN_FRAME_WIRE_BYTES = 84
 FULL_FRAME_WIRE_BYTES = 1538
 FULL_FRAME_WIRE_BITS = 8 * FULL_FRAME_WIRE_BYTES
-FULL_DATAGRAM = bytes(1472)
+FULL_DATAGRAM_BYTES = 1472
+FRAME_NUMBER_BYTES = 8
 QUEUE_FRAMES = 50
 # With a bucket of one frame, every late timer would lower the link's rate.
 BUCKET_FRAMES = 2
@@ -48,6 +50,17 @@ STOP = threading.Event()
 
 class RigError(Exception):
     """The recording cannot be completed."""
+
+
+class Placement(StrEnum):
+    """Where the shaped queue is.
+
+    A queue on the sending host slows TCP directly (TCP Small Queues) and tells it of each drop.
+    A queue in a router does neither.
+    """
+
+    ROUTER = "router"
+    SENDER = "sender"
 
 
 @dataclass(frozen=True)
@@ -72,11 +85,21 @@ ALL_SERIES = (
 class Transfer:
     """The settings and the result of one transfer."""
 
+    placement: Placement
     rate_bit_s: int
     load: float
     offered_load: float
+    lost_share: float
     size_bytes: int
     seconds: float
+
+
+@dataclass(frozen=True)
+class Timing:
+    """The duration of one transfer, and the numbers of the UDP frames sent during it."""
+
+    seconds: float
+    frames: range
 
 
 @dataclass(frozen=True)
@@ -96,11 +119,7 @@ RECEIVER = Interface("receiver", "198.51.100.2", "02:00:00:00:00:04")
 
 @dataclass(frozen=True)
 class Network:
-    """The names of the three namespaces of one link.
-
-    The queue is in a router, because a queue on the sending host would slow its sockets directly
-    (TCP Small Queues) and tell them of each drop.
-    """
+    """The names of the three namespaces of one link."""
 
     sender: str
     router: str
@@ -166,8 +185,8 @@ def attach_host(host: str, interface: Interface, router: str, gateway: Interface
     set_ipv4_option(host, "tcp_no_metrics_save", 1)
 
 
-def shape_link(router: str, rate_bit_s: int) -> None:
-    add_qdisc = f"tc -netns {router} qdisc add dev {ROUTER_OUT.name}"
+def shape_link(namespace: str, interface: Interface, rate_bit_s: int) -> None:
+    add_qdisc = f"tc -netns {namespace} qdisc add dev {interface.name}"
     rate = f"rate {rate_bit_s}bit overhead {FRAMING_BYTES} mpu {MIN_FRAME_WIRE_BYTES}"
     bucket_bytes = BUCKET_FRAMES * FULL_FRAME_WIRE_BYTES
     # tbf requires a limit in bytes, which the pfifo then replaces with one in frames.
@@ -189,7 +208,7 @@ def create_namespace(stack: ExitStack, role: str) -> str:
     return namespace
 
 
-def create_network(stack: ExitStack, rate_bit_s: int) -> Network:
+def create_network(stack: ExitStack, placement: Placement, rate_bit_s: int) -> Network:
     network = Network(
         sender=create_namespace(stack, "sender"),
         router=create_namespace(stack, "router"),
@@ -198,7 +217,10 @@ def create_network(stack: ExitStack, rate_bit_s: int) -> Network:
     attach_host(network.sender, SENDER, network.router, ROUTER_IN)
     attach_host(network.receiver, RECEIVER, network.router, ROUTER_OUT)
     set_ipv4_option(network.router, "ip_forward", 1)
-    shape_link(network.router, rate_bit_s)
+    if placement is Placement.ROUTER:
+        shape_link(network.router, ROUTER_OUT, rate_bit_s)
+    else:
+        shape_link(network.sender, SENDER, rate_bit_s)
     return network
 
 
@@ -214,22 +236,33 @@ def open_reno_socket(stack: ExitStack, namespace: str) -> socket.socket:
     return opened
 
 
-def open_udp_source(stack: ExitStack, network: Network) -> socket.socket:
-    # The sink is never read. It keeps the receiver from answering with ICMP errors.
+def open_udp_sink(stack: ExitStack, network: Network) -> socket.socket:
     sink = open_socket(stack, network.receiver, socket.SOCK_DGRAM)
     sink.bind((RECEIVER.address, 0))
+    sink.setblocking(False)
+    return sink
+
+
+def open_udp_source(stack: ExitStack, network: Network, sink: socket.socket) -> socket.socket:
     source = open_socket(stack, network.sender, socket.SOCK_DGRAM)
     source.connect(sink.getsockname())
     return source
 
 
 class OtherTraffic:
-    """Sends full UDP frames at the times of a Poisson process, while its owner waits."""
+    """Sends full UDP frames at the times of a Poisson process, while its owner waits.
 
-    def __init__(self, source: socket.socket, frames_per_s: float, seed: str) -> None:
+    Each frame carries its number, so that a loss counts for the time when the frame was sent.
+    """
+
+    def __init__(
+        self, source: socket.socket, sink: socket.socket, frames_per_s: float, seed: str
+    ) -> None:
         self.frames_sent = 0
         self.worst_lateness_s = 0.0
         self._source = source
+        self._sink = sink
+        self._received_frames: set[int] = set()
         self._frames_per_s = frames_per_s
         self._random = random.Random(seed)
         self._next_frame_at = time.monotonic() + self._draw_gap_s()
@@ -245,12 +278,20 @@ class OtherTraffic:
         # poll and epoll would round the timeout up to a millisecond, which is almost a frame.
         readable, writable, _ = select.select(readers, writers, [], timeout_s)
         self._send_due_frames()
+        self._receive_frames()
         return readable + writable
 
     def run_for(self, duration_s: float) -> None:
         end = time.monotonic() + duration_s
         while time.monotonic() < end:
             self.wait([], [])
+
+    def lost_share(self, frames: range) -> float:
+        """Returns the fraction of these frames that has not arrived, or 0 if there are none."""
+        if not frames:
+            return 0.0
+        lost_frames = set(frames) - self._received_frames
+        return len(lost_frames) / len(frames)
 
     def _draw_gap_s(self) -> float:
         if self._frames_per_s == 0:
@@ -260,11 +301,21 @@ class OtherTraffic:
     def _send_due_frames(self) -> None:
         now = time.monotonic()
         while self._next_frame_at <= now:
-            self._source.send(FULL_DATAGRAM)
+            number = self.frames_sent.to_bytes(FRAME_NUMBER_BYTES)
+            self._source.send(number.ljust(FULL_DATAGRAM_BYTES, b"\0"))
             self.frames_sent += 1
             lateness_s = time.monotonic() - self._next_frame_at
             self.worst_lateness_s = max(self.worst_lateness_s, lateness_s)
             self._next_frame_at += self._draw_gap_s()
+
+    def _receive_frames(self) -> None:
+        """Empties the sink, whose overflow would look like a loss on the link."""
+        while True:
+            try:
+                number = self._sink.recv(FRAME_NUMBER_BYTES)
+            except BlockingIOError:
+                return
+            self._received_frames.add(int.from_bytes(number))
 
 
 def transfer_bytes(
@@ -296,7 +347,7 @@ def transfer_bytes(
             missing_bytes -= len(reader.recv(missing_bytes))
 
 
-def time_transfer(network: Network, series: Series, load: float, traffic: OtherTraffic) -> Transfer:
+def time_transfer(network: Network, size_bytes: int, traffic: OtherTraffic) -> Timing:
     with ExitStack() as stack:
         listener = open_reno_socket(stack, network.receiver)
         listener.bind((RECEIVER.address, 0))
@@ -304,16 +355,9 @@ def time_transfer(network: Network, series: Series, load: float, traffic: OtherT
         client = open_reno_socket(stack, network.sender)
         frames_before = traffic.frames_sent
         start = time.monotonic()
-        transfer_bytes(stack, client, listener, series.size_bytes, traffic)
+        transfer_bytes(stack, client, listener, size_bytes, traffic)
         seconds = time.monotonic() - start
-    offered_bits = (traffic.frames_sent - frames_before) * FULL_FRAME_WIRE_BITS
-    return Transfer(
-        rate_bit_s=series.rate_bit_s,
-        load=load,
-        offered_load=offered_bits / (series.rate_bit_s * seconds),
-        size_bytes=series.size_bytes,
-        seconds=seconds,
-    )
+    return Timing(seconds=seconds, frames=range(frames_before, traffic.frames_sent))
 
 
 def settling_time_s(rate_bit_s: int, load: float) -> float:
@@ -322,26 +366,44 @@ def settling_time_s(rate_bit_s: int, load: float) -> float:
     return 2 * QUEUE_FRAMES * FULL_FRAME_WIRE_BITS / idle_bit_s
 
 
-def measure_load(series: Series, load: float, seed: int) -> list[Transfer]:
+def measure_load(placement: Placement, series: Series, load: float, seed: int) -> list[Transfer]:
     """Measures the transfers of a series at one load, on a new link."""
     label = f"{series.rate_bit_s} bit/s, {series.size_bytes} bytes, load {load}"
     transfers = []
     with ExitStack() as stack:
-        network = create_network(stack, series.rate_bit_s)
-        source = open_udp_source(stack, network)
+        network = create_network(stack, placement, series.rate_bit_s)
+        sink = open_udp_sink(stack, network)
+        source = open_udp_source(stack, network, sink)
         frames_per_s = load * series.rate_bit_s / FULL_FRAME_WIRE_BITS
-        traffic = OtherTraffic(source, frames_per_s, f"{seed}, {label}")
+        # The seed leaves out the placement, so that both get the same UDP traffic.
+        traffic = OtherTraffic(source, sink, frames_per_s, f"{seed}, {label}")
+        pause_s = settling_time_s(series.rate_bit_s, load)
+        traffic.run_for(pause_s)
         for _ in range(series.transfers_per_load):
-            traffic.run_for(settling_time_s(series.rate_bit_s, load))
-            transfers.append(time_transfer(network, series, load, traffic))
-    report(f"{label}: UDP frames were at most {1000 * traffic.worst_lateness_s:.1f} ms late")
+            timing = time_transfer(network, series.size_bytes, traffic)
+            # The pause also lets the frames that are still queued arrive before losses are counted.
+            traffic.run_for(pause_s)
+            offered_bits = len(timing.frames) * FULL_FRAME_WIRE_BITS
+            transfer = Transfer(
+                placement=placement,
+                rate_bit_s=series.rate_bit_s,
+                load=load,
+                offered_load=offered_bits / (series.rate_bit_s * timing.seconds),
+                lost_share=traffic.lost_share(timing.frames),
+                size_bytes=series.size_bytes,
+                seconds=timing.seconds,
+            )
+            transfers.append(transfer)
+    lateness_ms = 1000 * traffic.worst_lateness_s
+    report(f"{placement} queue, {label}: UDP frames were at most {lateness_ms:.1f} ms late")
     return transfers
 
 
 def measure_series(series: Series, seed: int) -> list[Transfer]:
     transfers = []
-    for load in series.loads:
-        transfers.extend(measure_load(series, load, seed))
+    for placement in Placement:
+        for load in series.loads:
+            transfers.extend(measure_load(placement, series, load, seed))
     return transfers
 
 
@@ -363,12 +425,20 @@ def measure_all_series(seed: int) -> list[Transfer]:
 def write_csv(path: Path, transfers: list[Transfer]) -> None:
     with path.open("w", newline="") as file:
         writer = csv.writer(file, lineterminator="\n")
-        writer.writerow(["rate_bit_s", "load", "offered_load", "bytes", "seconds"])
+        writer.writerow(
+            ["queue", "rate_bit_s", "load", "offered_load", "lost_share", "bytes", "seconds"]
+        )
         for transfer in transfers:
-            offered_load = f"{transfer.offered_load:.4f}"
-            seconds = f"{transfer.seconds:.4f}"
             writer.writerow(
-                [transfer.rate_bit_s, transfer.load, offered_load, transfer.size_bytes, seconds]
+                [
+                    transfer.placement,
+                    transfer.rate_bit_s,
+                    transfer.load,
+                    f"{transfer.offered_load:.4f}",
+                    f"{transfer.lost_share:.4f}",
+                    transfer.size_bytes,
+                    f"{transfer.seconds:.4f}",
+                ]
             )
 
 
