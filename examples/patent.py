@@ -1,9 +1,10 @@
 """The protocol of patent JP H07-131571 A, as a node that does not use the spooler.
 
 A server that is short of disk space (embodiment 1), has no idle line (embodiment 2) or has a failed
-modem (embodiment 3) polls its peers, and hands the fax to the first one that offers to take it. If
-the LAN is congested, the fax moves over the PSTN (embodiment 4). docs/patent.md explains the
-message letters, and docs/node-format.md the requests and replies.
+modem (embodiment 3) polls its peers, and hands the fax to the first one that offers to take it. So
+does a server whose rendering is slow (paragraph [0008]). If the LAN is congested, the fax moves over
+the PSTN (embodiment 4). docs/patent.md explains the message letters, and docs/node-format.md the
+requests and replies.
 
     faxsim trace scenarios/seed/claim-4.toml --node "mine=python3 examples/patent.py" --policy mine
 
@@ -47,6 +48,7 @@ DECLARATION: Json = {
     "state": {"faxes": {}, "diagnoses": [], "congested": False},
     "settings": {"answer-time": "30 s", "when-congested": "everything"},
     "load_sharing": {"peers": "all", "rendered_by": "either", "shares_disks": True},
+    "diagnoses_slow_rendering": True,
 }
 
 ANSWER_TIMER = "answers"
@@ -127,6 +129,7 @@ class Fax:
     owner: int | None = None  # The server that handed the fax over to this one.
     rendered: bool = False
     rendering_failed: bool = False
+    expired: bool = False
     attempts: int = 0
     dropped_calls: int = 0
     caller_connected: bool = False
@@ -287,7 +290,7 @@ class Server:
             self.continue_without_peer(fax)
 
     def continue_without_peer(self, fax: Fax) -> None:
-        """Handles a fax on this server after all, because no peer has offered to take it."""
+        """Handles a fax here after all, because no peer has offered to. A slow renderer works."""
         self.emit("record-no-peer", fax.job)
         if fax.is_outgoing:
             self.send_locally(fax)
@@ -337,7 +340,7 @@ class Server:
         fax = Fax(event["job"], event["fax"], "stored", owner=owner, rendered=event["rendered"])
         self.faxes[fax.job] = fax
         if fax.is_outgoing:
-            self.start_attempt(fax)
+            self.start_sending(fax)
         else:
             self.send_message(owner, "d", fax.job)
 
@@ -387,9 +390,15 @@ class Server:
         fax = Fax(job, event["fax"])
         self.faxes[job] = fax
         if fax.is_outgoing:
-            self.start_attempt(fax)
+            self.start_sending(fax)
         else:
             self.notify_if_received(fax)
+
+    def start_sending(self, fax: Fax) -> None:
+        """Starts a fax's expiry timer and its first attempt on this server."""
+        if fax.header["expires"]:
+            self.emit("set-timer", fax.job, name=EXPIRY_TIMER)
+        self.start_attempt(fax)
 
     def start_attempt(self, fax: Fax) -> None:
         """Starts an attempt to send a fax once it is due. A peer's fax is never passed on."""
@@ -414,7 +423,9 @@ class Server:
 
     def send_locally(self, fax: Fax) -> None:
         """Sends a fax to its remote fax machine (k), after rendering it if necessary."""
-        if fax.rendered:
+        if fax.expired:
+            self.report_result(fax, "expired")
+        elif fax.rendered:
             fax.phase = "calling"
             self.emit("dial", fax.job, number=fax.header["number"])
         else:
@@ -435,7 +446,9 @@ class Server:
 
     def try_again(self, fax: Fax, outcome: str) -> None:
         """Decides how to go on after a call that has not sent the fax."""
-        if outcome in ("not-dialled", "modem-failed"):
+        if fax.expired:
+            self.report_result(fax, "expired")
+        elif outcome in ("not-dialled", "modem-failed"):
             self.poll_or_queue(fax, outcome)
         elif outcome == "unconfirmed":
             self.retry_or_fail(fax, "dropped")
@@ -455,8 +468,6 @@ class Server:
             self.start_poll(fax, "line", self.peers)
         else:
             fax.phase = "waiting"
-            if fax.header["expires"]:
-                self.emit("set-timer", fax.job, name=EXPIRY_TIMER)
 
     def retry_or_fail(self, fax: Fax, outcome: str) -> None:
         """Schedules a retry after a failed call, or reports the failure at the retry limits."""
@@ -478,6 +489,7 @@ class Server:
             self.emit("report-result", fax.job, client=fax.header["client"], result=result)
         else:
             self.send_message(fax.owner, "m", fax.job, {"result": result})
+        self.emit("cancel-timer", fax.job, name=EXPIRY_TIMER)
         self.delete(fax)
 
     # Incoming faxes (embodiment 1)
@@ -567,7 +579,16 @@ class Server:
         elif name == DIAL_TIMER and fax.phase == "scheduled":
             fax.header["deferred"] = False
             self.start_attempt(fax)
-        elif name == EXPIRY_TIMER and fax.phase in ("waiting", "scheduled"):
+        elif name == EXPIRY_TIMER:
+            self.on_expired(fax)
+
+    def on_expired(self, fax: Fax) -> None:
+        """Ends a fax, unless it is in a call or has reached a peer, whose own timer ends it."""
+        fax.expired = True
+        if fax.phase == "handing-over":
+            # If the transfer is still in progress, its failure ends the fax.
+            self.emit("abort-transfer", fax.job, to=fax.peer)
+        elif fax.phase != "calling":
             self.report_result(fax, "expired")
 
     def on_rendered(self, fax: Fax, _event: Json) -> None:
@@ -634,7 +655,7 @@ class Server:
         for fax in self.faxes_by_job():
             fax.poll = None
             if fax.is_outgoing:
-                self.start_attempt(fax)
+                self.start_sending(fax)
             elif fax.caller_connected:
                 self.delete(fax)
             elif fax.owner is None and fax.phase != "stored-at-peer":

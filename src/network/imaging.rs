@@ -26,6 +26,8 @@ pub struct ImageProcessor {
     /// The (token, bitmap size, priority) of each task. The first task is in progress, unless the
     /// processor has failed.
     queue: VecDeque<(u32, Octets, u8)>,
+    /// The total size of the bitmaps in `queue`.
+    queued_size: Octets,
     /// The time at which the current task ends.
     task_end: Time,
     failed: bool,
@@ -40,6 +42,7 @@ impl ImageProcessor {
             nominal_rate: rate,
             rate,
             queue: VecDeque::new(),
+            queued_size: Octets::ZERO,
             task_end: Time::ZERO,
             failed: false,
             busy: TimeWeighted::default(),
@@ -62,6 +65,7 @@ impl ImageProcessor {
         octets: Octets,
         priority: u8,
     ) -> Option<Time> {
+        self.queued_size += octets;
         let waiting = self.queue.iter().skip(1).rev();
         let overtaken = waiting.take_while(|&&(.., other)| other > priority).count();
         if overtaken == 0 {
@@ -77,7 +81,8 @@ impl ImageProcessor {
     /// Panics if no task is in progress.
     pub fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
         assert!(!self.failed, "a failed image processor cannot finish a task");
-        let (token, ..) = self.queue.pop_front().expect("the imaging queue is not empty");
+        let (token, octets, _) = self.queue.pop_front().expect("the imaging queue is not empty");
+        self.queued_size -= octets;
         (token, self.start_next(now))
     }
 
@@ -85,6 +90,7 @@ impl ImageProcessor {
     pub fn fail(&mut self, now: Time) -> Vec<u32> {
         self.failed = true;
         self.busy.set(now, 0);
+        self.queued_size = Octets::ZERO;
         self.queue.drain(..).map(|(token, ..)| token).collect()
     }
 
@@ -121,6 +127,23 @@ impl ImageProcessor {
     /// Returns whether the processor is up and running at its full rate.
     pub fn is_healthy(&self) -> bool {
         !self.failed && self.rate == self.nominal_rate
+    }
+
+    /// Returns how long a bitmap of the size `octets` takes at the present rate, without a queue.
+    pub(crate) const fn time_for(&self, octets: Octets) -> Span {
+        self.rate.time_for(octets)
+    }
+
+    /// Returns the total size of the bitmaps in the queue, including all of the current one.
+    pub(crate) const fn queued_size(&self) -> Octets {
+        self.queued_size
+    }
+
+    /// Returns how long a working processor needs for its queue and a further bitmap of the size
+    /// `octets`, at the present rate.
+    pub(crate) fn time_with_queue(&self, now: Time, octets: Octets) -> Span {
+        let Some(&(_, current_size, _)) = self.queue.front() else { return self.time_for(octets) };
+        self.task_end.since(now) + self.time_for(self.queued_size - current_size + octets)
     }
 
     /// Returns the busy time in nanoseconds since the metrics were last reset.
@@ -220,6 +243,25 @@ mod tests {
         assert_eq!(imaging.submit(at(6), 2, Octets::new(1)), None);
         assert_eq!(imaging.repair(at(8)), Some(at(18)));
         assert!(!imaging.is_healthy());
+    }
+
+    #[test]
+    fn predicted_time_is_that_at_which_a_further_task_ends() {
+        let mut imaging = imaging();
+        imaging.submit(at(0), 1, Octets::new(99));
+        imaging.fail(at(1));
+        imaging.repair(at(2));
+        for (token, size) in [(2, 10), (3, 20), (4, 30)] {
+            imaging.submit(at(2), token, Octets::new(size));
+        }
+        imaging.finish(at(12));
+        let mut task_end = imaging.slow_to(at(17), 0.5).expect("a task is in progress");
+        let predicted_end = at(20) + imaging.time_with_queue(at(20), Octets::new(5));
+        imaging.submit(at(20), 5, Octets::new(5));
+        while let (_, Some(next_end)) = imaging.finish(task_end) {
+            task_end = next_end;
+        }
+        assert_eq!(task_end, predicted_end);
     }
 
     #[test]

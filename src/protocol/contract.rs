@@ -413,6 +413,18 @@ pub struct Assumptions {
     pub server_order_matters: bool,
     /// The optional invariants that the exhaustive search and the fuzzer check.
     pub guarantees: Guarantees,
+    /// A diagnosis finds the image processor unusable if it has failed, or if rendering is slow: its
+    /// queue and one more page would take longer than the server's `slow-imaging-after`, while a
+    /// line is idle. A slow processor still renders, and no [`Input::Usable`] need follow, so a node
+    /// that finds no helper must try [`Output::Code`](super::Output::Code). Without this flag, the
+    /// processor is unusable while any fault of it is active, whatever its queue.
+    pub diagnoses_slow_rendering: bool,
+    /// A server refuses a peer's document for which it has no space. Otherwise the transfer waits.
+    pub(crate) refuses_without_space: bool,
+    /// A sender learns that its document has arrived, even without [`Self::sessions_tell`].
+    pub(crate) learns_of_arrival: bool,
+    /// The driver hands back a dial whose fax has expired, as a call that was not made.
+    pub(crate) skips_expired_dials: bool,
     /// A probe call to a peer without a working trunk fails, instead of getting a busy signal.
     pub(crate) probes_need_trunk: bool,
     /// Even a fault that has ended can excuse a duplicate. Built-in protocols and their wrappers are judged so.
@@ -495,8 +507,20 @@ impl Assumptions {
         load_sharing: None,
         server_order_matters: true,
         guarantees: Guarantees::NONE,
+        diagnoses_slow_rendering: false,
+        refuses_without_space: false,
+        learns_of_arrival: false,
+        skips_expired_dials: false,
         probes_need_trunk: false,
         faults_have_lasting_effects: false,
+    };
+
+    /// The defaults of the built-in protocols and their wrappers.
+    pub(crate) const BUILT_IN: Self = Self {
+        diagnoses_slow_rendering: true,
+        skips_expired_dials: true,
+        faults_have_lasting_effects: true,
+        ..Self::DEFAULT
     };
 
     /// Whether a standby shares load with peers. Only a protocol that honours drains can leave an

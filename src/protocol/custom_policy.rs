@@ -217,7 +217,7 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     unit_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
          send, otherwise 0",
         |it, _| it.shortage_flag(Part::Unit);
-    imaging_trouble, "1", "1 if rendering has failed on the requesting server, otherwise 0", |it, _| it.shortage_flag(Part::Imaging);
+    imaging_trouble, "1", "1 if rendering is slow or has failed on the requesting server, otherwise 0", |it, _| it.shortage_flag(Part::Imaging);
 ];
 
 #[cfg(test)]

@@ -62,7 +62,9 @@ pub enum DiagnosisReason {
         round: HandoverId,
     },
     /// Under the `shared-queue` policy: the server is checking how many jobs it can take from the
-    /// queue.
+    /// queue. If its rendering is [slow](super::Assumptions::diagnoses_slow_rendering), the image
+    /// processor counts as usable, but only one line as free. [`Input::Usable`] then follows each
+    /// rendered document.
     Work,
     /// The server is about to report its state to its peers.
     State,
@@ -119,7 +121,7 @@ impl RequestTopic {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct DiagnosisResult {
     /// The checked parts that are unusable: a disk that is low on space, no idle line, a failed
-    /// modem or a failed image processor.
+    /// modem, or a failed or [slow](super::Assumptions::diagnoses_slow_rendering) image processor.
     pub unusable: Parts,
     /// Whether the pending page (received, but not stored yet) fits on the disk; `true` if no page
     /// is pending.

@@ -172,8 +172,9 @@ impl Rules {
                 spans_domains: copies > 1,
                 ..if is_hardened { Guarantees::ALL } else { Guarantees::NONE }
             },
-            faults_have_lasting_effects: true,
-            ..Assumptions::DEFAULT
+            refuses_without_space: self.forward_without_asking(),
+            learns_of_arrival: is_from_patent,
+            ..Assumptions::BUILT_IN
         }
     }
 

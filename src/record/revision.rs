@@ -15,4 +15,5 @@
 /// | 6 | `852759ee` |
 /// | 7 | `478abab4` |
 /// | 8 | `e5eba6e1` |
-pub const REVISION: u32 = 8;
+/// | 9 | not yet released |
+pub const REVISION: u32 = 9;

@@ -13,6 +13,7 @@ use std::sync::Arc;
 use super::availability::Availability;
 use super::faxes::client_outages;
 use super::observer::{Step, TraceEvent, is_crash_point};
+use super::servers::imaging::announce_imaging;
 use super::{Context, Core, FollowUp, SimEvent};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
 use crate::ids::ServerId;
@@ -272,7 +273,6 @@ impl Core<'_, '_> {
                 self.faults.states[index as usize].failed_lines.push_back(lines);
             }
             (Part::Imaging(server), Some(_)) => {
-                self.anticipate_fault(fault.part);
                 if self.servers[server].slowed_by.is_empty() {
                     self.emit(&TraceEvent::GoesSlow(server));
                 }
@@ -280,6 +280,10 @@ impl Core<'_, '_> {
                 self.outages.begin(self.context.now, fault.part, PartState::Slow);
                 self.record_service_failure();
                 self.servers.update_imaging_speed(&mut self.context, server);
+                // A shared queue or a dispatcher assigns faxes without a further diagnosis.
+                if self.servers.have_common_queue(&self.context) {
+                    announce_imaging(self, server);
+                }
             }
             _ => {
                 for (position, fault) in
@@ -340,7 +344,7 @@ impl Core<'_, '_> {
                 self.outages.end(self.context.now, fault.part, PartState::Slow);
                 self.record_service_repair();
                 self.servers.update_imaging_speed(&mut self.context, server);
-                self.servers.notify_if_imaging_healthy(&mut self.context, server);
+                announce_imaging(self, server);
             }
             _ => {
                 for (position, fault) in
@@ -607,7 +611,7 @@ impl Core<'_, '_> {
                 // immediately, so it has queued none since.
                 let next_done_at = self.servers[server].imaging.repair(self.context.now);
                 assert!(next_done_at.is_none(), "a failed image processor accepts no documents");
-                self.servers.notify_if_imaging_healthy(&mut self.context, server);
+                announce_imaging(self, server);
             }
             Part::Server(server) => self.start_server(server),
             Part::Lan(lan) => {

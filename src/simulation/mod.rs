@@ -431,6 +431,9 @@ impl Core<'_, '_> {
             self.update_service_state();
         }
         self.run_follow_ups();
+        for server in self.servers.ids() {
+            servers::imaging::warn_dispatcher_if_slow(self, server);
+        }
     }
 
     fn run_to_end(&mut self, progress: Progress) -> Result<(), RunStopped> {

@@ -30,7 +30,7 @@ use crate::ids::parts::Part;
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
-use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request};
+use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{AnnotationKind, CallFact};
 use crate::station;
@@ -259,6 +259,20 @@ impl Core<'_, '_> {
         }
         self.faxes.get_mut(job).was_queued = true;
         self.record_line_wait(server, job);
+    }
+
+    /// Hands the dial of `job` back to the node if the fax has expired. Returns whether it did.
+    #[inline]
+    pub(super) fn skip_dial_if_expired(&mut self, server: ServerId, job: JobId) -> bool {
+        let has_expired = self.faxes.get(job).expires.is_some_and(|at| at <= self.context.now);
+        if !has_expired || !self.context.assumptions.skips_expired_dials {
+            return false;
+        }
+        // The node's own timer may not have fired yet, as for a fax that has only just reached it.
+        self.context.enqueue_input(server, Input::Elapsed(Timer::Expiry(job)));
+        self.context.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
+        self.dispatch_event(server, station::Event::Postponed(job));
+        true
     }
 
     /// Seizes an idle line for `job`, and dials at once or after the line's turnaround.

@@ -3,8 +3,8 @@
 //! capacity is free. If a peer has requested disk space or a line, it also reserves them.
 
 use super::{
-    DiagnosisRequest, Environment, EventContext, Reservation, ResourceReadings, ServerState,
-    SpaceLevel, StationEffect,
+    DiagnosisRequest, Environment, EventContext, ImagingState, Reservation, ResourceReadings,
+    ServerState, SpaceLevel, StationEffect,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{
@@ -94,6 +94,7 @@ impl<W: Environment> EventContext<'_, W> {
             // needs to be notified when some is freed.
             if subject == DiagnosisReason::Work {
                 self.state.was_short_of_space = findings.unusable.has(Part::Storage);
+                self.state.was_rendering_slowly = readings.imaging == ImagingState::Backlogged;
             }
             return self.notify_node(Input::Diagnosed { subject, findings });
         };
@@ -144,13 +145,25 @@ impl<W: Environment> EventContext<'_, W> {
             _ => false,
         };
         let spare_lines = if lacks_channels { 0 } else { self.spare_lines() };
+        let mut idle_lines = volatile.reservable_lines(spare_lines);
+        let imaging_works = match readings.imaging {
+            ImagingState::Ready => true,
+            ImagingState::Failed => false,
+            // A worker goes on, but its renderer can feed only one line at a time.
+            ImagingState::Backlogged if subject == DiagnosisReason::Work => {
+                idle_lines = idle_lines.min(1);
+                true
+            }
+            // Without an idle line, faster rendering would not send the fax any sooner.
+            ImagingState::Backlogged => idle_lines == 0,
+        };
         let status = ResourceStatus {
             storage_is_short: space_level != SpaceLevel::Plenty,
             fits: fits_shared_store
                 && (!parts.has(Part::Storage) || space_level != SpaceLevel::None),
             unit_works: *unit_works,
-            imaging_works: readings.imaging_is_healthy,
-            idle_lines: volatile.reservable_lines(spare_lines),
+            imaging_works,
+            idle_lines,
             own_lines: readings.client_only_lines,
             lines_in_all: readings.lines_in_service,
             memory: storage.free().saturating_sub(readings.withheld_space),

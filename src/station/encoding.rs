@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 
 use super::{DocumentInfo, Environment, EventContext, ServerState, StationEffect};
 use crate::ids::JobId;
-use crate::protocol::Input;
+use crate::protocol::{Input, Part};
 use crate::units::Octets;
 
 /// For each image being encoded, the jobs that are waiting for the result, not counting the job
@@ -86,6 +86,15 @@ impl<W: Environment> EventContext<'_, W> {
             storage.replace(image_holder, octets);
             self.emit(StationEffect::UsageChanged(image_holder));
             self.emit(StationEffect::SpaceFreed);
+        }
+    }
+
+    /// Notifies the node of an encoded document. A worker of the shared queue that slow rendering has
+    /// held back may now take another.
+    pub(super) fn on_encoded(&mut self, job: JobId) {
+        self.on_encoding_ended(&[job], Input::Coded);
+        if std::mem::take(&mut self.state.was_rendering_slowly) {
+            self.notify_node(Input::Usable(Part::Imaging));
         }
     }
 

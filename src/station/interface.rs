@@ -80,7 +80,7 @@ pub(crate) enum Event<'a, K = ()> {
     Encoded(JobId),
 
     /// A document that was due to be dialled has to wait for its send window, the period in which
-    /// it may be sent.
+    /// it may be sent, or has expired.
     Postponed(JobId),
     /// A postponed dial is [handed back to the
     /// node](crate::protocol::Assumptions::takes_back_dials), without a call having been made.
@@ -230,8 +230,7 @@ pub(crate) struct DiagnosisRequest {
 /// state.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ResourceReadings {
-    /// Whether image processing works at its full rate.
-    pub(crate) imaging_is_healthy: bool,
+    pub(crate) imaging: ImagingState,
     /// The working lines, or 0 if all the trunks behind them are down.
     pub(crate) lines_in_service: u32,
     /// Idle lines that the server keeps for its own clients.
@@ -240,6 +239,15 @@ pub(crate) struct ResourceReadings {
     /// servers have received and will forward to the store. Zero if the environment reserves that
     /// space with [`Event::ReserveSharedStoreSpace`] instead.
     pub(crate) withheld_space: Octets,
+}
+
+/// The state of an image processor, as a diagnosis reads it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ImagingState {
+    Ready,
+    /// It works, but a further page would take long.
+    Backlogged,
+    Failed,
 }
 
 /// The metadata of a job's document.

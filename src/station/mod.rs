@@ -47,7 +47,8 @@ pub use diagnosis::ResourceStatus;
 pub use encoding::PendingEncodings;
 pub use handover::TransferKey;
 pub(crate) use interface::{
-    DiagnosisRequest, DocumentInfo, Environment, Event, ResourceReadings, StationEffect,
+    DiagnosisRequest, DocumentInfo, Environment, Event, ImagingState, ResourceReadings,
+    StationEffect,
 };
 #[expect(deprecated, reason = "re-exported for downstream code")]
 pub use outages::after_start;
@@ -100,6 +101,8 @@ pub(crate) struct ServerState<K, H> {
     has_unreported_loss: bool,
     /// Whether the storage was short of space when the server last asked the shared queue for work.
     was_short_of_space: bool,
+    /// Whether slow rendering limited the work for which the server last asked the shared queue.
+    was_rendering_slowly: bool,
     /// Jobs whose acceptance was interrupted by a crash in the same step.
     interrupted_accepts: Vec<JobId>,
     /// Jobs that were still waiting to be dialled when the server crashed. They are handed back to
@@ -144,6 +147,7 @@ impl<K, H> Station<K, H> {
             unit_works: true,
             has_unreported_loss: false,
             was_short_of_space: false,
+            was_rendering_slowly: false,
             interrupted_accepts: Vec::new(),
             returned_dials: Vec::new(),
         };
@@ -198,7 +202,7 @@ impl<K, H> Station<K, H> {
 
             Event::EncodeForPool { job, is_encoded } => context.encode(job, Some(is_encoded)),
             Event::ImageReplaced(job, octets) => context.on_image_replaced(job, octets),
-            Event::Encoded(job) => context.on_encoding_ended(&[job], Input::Coded),
+            Event::Encoded(job) => context.on_encoded(job),
 
             Event::Postponed(job) => context.yield_line(job),
             Event::DialReturned(job) => context.return_dial(job),

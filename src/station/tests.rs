@@ -21,7 +21,7 @@ const JOB: JobId = JobId(1);
 const OTHER_JOB: JobId = JobId(2);
 const PAGE_SIZE: Octets = Octets::new(40);
 const READINGS: ResourceReadings = ResourceReadings {
-    imaging_is_healthy: true,
+    imaging: ImagingState::Ready,
     lines_in_service: 1,
     client_only_lines: 0,
     withheld_space: Octets::ZERO,

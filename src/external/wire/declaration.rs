@@ -62,6 +62,11 @@ pub(in crate::external) struct Declaration {
     /// fail permanently. The fuzzer injects these faults only if so.
     #[serde(default)]
     tolerates_message_loss: bool,
+    /// Whether a diagnosis finds the renderer unusable if it has failed or would take long, by the
+    /// server's "slow-imaging-after". A slow renderer still works, so the node must use it if no peer
+    /// helps. By default, the renderer is unusable while any fault of it is active.
+    #[serde(default)]
+    diagnoses_slow_rendering: bool,
     /// Whether no fax is ever delivered twice, not even one that is in doubt.
     #[serde(default)]
     at_most_once: bool,
@@ -203,6 +208,7 @@ impl Declaration {
             },
             load_sharing: self.load_sharing.map(Into::into),
             expects_losses: self.tolerates_message_loss,
+            diagnoses_slow_rendering: self.diagnoses_slow_rendering,
             at_most_once: self.at_most_once,
             copies: self.copies.unwrap_or(1),
             ..Assumptions::DEFAULT

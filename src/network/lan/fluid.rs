@@ -90,6 +90,13 @@ pub struct FluidNetwork<K> {
     completion: Option<(Time, K)>,
 }
 
+/// The rate of a new transfer, with and without the other transfers on its path.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PathRates {
+    pub(crate) shared: BitRate,
+    pub(crate) alone: BitRate,
+}
+
 /// The rates of a LAN in bits per second.
 #[derive(Clone, Copy, Debug)]
 struct LanRates {
@@ -289,6 +296,18 @@ impl<K: Copy> FluidNetwork<K> {
             Some(rate) if is_up(path, &self.resources) => BitRate::new(rate).time_for(octets),
             _ => Span::ZERO,
         }
+    }
+
+    /// Returns the rate of a transfer that starts now, and the rate that it would get if it were the
+    /// only one.
+    pub(crate) fn path_rates(&self, [from, to]: [LanId; 2]) -> PathRates {
+        let mut shared = u64::MAX;
+        let mut alone = u64::MAX;
+        for &hop in &self.paths.get(self.paths.index_of(from, to)).hops {
+            shared = shared.min(self.resources[hop as usize].new_transfer_rate());
+            alone = alone.min(self.resources[hop as usize].capacity());
+        }
+        PathRates { shared: BitRate::new(shared), alone: BitRate::new(alone) }
     }
 
     /// Returns whether `token` is still running, stalled or waiting for its path. If so,

@@ -58,6 +58,11 @@ impl SharedResource {
         self.new_transfer_rate
     }
 
+    /// Returns the bits per second that a transfer would get if it were the only one.
+    pub(super) const fn capacity(&self) -> u64 {
+        self.capacity
+    }
+
     /// Returns the work carried since the last [`reset_carried`](Self::reset_carried).
     pub(super) const fn carried(&self) -> u128 {
         self.carried

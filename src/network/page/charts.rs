@@ -26,6 +26,9 @@ pub fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
     })
 }
 
+/// The bitmap of an A4 page at standard resolution.
+pub(crate) const STANDARD_PAGE: Octets = Octets::new(FINE_SCAN_LINES / 2 * PELS_PER_LINE / 8);
+
 /// Pels (pixels) per scan line (T.4 §2).
 const PELS_PER_LINE: u64 = 1_728;
 

@@ -371,10 +371,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Unhelped(id));
         let Some(job) = self.job(id) else { return };
         match &mut job.task {
-            Task::Send(outbound) if shortage == Part::Imaging => {
-                outbound.phase = SendPhase::WaitingFor(Part::Imaging);
-            }
-            // Encoding can proceed while the lines are busy, and a line may have become idle.
+            // Encoding can proceed while the lines are busy, and a line may have become idle. An
+            // unusable image processor may only be slow.
             Task::Send(_) => self.send_locally(id),
             Task::Receive(inbound) if shortage == Part::Imaging => {
                 inbound.retrieval = RetrievalState::WaitingForImaging;

@@ -202,12 +202,16 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a failure of image processing during encoding or decoding.
+    /// Handles a failure of image processing during encoding or decoding. A fax for which no peer
+    /// had an image processor either waits for the next round.
     pub(super) fn on_image_processing_failed(&mut self, id: JobId) {
-        if self.outbound_in_phase(id, SendPhase::Encoding).is_some() {
-            self.request_help(id, Part::Imaging);
-        } else {
-            self.on_decoding_failed(id);
+        let has_asked = self.inquiry(id).is_some_and(|inquiry| {
+            inquiry.stage == InquiryStage::NoHelper && inquiry.shortage == Part::Imaging
+        });
+        match self.outbound_in_phase(id, SendPhase::Encoding) {
+            Some(outbound) if has_asked => outbound.phase = SendPhase::WaitingFor(Part::Imaging),
+            Some(_) => self.request_help(id, Part::Imaging),
+            None => self.on_decoding_failed(id),
         }
     }
 

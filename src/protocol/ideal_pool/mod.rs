@@ -76,12 +76,8 @@ struct DispatcherStep<'a, O> {
 }
 
 /// The policy's assumptions about its environment.
-pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
-    peers_are_mutual: true,
-    one_dispatcher: true,
-    faults_have_lasting_effects: true,
-    ..Assumptions::DEFAULT
-};
+pub(crate) const ASSUMPTIONS: Assumptions =
+    Assumptions { peers_are_mutual: true, one_dispatcher: true, ..Assumptions::BUILT_IN };
 
 impl Protocol for Dispatcher {
     type Settings = ();
@@ -219,6 +215,8 @@ impl Dispatcher {
             Some(Part::Storage) => step.before_storage_failure(server_id),
             Some(Part::Imaging) => {
                 step.pool.servers[server_id.index()].processor = ProcessorHealth::Suspect;
+                // It may have been the last healthy processor, or have just been repaired.
+                step.assign_processors();
             }
             Some(Part::Line | Part::Unit) => {}
         }

@@ -48,17 +48,19 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Passes the result of a diagnosis for a fax to the spooler, unless the fax is forwarded to a
     /// peer that can send it more cheaply (the `ranked` policy).
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
-        // Only a custom selection strategy can use the document's size.
-        let needs_size = self
-            .rules
-            .patent_settings()
-            .is_some_and(|it| matches!(it.choose, SelectionStrategy::Policy(_)));
+        // Only forwarding and a custom selection strategy can use the document's size.
+        let needs_size = match self.rules.patent_settings() {
+            Some(settings) => matches!(settings.choose, SelectionStrategy::Policy(_)),
+            None => self.forwards_without_asking(),
+        };
         let Some(fax) = self.fax(id) else { return };
         if needs_size {
             fax.sharing.size = diagnosis.size;
         }
         let is_awaited = fax.phase == FaxPhase::Diagnosing;
         self.has_no_working_line = diagnosis.free.lines_in_all == 0;
+        let copies = &self.server.forwarded_copies;
+        self.is_crowded_by_copies = !copies.is_empty() && copies.take_half_of(&diagnosis.free);
         if !(is_awaited && self.try_forward_by_rank(id, &diagnosis)) {
             self.run_spooler(Input::Diagnosed {
                 subject: DiagnosisReason::Job(id),

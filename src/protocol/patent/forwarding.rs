@@ -8,9 +8,10 @@
 //!   money. One estimate applies to the server itself and to each peer. That of a peer rests on its
 //!   last state report, and on the faxes forwarded to it since.
 //!
-//! Forwarding fails if the peer is down, or if it has no idle line and a full queue. The sender
-//! learns of such a failure. If the peer crashes while holding the fax, the sender waits for the
-//! peer to restart. A full disk never causes forwarding.
+//! Forwarding fails if the peer is down, has no disk space, or has no idle line and a full queue. The
+//! sender learns of such a failure. If the peer crashes while holding the fax, the sender waits for
+//! the peer to restart. The sender's own full disk never causes forwarding, and while the [copies of
+//! forwarded faxes](super::forwarded_copies) take half of it, busy lines do not either.
 
 use super::PatentStep;
 use super::sharing::Fax;
@@ -20,7 +21,7 @@ use crate::protocol::message::{CallResult, StateReport};
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::rules::{RankedSettings, Rules};
 use crate::protocol::selection;
-use crate::protocol::spooler::{FaxLocation, FaxPhase};
+use crate::protocol::spooler::FaxLocation;
 use crate::units::Span;
 
 impl<O: Outbox> PatentStep<'_, O> {
@@ -31,7 +32,10 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Forwards a fax that this server cannot send because `shortage` (its line, modem or another
     /// part) is unusable, if the policy has a peer for it. Returns whether the fax was forwarded.
     pub(super) fn try_forward(&mut self, id: JobId, shortage: Part) -> bool {
+        let can_queue =
+            shortage == Part::Line && !self.has_no_working_line && !self.is_queue_full();
         let helper = match self.rules {
+            _ if can_queue && self.is_crowded_by_copies => None,
             Rules::StaticProxy => self.server.setup.proxy,
             Rules::OrderedList => self.server.setup.peers.first().copied(),
             // A fax that lacks only a line has been ranked, and this server came first.
@@ -97,9 +101,10 @@ impl<O: Outbox> PatentStep<'_, O> {
             return false;
         }
         self.server.last_round += 1;
-        (fax.phase, fax.location) = (FaxPhase::Delegated, FaxLocation::At(helper));
+        fax.delegate_to(helper);
         (fax.sharing.round, fax.sharing.forwarded_for) = (self.server.last_round, shortage);
         let message = fax.to_message(fax.sharing.round);
+        self.server.forwarded_copies.add(id, fax.sharing.size);
         self.server.selector.add_fax_to_state(helper);
         self.out.put(Output::Gives { job: id, trouble: shortage });
         self.out.put(Output::Send { to: Node::Server(helper), message, way: Medium::Lan });

@@ -33,6 +33,10 @@ impl<O: Outbox> PatentStep<'_, O> {
                     self.queue_for_line(id);
                 }
             }
+            // The processor was not merely slow, so the fax waits for its repair.
+            Part::Imaging if std::mem::take(&mut fax.sharing.is_converting_unhelped) => {
+                fax.phase = FaxPhase::WaitingForImaging;
+            }
             // The peers are already being asked for disk space.
             Part::Storage if fax.is_receiving() && fax.sharing.inquiry.is_some() => {}
             _ => self.on_shortage(id, shortage),
@@ -53,13 +57,14 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Continues without a helper although the local part `shortage` is unusable. If that part is
-    /// the image processor, the fax waits for its repair. Otherwise the fax is sent, or announced
-    /// to its terminal, as usual.
+    /// Continues without a helper although the local part `shortage` is unusable. The image
+    /// processor gets the fax in any case, because it may only be slow. Otherwise the fax is sent, or
+    /// announced to its terminal, as usual.
     pub(super) fn continue_locally(&mut self, id: JobId, shortage: Part) {
         let Some(fax) = self.fax(id) else { return };
         if shortage == Part::Imaging {
-            fax.phase = FaxPhase::WaitingForImaging;
+            fax.sharing.is_converting_unhelped = true;
+            self.spooler().enter_phase(id, FaxPhase::Converting);
         } else if fax.destination.is_some() {
             // Encoding can proceed while the lines are busy, and a line may have become idle while
             // the peers were being asked. So the fax is queued only if dialling fails.
@@ -71,23 +76,18 @@ impl<O: Outbox> PatentStep<'_, O> {
 
     /// Handles the end of encoding or decoding, whether for local use or for a handover.
     pub(super) fn on_converted(&mut self, id: JobId) {
-        match self.fax(id) {
-            Some(fax)
-                if fax
-                    .sharing
-                    .inquiry
-                    .as_ref()
-                    .is_some_and(|it| it.stage == InquiryStage::Encoding) =>
-            {
-                fax.encoded = true;
-                self.start_handover(id);
-            }
-            _ => self.run_spooler(Input::Coded(id)),
+        let Some(fax) = self.fax(id) else { return };
+        fax.sharing.is_converting_unhelped = false;
+        if fax.sharing.inquiry.as_ref().is_some_and(|it| it.stage == InquiryStage::Encoding) {
+            fax.encoded = true;
+            self.start_handover(id);
+        } else {
+            self.run_spooler(Input::Coded(id));
         }
     }
 
     /// Handles the repair of the image processor. Faxes that are still collecting offers because
-    /// the processor had failed cancel their requests for help and stay local.
+    /// the processor was unusable cancel their requests for help and stay local.
     pub(super) fn on_imaging_repaired(&mut self) {
         for fax in self.server.spooler.faxes.iter_mut() {
             let inquiry = fax.sharing.inquiry.as_ref();
@@ -110,6 +110,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         self.start_state_report();
         for fax in self.server.spooler.faxes.iter_mut() {
             fax.sharing.inquiry = None;
+            fax.sharing.is_converting_unhelped = false;
         }
         self.run_spooler(Input::Restarted);
     }

@@ -10,6 +10,8 @@
 
 mod diagnosis;
 mod diagnosis_start;
+mod expiry;
+mod forwarded_copies;
 mod forwarding;
 mod lan_interface;
 mod main_control;
@@ -32,6 +34,7 @@ use super::spooler::{
 };
 use super::{NodeView, ServerSetup};
 use crate::ids::{JobId, ServerId};
+use forwarded_copies::ForwardedCopies;
 use sharing::{Fax, FaxSharing, Inquiry};
 
 /// The state machine of one fax server under any policy of this module.
@@ -50,6 +53,8 @@ pub(crate) struct PatentServer {
     /// The state of the strategy that selects a helper, the peer that takes a fax over.
     #[serde(rename = "memory")]
     selector: HelperSelector,
+    #[serde(default, skip_serializing_if = "ForwardedCopies::is_empty")]
+    forwarded_copies: ForwardedCopies,
 }
 
 impl PatentServer {
@@ -60,6 +65,17 @@ impl PatentServer {
             congested: false,
             last_round: 0,
             selector: HelperSelector::default(),
+            forwarded_copies: ForwardedCopies::default(),
+        }
+    }
+
+    /// Brings the record of forwarded copies up to date after a step with `input`.
+    #[inline(never)]
+    fn review_forwarded_copies(&mut self, input: &Input) {
+        if let Some(job) = input.job() {
+            self.forwarded_copies.review(job, &self.spooler.faxes);
+        } else if matches!(input, Input::Restarted | Input::StorageFailed) {
+            self.forwarded_copies.review_all(&self.spooler.faxes);
         }
     }
 
@@ -79,7 +95,14 @@ impl Protocol for PatentServer {
     #[inline]
     fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
         let config = spooler_config(rules, !self.setup.peers.is_empty());
-        let mut step = PatentStep { server: self, rules, config, out, has_no_working_line: false };
+        let mut step = PatentStep {
+            server: self,
+            rules,
+            config,
+            out,
+            has_no_working_line: false,
+            is_crowded_by_copies: false,
+        };
         match input {
             Input::Received { from, message } => step.on_message(from, message),
             Input::Diagnosed { subject: DiagnosisReason::Job(job), findings: diagnosis } => {
@@ -96,15 +119,20 @@ impl Protocol for PatentServer {
             Input::Congestion(congested) => step.server.congested = congested,
             Input::Elapsed(Timer::Answers(job)) => step.on_answer_timeout(job),
             Input::Elapsed(Timer::LineUse(job)) => step.on_line_request_timeout(job),
+            Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Elapsed(Timer::State) => step.start_state_report(),
             Input::Usable(Part::Imaging) => step.on_imaging_repaired(),
             Input::Restarted => step.on_restarted(),
             Input::TransferEnded { peer, job, whole: false, .. } => {
                 step.on_forward_failed(job, peer);
             }
+            Input::TransferEnded { job, round, .. } => step.on_handover_arrived(job, round),
             // The patent defines no acknowledgement for client notifications.
             Input::Told(_) => {}
             _ => step.run_spooler(input),
+        }
+        if !self.forwarded_copies.is_empty() {
+            self.review_forwarded_copies(&input);
         }
         let affected_fax = || self.spooler.faxes.get(input.job()?);
         debug_assert_eq!(
@@ -208,6 +236,8 @@ struct PatentStep<'a, O> {
     out: &'a mut O,
     /// The input is a diagnosis that found no line in service, so the local queue cannot move.
     has_no_working_line: bool,
+    /// The input is a diagnosis that found half of the disk taken by [`ForwardedCopies`].
+    is_crowded_by_copies: bool,
 }
 
 impl<O> PatentStep<'_, O> {

@@ -382,7 +382,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         // An outgoing fax counts as handed over at once. An incoming one is in transit until the
         // helper confirms it.
         if fax.destination.is_some() {
-            (fax.phase, fax.location) = (FaxPhase::Delegated, FaxLocation::At(helper));
+            fax.delegate_to(helper);
         } else {
             fax.location = FaxLocation::MovingTo(helper);
         }

@@ -42,13 +42,13 @@ impl<O: Outbox> PatentStep<'_, O> {
             Message::ForwardedRequest { job, .. } => self.on_image_request(job),
             Message::TransferComplete { job, .. } => self.on_transfer_complete(job),
             Message::Result { job, result, .. } => self.on_helper_result(job, peer, result),
+            Message::StatusRequest { job, .. } => self.on_status_request(peer, job),
             // Messages that, under these policies, pass only between a server and a terminal.
             Message::ImageReceived(_)
             | Message::ImageRequest(_)
             | Message::Search(_)
             // Messages that the patent does not define.
             | Message::Acknowledged { .. }
-            | Message::StatusRequest { .. }
             | Message::Wanted { .. }
             | Message::Void { .. }
             | Message::Assigned { .. }

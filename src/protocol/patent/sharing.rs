@@ -32,8 +32,14 @@ pub(super) struct FaxSharing {
     /// The result that a forgotten helper has reported during this server's own call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) helper_result: Option<CallResult>,
-    /// The document's size when the server last checked its parts for this fax. Recorded only under
-    /// a custom selection strategy, whose expression may use it.
+    /// Whether the local image processor has the document because no peer would take it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_converting_unhelped: bool,
+    /// Whether an outgoing fax with an expiry time has been handed over, but has not arrived yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_in_transit: bool,
+    /// The document's size when the server last checked its parts for this fax. Recorded only by the
+    /// policies that forward without asking, and under a custom selection strategy.
     pub(super) size: Octets,
 }
 
@@ -94,6 +100,13 @@ impl spooler::SharingState for FaxSharing {
 }
 
 impl Fax {
+    /// Marks an outgoing fax as handed over to `helper`.
+    pub(super) const fn delegate_to(&mut self, helper: ServerId) {
+        self.phase = FaxPhase::Delegated;
+        self.location = FaxLocation::At(helper);
+        self.sharing.is_in_transit = self.options.expires;
+    }
+
     /// Returns the first violated invariant, if any. These must hold after each step:
     ///
     /// - A fax received from a peer stays here, and no help is requested for it.

@@ -61,8 +61,7 @@ pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
     // Every waiting job has a timer, or an operation in progress that will wake it.
     waits_end: true,
     server_order_matters: false,
-    faults_have_lasting_effects: true,
-    ..Assumptions::DEFAULT
+    ..Assumptions::BUILT_IN
 };
 
 /// A fax server or the queue.

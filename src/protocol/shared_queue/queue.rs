@@ -249,6 +249,7 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_message(&mut self, from: ServerId, message: Message) {
         match message {
             Message::Image { job, request, header } => self.on_uploaded(from, job, request, header),
+            Message::StatusRequest { job, round, .. } => self.on_status_request(from, job, round),
             Message::ForwardedRequest { job, .. } => self.on_image_request(from, job),
             Message::Search(terminal) => self.on_search(terminal),
             Message::Result { job, round, result } => {
@@ -310,6 +311,17 @@ impl<O: Outbox> QueueStep<'_, O> {
             Request::Send(_) => self.enqueue(id),
             Request::Keep(_) => self.out.put(Output::notify_received(terminal, id)),
         }
+    }
+
+    /// Confirms an upload again, or asks for it to be repeated if the queue has no record of it.
+    fn on_status_request(&mut self, from: ServerId, id: JobId, round: HandoverId) {
+        let is_known = self.queue.jobs.contains_key(&id) || self.queue.finished.contains(id);
+        let answer = if is_known {
+            Message::ReceptionComplete { job: id, round }
+        } else {
+            Message::Void { job: id, round, side: HandoverSide::Taker }
+        };
+        self.send(from, answer);
     }
 
     fn discard(&mut self, id: JobId) {

@@ -198,7 +198,7 @@ impl WorkerNode {
             }
             Input::Usable(part) => step.on_part_usable(part),
             Input::StorageFailed => step.on_storage_failed(),
-            Input::Elapsed(Timer::Retry(job)) => step.retry(job),
+            Input::Elapsed(Timer::Retry(job)) => step.on_retry_timer(job),
             Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Elapsed(Timer::Heartbeat) => step.send_heartbeat(queue),
             Input::Restarted => step.on_restarted(),
@@ -361,16 +361,12 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     fn on_transfer_ended(&mut self, id: JobId, side: HandoverSide, is_complete: bool) {
         match (side, self.server.jobs.get_mut(&id)) {
-            // The queue will confirm a complete upload, so only a failed one needs the retry timer.
-            // If the queue crashes before it confirms, it announces its restart, and that
-            // announcement triggers a retry.
+            // A complete upload needs the timer too, because the queue's confirmation can be lost.
             (HandoverSide::Giver, Some(WorkerJob::Uploading { info, progress })) => {
                 info.may_be_queued |= is_complete;
                 *progress =
                     if is_complete { UploadProgress::Unconfirmed } else { UploadProgress::Failed };
-                if !is_complete {
-                    self.arm_retry_timer(id);
-                }
+                self.arm_retry_timer(id);
             }
             (HandoverSide::Taker, Some(WorkerJob::Downloading)) if !is_complete => {
                 self.discard(id);
@@ -403,6 +399,25 @@ impl<O: Outbox> WorkerStep<'_, O> {
             self.out.put(Output::Expired(id));
         }
         self.discard(id);
+    }
+
+    /// Handles the retry timer. A complete upload is not simply repeated, because on a thin link its
+    /// confirmation may only be late. The queue is asked whether it has the fax.
+    fn on_retry_timer(&mut self, id: JobId) {
+        if self.is_unconfirmed(id) {
+            let side = HandoverSide::Giver;
+            self.send_to_queue(Message::StatusRequest { job: id, round: 0, side });
+            self.arm_retry_timer(id);
+        } else {
+            self.retry(id);
+        }
+    }
+
+    fn is_unconfirmed(&self, id: JobId) -> bool {
+        matches!(
+            self.server.jobs.get(&id),
+            Some(WorkerJob::Uploading { progress: UploadProgress::Unconfirmed, .. })
+        )
     }
 
     /// Repeats a job's upload, or its report to the queue.
@@ -452,6 +467,10 @@ impl<O: Outbox> WorkerStep<'_, O> {
             }
             Message::Void { job, round, side: HandoverSide::Giver } => {
                 self.on_job_withdrawn(job, round);
+            }
+            // The queue does not have a fax that this server has uploaded.
+            Message::Void { job, side: HandoverSide::Taker, .. } if self.is_unconfirmed(job) => {
+                self.retry(job);
             }
             Message::QueueRuns => self.on_queue_poll(),
             _ => {}
@@ -514,16 +533,11 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.server.reported_lines = None;
         self.check_capacity();
         for id in self.server.jobs.keys().copied().collect::<Vec<_>>() {
-            match self.server.jobs[&id] {
-                WorkerJob::Reporting { .. }
-                | WorkerJob::Uploading { progress: UploadProgress::Failed, .. } => {
-                    self.retry(id);
-                }
-                // The confirmation may still be in transit.
-                WorkerJob::Uploading { progress: UploadProgress::Unconfirmed, .. } => {
-                    self.arm_retry_timer(id);
-                }
-                _ => {}
+            if let WorkerJob::Reporting { .. }
+            | WorkerJob::Uploading { progress: UploadProgress::Failed, .. } =
+                self.server.jobs[&id]
+            {
+                self.retry(id);
             }
         }
     }

@@ -169,7 +169,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("takeovers.storage", "takeovers for disk space", Count, NEITHER, "takeovers started for lack of disk space, or because a server that holds a fax is being drained", Run(|r| count_takeovers(&r, |t| t.cause == "storage"))),
     row("takeovers.line", "takeovers for a line", Count, NEITHER, "takeovers started for lack of a free line", Run(|r| count_takeovers(&r, |t| t.cause == "line"))),
     row("takeovers.unit", "takeovers for a modem", Count, NEITHER, "takeovers started because a fax modem had failed, or because a server with a fax to send is being drained", Run(|r| count_takeovers(&r, |t| t.cause == "unit"))),
-    row("takeovers.imaging", "takeovers for rendering", Count, NEITHER, "takeovers started because rendering had failed", Run(|r| count_takeovers(&r, |t| t.cause == "imaging"))),
+    row("takeovers.imaging", "takeovers for rendering", Count, NEITHER, "takeovers started because rendering was slow or had failed", Run(|r| count_takeovers(&r, |t| t.cause == "imaging"))),
     row("takeovers.cost", "takeovers for a cheaper call", Count, NEITHER, "takeovers started because the call costs less from the peer (least-cost routing)", Run(|r| count_takeovers(&r, |t| t.cause == "lower cost"))),
     row("takeovers.lan", "takeovers over the LAN", Count, NEITHER, "takeovers over the LAN, for any reason", Run(|r| count_takeovers(&r, |t| t.way == "lan"))),
     row("takeovers.pstn", "takeovers over the PSTN", Count, NEITHER, "takeovers over the PSTN, for any reason", Run(|r| count_takeovers(&r, |t| t.way == "pstn"))),

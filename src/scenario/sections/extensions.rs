@@ -17,6 +17,7 @@ use super::redundancy::{AssumedParts, FailoverKeys};
 use super::root::Scenario;
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::site_faults::SiteFault;
+use super::slow_imaging::SlowImagingLimits;
 use super::standby::{Standby, StandbyKeys};
 use super::targets::TargetKeys;
 use super::trunk_quality::{CallLimits, TrunkQuality};
@@ -98,6 +99,7 @@ pub(crate) struct Extensions {
     pub(super) private_faults: Vec<SiteFault>,
     /// Has entries only for the traffic sources that have a deadline.
     pub(super) deadlines: CompactMap<String, Span>,
+    pub(super) slow_imaging: SlowImagingLimits,
     pub(super) assumed_redundant: Vec<Part>,
     /// Not a key: the warnings about replayed logs that can be read in two ways.
     pub(in crate::scenario) log_warnings: Vec<String>,
@@ -106,7 +108,7 @@ pub(crate) struct Extensions {
 has_content!(struct Extensions {
     replays, server_behaviour, server_v34, facsimile_v34, remote_behaviour, trunk_v34, trunk_quality,
     call_limits, day_variation, batch_spacing, load_balancers, standbys, failure_domains, excerpt, failover,
-    call_paths, private_faults, deadlines, withheld_source
+    call_paths, private_faults, deadlines, withheld_source, slow_imaging
 } ignoring fit_warnings, notes, targets, assumed_redundant, log_warnings);
 
 /// Saved searches are keyed by a hash of this output. Fields after `notes` therefore appear only if
@@ -135,6 +137,7 @@ impl fmt::Debug for Extensions {
             call_paths,
             private_faults,
             deadlines,
+            slow_imaging,
             // Such runs are never saved.
             withheld_source: _,
             // No run depends on these.
@@ -170,6 +173,9 @@ impl fmt::Debug for Extensions {
         }
         if !deadlines.is_empty() {
             output.field("deadlines", deadlines);
+        }
+        if !slow_imaging.are_default() {
+            output.field("slow_imaging", slow_imaging);
         }
         output.finish()
     }
@@ -219,6 +225,7 @@ impl Extensions {
             day_variation: read_each(traffic_tables.clone(), reader)?,
             deadlines: deadline::read(traffic_tables.clone(), reader)?,
             batch_spacing: read_each(traffic_tables, reader)?,
+            slow_imaging: SlowImagingLimits::read(root, reader)?,
             call_paths: CallPaths::read(scenario, reader)?,
             private_faults: Vec::new(),
             excerpt: Vec::new(),

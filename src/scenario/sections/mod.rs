@@ -35,6 +35,7 @@ mod sequence;
 pub(super) mod server_behaviour;
 pub(super) mod settings;
 pub(super) mod site_faults;
+mod slow_imaging;
 pub(super) mod standby;
 pub(super) mod strategy_names;
 pub(super) mod study;

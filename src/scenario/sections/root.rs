@@ -22,6 +22,7 @@ use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::settings::Settings;
 use super::site_faults::FaultTables;
+use super::slow_imaging::SlowImagingKey;
 use super::standby::StandbyKeys;
 use super::study::Study;
 use super::targets::TargetKeys;
@@ -51,10 +52,8 @@ type RedundancyTable =
     Extended<Extended<Extended<FailoverKeys, AssumedParts>, FailureDomains>, DesignKey>;
 pub(in crate::scenario) type RootTable =
     Extended<Extended<Extended<Scenario, FitWarnings>, TargetKeys>, RedundancyTable>;
-type ServerTable = Extended<
-    Extended<Extended<Extended<ServerSpec, LineUse>, ServerV34>, ServerBehaviour>,
-    StandbyKeys,
->;
+type ServerEquipment = Extended<Extended<Extended<ServerSpec, SlowImagingKey>, LineUse>, ServerV34>;
+type ServerTable = Extended<Extended<ServerEquipment, ServerBehaviour>, StandbyKeys>;
 pub(in crate::scenario) type HuntGroupTable =
     Extended<Extended<HuntGroupSpec, Place>, LoadBalancer>;
 type PlacedTrunk = Extended<Extended<TrunkSpec, Place>, TrunkRouting>;

@@ -50,6 +50,7 @@ impl Faxes {
         let job = self.get(id);
         job.direction == Direction::Incoming
             && job.outcome.is_none()
+            && !job.accepted
             && job.call.is_none()
             && job.receiver == Some(server)
             && !job.holders.contains(&server)

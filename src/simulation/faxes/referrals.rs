@@ -72,6 +72,7 @@ impl Core<'_, '_> {
             self.servers.has_space(peer, octets)
                 && ServerChoice::of_sender(self, job).reaches(peer)
                 && octets <= self.servers.max_document_size(&self.context, peer)
+                && !self.is_link_backlogged(job, peer, octets)
         };
         let ample = octets.get().saturating_mul(AMPLE_FAXES);
         let best = spare_lines.iter_mut().filter(|(peer, _)| can_store_fax(peer)).min_by_key(
@@ -94,6 +95,30 @@ impl Core<'_, '_> {
         self.faxes.get_mut(job).is_referred = false;
         // Other submissions may have been queued behind this one, so let them try again.
         self.servers.notify_space_freed(&mut self.context, server);
+    }
+
+    /// Returns whether `peer` is behind a bridge, and other transfers would delay an upload of `octets`
+    /// by the client of `job` beyond the next attempt to refer it.
+    ///
+    /// An upload holds its space from the start. If uploads queued for a thin link, they would fill the
+    /// peer's disk, whose own clients would then be sent the other way, and neither side would recover.
+    fn is_link_backlogged(&self, job: JobId, peer: ServerId, octets: Octets) -> bool {
+        let client = self.faxes.get(job).sender;
+        let client_lan = self.context.scenario.terminals[client.index()].lan.id();
+        let peer_lan = self.servers[peer].lan;
+        if client_lan == peer_lan || self.lans.model().is_ideal(client_lan) {
+            return false;
+        }
+        let rates = self.lans.model().path_rates([client_lan, peer_lan]);
+        let time_limit = rates.alone.time_for(octets) + REFERRAL_INTERVAL;
+        let mut total_size = Octets::ZERO;
+        for size in self.lans.sessions().upload_sizes(client, peer).chain([octets]) {
+            total_size += size;
+            if rates.shared.time_for(total_size) > time_limit {
+                return true;
+            }
+        }
+        false
     }
 }
 

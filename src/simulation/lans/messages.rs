@@ -6,7 +6,7 @@
 //! metadata) and an image.
 //!
 //! A server admits a document only when its disk has space for it. Until then the sender is
-//! blocked, as with TCP flow control.
+//! blocked, as with TCP flow control, unless the protocol has servers refuse such a handover.
 
 use super::Lans;
 use super::sessions::{Payload, Transfer, server_id};
@@ -95,7 +95,12 @@ impl Core<'_, '_> {
             if self.must_queue_behind_others(token, server, session_id)
                 || !self.try_allocate_space(server, from, payload.job(), octets)
             {
-                return self.queue_for_admission(token, server);
+                return match from {
+                    Node::Server(peer) if self.context.assumptions.refuses_without_space => {
+                        self.abort_handover_to(peer, server, payload.job());
+                    }
+                    _ => self.queue_for_admission(token, server),
+                };
             }
         }
         self.admit_transfer(token);
@@ -161,6 +166,7 @@ impl Core<'_, '_> {
     ///
     /// - A document waits behind those in its own session that are at least as urgent.
     /// - A submission waits behind all more urgent submissions.
+    /// - Where servers refuse handovers, a peer's document gives way to every waiting client.
     /// - A resubmission waits behind all other submissions. Otherwise faxes that no server can
     ///   accept would take the space that others need.
     ///
@@ -177,6 +183,9 @@ impl Core<'_, '_> {
             return false;
         }
         let transfer = self.lans.sessions.get(token);
+        if self.context.assumptions.refuses_without_space && !transfer.is_submission() {
+            return true;
+        }
         // A rank is `(is_from_terminal, priority, sequence number)`.
         let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
         let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)

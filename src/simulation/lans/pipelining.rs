@@ -12,7 +12,7 @@ use super::sessions::{Payload, Stage, Transfer, server_id};
 use crate::ids::LanId;
 use crate::network::lan::fluid::MAX_SEGMENT_SIZE;
 use crate::network::transport::Direction;
-use crate::protocol::Medium;
+use crate::protocol::{Medium, Node};
 use crate::simulation::observer::Departure;
 use crate::simulation::{Core, SimEvent};
 use crate::units::{Span, Time};
@@ -111,7 +111,16 @@ impl Core<'_, '_> {
     #[inline(always)]
     fn lans_of(&self, transfer: &Transfer) -> [LanId; 2] {
         let scenario = self.context.scenario;
-        [self.servers.lan_of(scenario, transfer.from), self.servers.lan_of(scenario, transfer.to)]
+        let from_lan = self.servers.lan_of(scenario, transfer.from);
+        let to_lan = self.servers.lan_of(scenario, transfer.to);
+        if from_lan != to_lan
+            && let Some(dispatcher) = self.servers.dispatcher()
+            && let Node::Terminal(client) = transfer.from
+            && transfer.is_document()
+        {
+            return [from_lan, dispatcher.entry_lan(self, client).unwrap_or(to_lan)];
+        }
+        [from_lan, to_lan]
     }
 
     /// Handles a transfer that has crossed the LANs. It may still have to wait for earlier ones, and a

@@ -13,7 +13,7 @@ use std::collections::hash_map::Entry;
 use smallvec::SmallVec;
 
 use crate::engine::{EventKey, FastMap};
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, ServerId, TerminalId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
@@ -393,6 +393,16 @@ impl Sessions {
     /// Returns whether the session that `message` would use contains any transfer.
     pub(crate) fn is_in_use(&self, from: Node, to: Node, message: &Message) -> bool {
         !self.transport.tokens(self.session_for(from, to, message)).is_empty()
+    }
+
+    /// Returns the sizes of the admitted transfers from `terminal` to `server`.
+    pub(crate) fn upload_sizes(
+        &self,
+        terminal: TerminalId,
+        server: ServerId,
+    ) -> impl Iterator<Item = Octets> {
+        let tokens = self.transport.tokens((self.server_count + terminal.0, server.0));
+        tokens.iter().map(|&token| self.transfers[token].octets)
     }
 
     /// Returns whether any transfer from or to `server` concerns a job. Ignores submissions that

@@ -13,6 +13,7 @@ use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Observer, Simulation};
+use crate::station::ImagingState;
 use crate::station::SpaceLevel;
 use crate::units::{Octets, Span, Time};
 
@@ -80,7 +81,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
         let site = &self.state.servers[server];
         site.can_call()
-            && site.imaging.is_healthy()
+            && site.imaging_state(self.state.context.now) == ImagingState::Ready
             && self.core().spare_lines(server) > site.own_lines
             && self.has_working_trunk(server)
     }

@@ -520,7 +520,7 @@ impl ResourceMetrics {
             let congested_time = simulation.lans.model().time_congested(index.into(), now);
             record::LanRecord {
                 name: lan.name.clone(),
-                utilisation: octets.bits() as f64 / capacity_bits,
+                utilisation: link_utilisation(octets, capacity_bits),
                 load: (octets.bits() as f64 / capacity_bits
                     + mean_background_load(lan, start, now))
                 .min(1.0),
@@ -533,7 +533,7 @@ impl ResourceMetrics {
                 let capacity_bits = bridge.rate.get() as f64 * duration.as_secs_f64();
                 record::BridgeRecord {
                     name: bridge.name.clone(),
-                    utilisation: octets.bits() as f64 / capacity_bits,
+                    utilisation: link_utilisation(octets, capacity_bits),
                 }
             });
         let trunks = simulation
@@ -819,4 +819,10 @@ impl MetricsCollector {
             digest: digest_values(digest),
         }
     }
+}
+
+/// Returns the share of its capacity that a LAN or bridge has used to carry `octets`. Short messages
+/// take no bandwidth from transfers in the fluid model, so they add nothing to a saturated link.
+fn link_utilisation(octets: Octets, capacity_bits: f64) -> f64 {
+    (octets.bits() as f64 / capacity_bits).min(1.0)
 }

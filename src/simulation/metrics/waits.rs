@@ -11,6 +11,7 @@ use crate::simulation::lans::sessions::server_id;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
 use crate::simulation::{Core, Simulation};
+use crate::station::ImagingState;
 use crate::units::{Octets, Span};
 
 /// A read-only view of a run's waiting faxes and idle resources.
@@ -136,8 +137,11 @@ impl<'r, 's> WaitFacts<'r, 's> {
         self.0.servers.max_document_size(&self.0.context, server)
     }
 
+    /// Returns whether `server` has a renderer that has not been slow since its current task began.
     pub(crate) fn can_render(&self, server: ServerId) -> bool {
-        self.0.servers[server].imaging.is_healthy()
+        let site = &self.0.servers[server];
+        site.imaging_state(self.0.context.now) == ImagingState::Ready
+            && !site.is_slow_with_queue(site.imaging.queued_size())
     }
 
     /// Returns the faxes whose upload has not begun, each with the server that it waits for.

@@ -223,7 +223,7 @@ impl Core<'_, '_> {
                 || !self.outages.down().is_empty()
                     && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {
-                imaging_is_healthy: site.imaging.is_healthy(),
+                imaging: site.imaging_state(self.context.now),
                 lines_in_service: if has_no_trunk || !site.lines.has_working_line() {
                     0
                 } else {

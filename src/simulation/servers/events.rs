@@ -318,7 +318,8 @@ impl Core<'_, '_> {
             }
             Output::Dial { job, .. } => {
                 self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested(server)));
-                if !self.postpone_if_outside_window(server, job)
+                if !self.skip_dial_if_expired(server, job)
+                    && !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)
                     && !self.wait_for_retry_time(server, job)
                 {

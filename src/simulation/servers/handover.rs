@@ -155,7 +155,10 @@ impl Core<'_, '_> {
             requests.on_unexplained_handover();
         }
         // The two flags mean that the transfer had started and is complete.
-        self.context.send_session_feedback(handover.transfer_key(id).end_inputs(true, true));
+        let inputs = handover.transfer_key(id).end_inputs(true, true);
+        if self.context.reports_how_transfers_end() || self.context.assumptions.learns_of_arrival {
+            inputs.for_each(|(server, input)| self.context.enqueue_input(server, input));
+        }
     }
 
     /// Aborts the handover of job `id` from `from` to `to`, if there is one.

@@ -1,9 +1,58 @@
-//! Applies slowdowns, failures and repairs to a server's image processor.
+//! Applies slowdowns, failures and repairs to a server's image processor, and judges whether it is
+//! slow.
 
 use super::Servers;
+use super::site::Site;
+use crate::ids::parts::Part as FailingPart;
 use crate::ids::{JobId, ServerId};
+use crate::network::page::charts::STANDARD_PAGE;
 use crate::protocol::{Input, Part};
-use crate::simulation::{Context, SimEvent};
+use crate::simulation::{Context, Core, SimEvent};
+use crate::station::ImagingState;
+use crate::units::{Octets, Time};
+
+impl Site {
+    /// Returns the state in which a diagnosis finds the image processor.
+    #[inline]
+    pub(crate) fn imaging_state(&self, now: Time) -> ImagingState {
+        match self.slow_imaging_after {
+            None if self.imaging.is_healthy() => ImagingState::Ready,
+            None => ImagingState::Failed,
+            Some(_) if self.imaging.is_failed() => ImagingState::Failed,
+            Some(limit) if self.imaging.time_with_queue(now, STANDARD_PAGE) > limit => {
+                ImagingState::Backlogged
+            }
+            Some(_) => ImagingState::Ready,
+        }
+    }
+
+    /// Returns whether a queue of the size `queued` and one more page would make rendering slow.
+    pub(crate) fn is_slow_with_queue(&self, queued: Octets) -> bool {
+        let duration = self.imaging.time_for(queued + STANDARD_PAGE);
+        self.slow_imaging_after.is_some_and(|limit| duration > limit)
+    }
+}
+
+/// Tells the node of `server` that its image processor has been repaired or has changed its speed,
+/// unless a diagnosis would find it failed.
+pub(crate) fn announce_imaging(run: &mut Core<'_, '_>, server: ServerId) {
+    if run.servers[server].imaging_state(run.context.now) != ImagingState::Failed
+        && !warn_dispatcher_if_slow(run, server)
+    {
+        run.context.enqueue_input(server, Input::Usable(Part::Imaging));
+    }
+}
+
+/// Warns the dispatcher of an ideal pool, which makes no diagnoses and never queues at a server, if
+/// `server` takes long for one page. Returns whether it did.
+pub(crate) fn warn_dispatcher_if_slow(run: &mut Core<'_, '_>, server: ServerId) -> bool {
+    let is_due =
+        run.servers.dispatcher().is_some() && run.servers[server].is_slow_with_queue(Octets::ZERO);
+    if is_due {
+        run.anticipate_fault(FailingPart::Imaging(server));
+    }
+    is_due
+}
 
 impl Servers<'_> {
     /// Sets the speed of image processing to the smallest factor among the active slowdown faults.
@@ -16,13 +65,6 @@ impl Servers<'_> {
             if let Some(previous) = site.imaging_event.replace(event) {
                 context.queue.cancel(previous);
             }
-        }
-    }
-
-    /// Notifies the node if image processing is working at full speed again.
-    pub(crate) fn notify_if_imaging_healthy(&self, context: &mut Context<'_>, server: ServerId) {
-        if self[server].imaging.is_healthy() {
-            context.enqueue_input(server, Input::Usable(Part::Imaging));
         }
     }
 

@@ -13,7 +13,7 @@ mod dispatcher;
 pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
-mod imaging;
+pub(crate) mod imaging;
 mod line_queues;
 mod loop_guard;
 pub(crate) mod pages;
@@ -75,6 +75,9 @@ impl<'s> Servers<'s> {
             site.set_behaviour(scenario.behaviour_of(setup.id));
             site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
             site.only_receives = scenario.only_receives(setup.id);
+            if rules.assumptions().diagnoses_slow_rendering {
+                site.slow_imaging_after = Some(scenario.slow_imaging_after(setup.id));
+            }
             if rules.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
                 let capacities = peers.map(|peer| specs[peer.index()].storage);

@@ -41,6 +41,8 @@ pub(crate) struct Site {
     /// The largest disk capacity among the server's peers.
     pub(super) max_peer_capacity: Octets,
     pub(crate) imaging: ImageProcessor,
+    /// The time beyond which rendering counts as slow, if the protocol diagnoses that.
+    pub(super) slow_imaging_after: Option<Span>,
     /// The scheduled end of the current image processing, if any.
     pub(crate) imaging_event: Option<EventKey>,
     /// The jobs in image processing, indexed by the token that identifies each to the image
@@ -128,6 +130,7 @@ impl Site {
             occupancy: Occupancy::default(),
             max_peer_capacity: Octets::ZERO,
             imaging: ImageProcessor::new(spec.imaging_rate),
+            slow_imaging_after: None,
             imaging_event: None,
             imaging_jobs: Slab::new(),
             job_refs: FastMap::default(),

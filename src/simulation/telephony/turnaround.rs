@@ -195,10 +195,10 @@ impl Core<'_, '_> {
         self.free_line(server, line, token);
     }
 
-    /// Returns whether `job` can be dialled now. If its send window has closed in the meantime, it
-    /// is postponed. If no trunk channel is idle, it returns to the queue with a credit.
+    /// Returns whether `job` can be dialled now. It may have expired in the meantime. If its send
+    /// window has closed, it is postponed. If no trunk channel is idle, it returns to the queue with a credit.
     fn can_dial_after_turnaround(&mut self, server: ServerId, job: JobId) -> bool {
-        if self.postpone_if_outside_window(server, job) {
+        if self.skip_dial_if_expired(server, job) || self.postpone_if_outside_window(server, job) {
             return false;
         }
         if !self.lacks_channels(server, job) {

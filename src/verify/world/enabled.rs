@@ -176,7 +176,9 @@ impl World {
             Action::Break(key) => {
                 self.budget.losses > 0 && self.transfer(key).is_some_and(|t| !t.broken)
             }
-            Action::LearnBroken(key) => self.transfer(key).is_some_and(|t| t.broken),
+            Action::LearnBroken(key) => {
+                self.transfer(key).is_some_and(|t| t.broken || self.is_refused(t))
+            }
             Action::Diagnose(id, diagnosis) => self.site(id).diagnoses.contains(&diagnosis),
             Action::KeepLines(id, diagnosis) => self.can_withhold_lines(id, &diagnosis),
             Action::Dial(id, job) => {
@@ -348,6 +350,13 @@ impl World {
         !transfer.begun
             && !transfer.broken
             && self.receiver_has_space(transfer, self.available_pages(transfer))
+    }
+
+    /// Returns whether the receiver turns `transfer` down for lack of space.
+    fn is_refused(&self, transfer: &Transfer) -> bool {
+        !transfer.begun
+            && self.rules.assumptions().refuses_without_space
+            && !self.can_begin(transfer)
     }
 
     /// Returns whether the next page of an incoming call can be relayed over `transfer`.

@@ -13,7 +13,7 @@ use super::{
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
-use crate::station::{self, Event, ResourceReadings};
+use crate::station::{self, Event, ImagingState, ResourceReadings};
 use crate::units::Octets;
 
 impl World {
@@ -477,7 +477,8 @@ impl World {
             station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_octets) };
         let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Octets::ZERO };
         let readings = ResourceReadings {
-            imaging_is_healthy: imaging_works,
+            // The model has no clock, so rendering is never slow.
+            imaging: if imaging_works { ImagingState::Ready } else { ImagingState::Failed },
             lines_in_service,
             client_only_lines,
             withheld_space: withheld,

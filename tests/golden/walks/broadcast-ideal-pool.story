@@ -4,12 +4,12 @@
     10.892 s  pc52 submits job 3 to server14, a fax for fax59: only the header, as the pages are already there (a).
     10.892 s  pc52 submits job 4 to server14, a fax for pc53: only the header, as the pages are already there (a).
     10.893 s  server14 accepts job 1.
+    10.893 s  server16 accepts job 5.
+    10.893 s  server16 notifies ws55 that job 5 has been received (e).
     10.893 s  server14 accepts job 2.
     10.893 s  server14 accepts job 3.
     10.893 s  server14 accepts job 4.
     10.893 s  server14 notifies pc53 that job 4 has been received (e).
-    10.895 s  server16 accepts job 5.
-    10.895 s  server16 notifies ws55 that job 5 has been received (e).
     20.000 s  Job 1 moves from server14 to server15 instantly.
     20.000 s  Job 2 moves from server14 to server15 instantly.
     20.000 s  Job 3 moves from server14 to server15 instantly.
@@ -34,6 +34,6 @@
    172.515 s  Page 2 of job 1 is confirmed at server15.
    172.515 s  Job 1 is delivered after 2 min 43 s.
    174.843 s  server15 tells pc52 that job 1 has been sent (m).
-   190.896 s  ws55 asks server16 for the image of job 5 (f).
-   192.950 s  server16 sends ws55 the image of job 5 (a).
-   193.397 s  Job 5 is delivered after 3 min 03 s.
+   190.894 s  ws55 asks server16 for the image of job 5 (f).
+   192.948 s  server16 sends ws55 the image of job 5 (a).
+   193.395 s  Job 5 is delivered after 3 min 03 s.

@@ -7,6 +7,7 @@
     10.649 s  queue gives central job 1 to send (a).
     25.202 s  queue declares branch dead.
     25.667 s  central starts sending job 1 to far (k).
+    40.649 s  branch asks queue for the status of job 1 (r, round 0).
     42.811 s  Page 1 of job 1 is confirmed at central.
     42.811 s  Job 1 is delivered after 32.8 s.
     45.139 s  central tells queue that job 1 has been sent (m).

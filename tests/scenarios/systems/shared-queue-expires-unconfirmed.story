@@ -10,12 +10,17 @@
     17.737 s  queue gives fast job 2 to send (a).
     20.059 s  queue confirms to slow that it has job 2 on disk (d).
     32.979 s  fast starts sending job 2 to far (k).
+    47.737 s  slow asks queue for the status of job 2 (r, round 0).
     50.122 s  Page 1 of job 2 is confirmed at fast.
     50.122 s  Job 2 is delivered after 40.1 s.
     52.450 s  fast tells queue that job 2 has been sent (m).
     52.451 s  fast can take a fax from queue (l).
     52.452 s  queue acknowledges fast's message about job 2 (y).
     52.452 s  queue tells b that job 2 has been sent (m).
+    77.737 s  slow asks queue for the status of job 2 (r, round 0).
+   107.737 s  slow asks queue for the status of job 2 (r, round 0).
+   137.737 s  slow asks queue for the status of job 2 (r, round 0).
+   156.918 s  queue confirms to slow that it has job 2 on disk (d).
    191.214 s  slow starts sending job 1 to far (k).
    208.358 s  Page 1 of job 1 is confirmed at slow.
    226.652 s  Page 2 of job 1 is confirmed at slow.

@@ -357,49 +357,54 @@ fn commands_with_saved_answers() -> [String; 9] {
     ]
 }
 
+const RELEASES_WITH_SAVED_ANSWERS: [&str; 2] = ["478abab4", "e5eba6e1"];
+
 #[test]
-fn saved_answers_of_478abab4_are_printed_by_other_revisions() {
-    let files = ReleaseFiles::new("478abab4");
-    for command in commands_with_saved_answers() {
-        let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
-        let answers = files.json(&name);
-        let answer = answers.as_object().unwrap().values().next().expect(&name);
-        let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
-        for (option, field) in [("", "text"), (" --json", "json")] {
-            let printed = files.faxsim(&format!("{command}{option}"), exit_code);
-            let notes = printed.strip_prefix(answer[field].as_str().unwrap());
-            assert!(
-                notes.is_some_and(|notes| notes.contains("saved answer")),
-                "{command}: {printed}"
-            );
+fn saved_answers_are_printed_by_other_revisions() {
+    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+        for command in commands_with_saved_answers() {
+            let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
+            let answers = files.json(&name);
+            let answer = answers.as_object().unwrap().values().next().expect(&name);
+            let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
+            for (option, field) in [("", "text"), (" --json", "json")] {
+                let printed = files.faxsim(&format!("{command}{option}"), exit_code);
+                let notes = printed.strip_prefix(answer[field].as_str().unwrap());
+                assert!(
+                    notes.is_some_and(|notes| notes.contains("saved answer")),
+                    "{command}: {printed}"
+                );
+            }
         }
     }
 }
 
 #[test]
-fn folders_of_478abab4_give_their_verdicts_without_further_runs() {
-    let files = ReleaseFiles::new("478abab4");
-    for command in commands_with_saved_answers() {
-        let folder = command.rsplit(' ').next().unwrap();
-        let answers = files.json(&format!("{folder}/answers.json"));
-        let answer = answers.as_object().unwrap().values().next().expect(folder);
-        let journals = ["journal-0-of-1.csv", "plan-runs.jsonl", "design-runs.jsonl"];
-        let read_runs = || journals.map(|name| fs::read(files.path(folder).join(name)).ok());
-        let originals = read_runs();
-        assert!(originals.iter().any(Option::is_some), "{folder} has no runs");
-        files.faxsim(&command, answer["exit_code"].as_i64().unwrap() as i32);
-        assert!(read_runs() == originals, "the runs in {folder} have changed");
+fn released_folders_give_their_verdicts_without_further_runs() {
+    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+        for command in commands_with_saved_answers() {
+            let folder = command.rsplit(' ').next().unwrap();
+            let answers = files.json(&format!("{folder}/answers.json"));
+            let answer = answers.as_object().unwrap().values().next().expect(folder);
+            let journals = ["journal-0-of-1.csv", "plan-runs.jsonl", "design-runs.jsonl"];
+            let read_runs = || journals.map(|name| fs::read(files.path(folder).join(name)).ok());
+            let originals = read_runs();
+            assert!(originals.iter().any(Option::is_some), "{folder} has no runs");
+            files.faxsim(&command, answer["exit_code"].as_i64().unwrap() as i32);
+            assert!(read_runs() == originals, "the runs in {folder} have changed");
+        }
     }
 }
 
 #[test]
-fn failover_folders_of_478abab4_are_merged_to_their_saved_answers() {
-    let files = ReleaseFiles::new("478abab4");
-    for folder in ["failover", "decision", "two-designs"] {
-        let answers = files.json(&format!("{folder}/answers.json"));
-        let answer = answers.as_object().unwrap().values().next().expect(folder);
-        let printed = files.faxsim(&format!("merge {folder}"), 1);
-        assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
+fn failover_folders_are_merged_to_their_saved_answers() {
+    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+        for folder in ["failover", "decision", "two-designs"] {
+            let answers = files.json(&format!("{folder}/answers.json"));
+            let answer = answers.as_object().unwrap().values().next().expect(folder);
+            let printed = files.faxsim(&format!("merge {folder}"), 1);
+            assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
+        }
     }
 }
 
@@ -418,24 +423,28 @@ fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 #[test]
-fn searches_of_478abab4_start_again_for_another_request_or_if_unfinished() {
-    let files = ReleaseFiles::new("478abab4");
-    let searches = commands_with_saved_answers().into_iter();
-    for command in searches.filter(|command| !command.starts_with("compare")) {
-        let folder = files.path(command.rsplit(' ').next().unwrap());
-        let starts_again = |command: &str| {
-            let before = contents_of(&folder);
-            let printed =
-                files.faxsim(&format!("{command} --json"), command.starts_with("failover").into());
-            assert!(printed.contains("starts again"), "{command}: {printed}");
-            assert!(printed.contains(&format!("\"revision\": {REVISION}")), "{command}: {printed}");
-            assert!(contents_of(&folder) == before, "{command} has changed its folder");
-        };
-        starts_again(&format!("{command} --set load=0.9"));
-        fs::remove_file(folder.join("answers.json")).unwrap();
-        starts_again(&command);
+fn released_searches_start_again_for_another_request_or_if_unfinished() {
+    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+        let searches = commands_with_saved_answers().into_iter();
+        for command in searches.filter(|command| !command.starts_with("compare")) {
+            let folder = files.path(command.rsplit(' ').next().unwrap());
+            let starts_again = |command: &str| {
+                let before = contents_of(&folder);
+                let printed = files
+                    .faxsim(&format!("{command} --json"), command.starts_with("failover").into());
+                assert!(printed.contains("starts again"), "{command}: {printed}");
+                assert!(
+                    printed.contains(&format!("\"revision\": {REVISION}")),
+                    "{command}: {printed}"
+                );
+                assert!(contents_of(&folder) == before, "{command} has changed its folder");
+            };
+            starts_again(&format!("{command} --set load=0.9"));
+            fs::remove_file(folder.join("answers.json")).unwrap();
+            starts_again(&command);
+        }
+        assert!(files.faxsim("merge failover", 1).contains("starts again"));
     }
-    assert!(files.faxsim("merge failover", 1).contains("starts again"));
 }
 
 #[test]
@@ -528,12 +537,14 @@ fn searches_and_failure_analyses_answer_from_their_folders() {
 }
 
 /// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
-/// that replaying it violates an invariant.
+/// that replaying it violates an invariant. The fuzz log of three releases shows a handover that waited
+/// without limit, which expiry now ends.
 #[test]
-fn action_logs_replay_completely_and_end_in_a_violation() {
+fn action_logs_replay_completely_and_end_in_a_violation_unless_corrected() {
     for files in releases() {
-        for log in ["check.log", "fuzz.log"] {
-            let replayed = files.faxsim(&format!("replay {log}"), 1);
+        let is_corrected = ["bd33768", "ce3e518", "46c1795"].contains(&files.release);
+        for (log, exit_code) in [("check.log", 1), ("fuzz.log", i32::from(!is_corrected))] {
+            let replayed = files.faxsim(&format!("replay {log}"), exit_code);
             assert!(replayed.contains("none skipped"), "{}: {replayed}", files.release);
         }
     }

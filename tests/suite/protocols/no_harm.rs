@@ -16,7 +16,12 @@
 //!   excuse for a second copy.
 //!
 //! At full size, load sharing needs these conditions in 261 of 4,733 cases, and two copies in 80. The sites have
-//! no slow links or disks, no drains, and no batch for a number with one line.
+//! no slow links or disks, no drains, and no batch for a number with one line. `hard_days` holds every
+//! policy to three laws on such stressed sites.
+
+mod hard_cases;
+mod hard_days;
+mod stressed_sites;
 
 use std::fmt::Write;
 use std::ops::Range;

@@ -156,7 +156,7 @@ fn line_stuck_off_hook_is_free_after_repair() {
 /// Server 15 takes the fax over only if it is submitted while server 14's image processing is slow.
 #[test]
 fn slowed_imaging_causes_a_takeover_until_repaired() {
-    let slow = "[[faults]]\npart = \"server14.imaging\"\nat = \"0 s\"\nslows-to = 0.1\n\
+    let slow = "[[faults]]\npart = \"server14.imaging\"\nat = \"0 s\"\nslows-to = 0.01\n\
                 repair-after = \"20 min\"\n";
     let (record, _) = run(&[slow], &["sent.active=true"]);
     assert_eq!((record.outgoing, record.takeovers.len()), (ONE_DELIVERED, 1));

@@ -187,17 +187,16 @@ fn mid_step_crashes_violate_no_invariant() {
 }
 
 // The names by which reports identify the invariants.
-const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
+pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
 pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
-pub(super) const EVERY_WAIT_HAS_TIMER: &str = "every wait has a timer";
 pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
 
-/// Under `shared-queue`, the servers assume that no message is lost, so a lost message leaves them
-/// waiting forever.
+/// Under `shared-queue`, nothing repeats a lost report of capacity or a lost notification of a client.
+/// A server that waits for the queue does ask again.
 #[test]
 fn shared_queue_hangs_on_message_loss() {
     let violated = violated_invariants(&search(&system(shared_queue(), 2, 0, 1), 2));
-    assert_eq!(violated, [EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]);
+    assert_eq!(violated, [EVERY_JOB_COMPLETES]);
 }
 
 /// A fault can make a client resubmit a fax that the queue has already sent. With `services`, the
@@ -262,21 +261,21 @@ fn polling_terminal_finds_fax_received_just_before_crash() {
     assert!(world.job(job).is_delivered());
 }
 
-/// If the queue never acknowledges a document, the server that forwarded it waits without a timer.
+/// If the queue's acknowledgement of a document is lost, the server that forwarded it has a timer.
 #[test]
-fn missing_queue_acknowledgement_is_detected() {
+fn server_keeps_a_timer_while_it_awaits_the_queue_acknowledgement() {
     let is_acknowledgement = |envelope: &&Envelope| {
         matches!(envelope.parcel, Payload::Message(protocol::Message::ReceptionComplete { .. }))
     };
-    let mut violated = HashSet::new();
-    for_each_state(&system(shared_queue(), 2, 0, 0), |state, _| {
+    let mut losses = 0;
+    for_each_state(&system(shared_queue(), 2, 0, 1), |state, _| {
         if let Some(&envelope) = state.world.in_flight().iter().find(is_acknowledgement) {
             let mut world = state.world.clone();
-            world.apply(&Action::Lose(envelope));
-            violated.extend(invariants::check_safety(&world).err().map(|violation| violation.law));
+            losses += usize::from(world.apply(&Action::Lose(envelope)));
+            assert_eq!(invariants::check_safety(&world), Ok(()));
         }
     });
-    assert_eq!(violated, HashSet::from(["every wait has a timer"]));
+    assert!(losses > 0);
 }
 
 #[test]

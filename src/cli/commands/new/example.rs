@@ -91,6 +91,7 @@ const EXAMPLES: &[Example] = &[
     example!(patent "claim-4"),
     example!(patent "claim-5"),
     example!(patent "slowdown"),
+    example!(patent "overload"),
     example!("services/board"),
     example!("services/broadcast"),
     example!("services/circulation"),

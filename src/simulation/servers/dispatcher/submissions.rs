@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 
 use super::Dispatcher;
 use super::queue::{GroupId, GroupKey, Pass, Submission};
-use crate::ids::ServerId;
+use crate::ids::{LanId, ServerId, TerminalId};
 use crate::network::transport;
 use crate::protocol::{Input, Part};
 use crate::simulation::Core;
@@ -47,6 +47,19 @@ impl Dispatcher {
         }
         // The client is cut off from all servers, and its upload waits for the repair.
         self.servers_starting_with(preferred).find(has_space).unwrap_or(fallback)
+    }
+
+    /// Returns the LAN at which the uploads of `client` enter the pool: that of a working server on the
+    /// client's own LAN, or else of its own server. The pool moves them on to any disk at no cost, so
+    /// a full disk never sends a client across a thin link.
+    pub(crate) fn entry_lan(&self, run: &Core<'_, '_>, client: TerminalId) -> Option<LanId> {
+        let spec = &run.context.scenario.terminals[client.index()];
+        let client_lan = spec.lan.id();
+        let is_local = |server: &ServerId| run.servers[*server].lan == client_lan;
+        let choice = ServerChoice::of(run, client);
+        let mut candidates = self.servers().filter(is_local).chain([spec.servers[0]]);
+        let entry = candidates.find(|&it| run.servers[it].accepts_jobs() && choice.reaches(it))?;
+        Some(run.servers[entry].lan)
     }
 
     /// Returns the server to use when none has space for `job`. This is the first whose disk

@@ -71,7 +71,7 @@ const EXEMPT: &[Exemption] = &[
         TIMING,
     ),
     ("[servers.NAME]", "count peers proxy call-cost", TOPOLOGY),
-    ("[servers.NAME]", "modem ecm", TIMING),
+    ("[servers.NAME]", "modem ecm slow-imaging-after", TIMING),
     ("[terminals.NAME]", "count lan", TOPOLOGY),
     ("[terminals.NAME]", "resolution", TIMING),
     ("[trunks.NAME]", "incoming-only outgoing-only", TOPOLOGY),

@@ -159,7 +159,7 @@ fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
 #[test]
 fn failed_clients_change_no_other_traffic() {
     let (mut not_submitted, mut postponed) = (0, 0);
-    for seed in 0..quick_or_full(15, 500) {
+    for seed in 0..quick_or_full(40, 500) {
         let scenario =
             Scenario { warm_up: Span::ZERO, ..Site::with_offices(seed).load().unwrap().scenario };
         // The next fax of a circulation or a finite population waits for the end of the last.

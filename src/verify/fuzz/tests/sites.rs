@@ -116,6 +116,7 @@ const SERVER: Options = &[
     ("storage", "'3 MiB' | '1 GiB'"),
     ("low-water", "'64 KiB'"),
     ("imaging-rate", "'500 kbit/s' | '1 Gbit/s'"),
+    ("slow-imaging-after", "'0 s' | '10 min'"),
     ("diagnosis-time", "'0 s' | '2 s'"),
     ("storage-rate", "'5 Mbit/s'"),
     ("clock", "0.5 | 2"),

@@ -71,20 +71,20 @@ fn replay_reproduces_each_violation_found_by_check() {
     }
 }
 
-/// A `shared-queue` server assumes reliable sessions and never retransmits, so a lost message leads
-/// to a violation. With a single server `s0`, the queue is `s1`.
+/// A `shared-queue` server never repeats its report of capacity, so a lost message leads to a
+/// violation. With a single server `s0`, the queue is `s1`.
 #[test]
 fn shared_queue_counterexample_chart_includes_the_queue() {
     let dir = TestDir::new(OFFICE);
     let command_line = "check --rules shared-queue --faults 0 --servers 1 --out found";
     dir.faxsim(command_line).expect_exit(1);
     dir.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").expect_success();
-    let log = "found/shared-queue-every-wait-has-a-timer.log";
+    let log = "found/shared-queue-every-job-comes-to-an-end.log";
     let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
-    assert!(stderr.contains("every wait has a timer. "), "{stderr}");
+    assert!(stderr.contains("every job completes. "), "{stderr}");
     let (chart, _) = dir.faxsim(&format!("replay {log} --format mermaid")).expect_exit(1);
-    assert!(chart.contains("participant p2 as s1\n"), "{chart}");
-    assert!(chart.contains("p1->>p2: step 1 l work wanted\n"), "{chart}");
+    assert!(chart.contains("participant p1 as s1\n"), "{chart}");
+    assert!(chart.contains("p0-xp1: step 1 l work wanted\n"), "{chart}");
 }
 
 #[test]

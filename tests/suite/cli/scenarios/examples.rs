@@ -151,7 +151,7 @@ fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
 #[test]
 fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
     let [disk, line, modem] = ["disk space", "line", "modem"];
-    let cases: [(&str, &[_]); 11] = [
+    let cases: [(&str, &[_]); 12] = [
         ("embodiment-1", &[(15, 14, disk)]),
         ("embodiment-2", &[(15, 14, line)]),
         ("embodiment-3", &[(15, 14, modem)]),
@@ -163,6 +163,7 @@ fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
         ("claim-4", &[(15, 14, disk), (14, 15, line)]),
         ("claim-5", &[(15, 14, "PSTN")]),
         ("slowdown", &[(15, 14, "slow")]),
+        ("overload", &[(15, 14, "slow")]),
     ];
     for (name, takeovers) in cases {
         let dir = TestDir::new("");
