@@ -25,11 +25,12 @@ use faxsim::verify::fuzz::shrink::shrink;
 use faxsim::verify::fuzz::trial;
 use faxsim::verify::invariants::Violation;
 
+use super::known_violations::{Trigger, assert_known};
 use crate::support::size::quick_or_full;
 
 const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
-fn office(policy: &str) -> BaseNetwork {
+pub(super) fn office(policy: &str) -> BaseNetwork {
     office_with(vec![format!("rules={policy}")])
 }
 
@@ -38,7 +39,7 @@ fn office_with(overrides: Vec<String>) -> BaseNetwork {
     BaseNetwork::new("office.toml", &loaded.expect("the office scenario is valid"))
 }
 
-fn run_campaign(
+pub(super) fn run_campaign(
     network: &BaseNetwork,
     first_seed: u64,
     runs: u64,
@@ -404,14 +405,12 @@ fn interdependent_settings_are_replayed_together() {
     assert!(with_first_line.starts_with("0 actions replayed, 1 skipped:\n"), "{with_first_line}");
 }
 
-/// The invariants that form the columns of the published table. No policy may violate any other.
-const TABLE_INVARIANTS: [&str; 7] = [
+/// The invariants that form the columns of the published table, which are those with known violations.
+const TABLE_INVARIANTS: [&str; 5] = [
     "no job is lost",
     "every client is told in the end",
-    "nobody is told twice",
     "no document is doubled without a doubt",
     "every job comes to an end",
-    "servers ask only for what can be",
     "nothing is left behind",
 ];
 
@@ -423,7 +422,7 @@ fn published_violations_of_each_policy() {
         write!(table, " {} |", super::searches::invariants::display_name(invariant))
             .expect("writing to a string cannot fail");
     }
-    table.push_str("\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
+    table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
     for built_in in faxsim::systems::BUILT_IN_POLICIES {
         let result = run_campaign(&office(built_in.name), 1, 500, 2);
         let policy = if built_in.name == "seed" { "patent" } else { built_in.name };
@@ -434,9 +433,9 @@ fn published_violations_of_each_policy() {
             write!(table, " {count} |").expect("writing to a string cannot fail");
         }
         table.push('\n');
-        let unlisted =
-            result.broken.iter().find(|(_, violation)| !TABLE_INVARIANTS.contains(&violation.law));
-        assert_eq!(unlisted, None, "{}", built_in.name);
+        for (seed, violation) in &result.broken {
+            assert_known(built_in.name, violation.law, &[Trigger::Fault], &format!("run {seed}"));
+        }
     }
     doc_figures::check_section("reports/policies.md", "laws", &table);
 }

@@ -2,6 +2,7 @@
 
 mod action_logs;
 mod fuzz;
+mod known_violations;
 mod mid_step_crashes;
 mod model_checking;
 mod mutants;

@@ -8,8 +8,7 @@ use faxsim::verify::check::{Limits, Reductions, Report, System, check, check_wit
 use serde_json::{Value, json};
 
 use super::model_checking::{
-    EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER, ONLY_VALID_REQUESTS, unreached_kinds,
-    violated_invariants,
+    EVERY_JOB_COMPLETES, ONLY_VALID_REQUESTS, unreached_kinds, violated_invariants,
 };
 use crate::support::doc_figures;
 
@@ -171,8 +170,8 @@ fn published_searches_of_the_shared_queue() {
         (basic(1, 1, 0), &[]),
         (System { services: true, ..basic(2, 1, 0) }, &[]),
         (basic(2, 2, 0), &[]),
-        (basic(2, 0, 1), &[EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]),
-        (basic(2, 1, 1), &[EVERY_JOB_COMPLETES, EVERY_WAIT_HAS_TIMER]),
+        (basic(2, 0, 1), &[EVERY_JOB_COMPLETES]),
+        (basic(2, 1, 1), &[EVERY_JOB_COMPLETES]),
     ];
     let mut rows = Vec::new();
     for (system, expected) in cases {
