@@ -16,6 +16,7 @@ use crate::protocol::{self, Assumptions, Guarantees, PeersTried, RenderedBy};
 #[derive(PartialEq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a field of the wire format")]
 pub(in crate::external) struct Declaration {
     /// The version of the format that the node uses.
     version: u32,

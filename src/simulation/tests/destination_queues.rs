@@ -12,7 +12,7 @@ from = "pc52"
 to = "fax57"
 documents = "letter"
 at = "10 s"
-expires-after = "35 s"
+expires-after = "31 s"
 "#;
 
 #[test]

@@ -176,9 +176,7 @@ impl World {
             Action::Break(key) => {
                 self.budget.losses > 0 && self.transfer(key).is_some_and(|t| !t.broken)
             }
-            Action::LearnBroken(key) => {
-                self.transfer(key).is_some_and(|t| t.broken || self.is_refused(t))
-            }
+            Action::LearnBroken(key) => self.transfer(key).is_some_and(|t| self.has_failed(t)),
             Action::Diagnose(id, diagnosis) => self.site(id).diagnoses.contains(&diagnosis),
             Action::KeepLines(id, diagnosis) => self.can_withhold_lines(id, &diagnosis),
             Action::Dial(id, job) => {
@@ -352,11 +350,10 @@ impl World {
             && self.receiver_has_space(transfer, self.available_pages(transfer))
     }
 
-    /// Returns whether the receiver turns `transfer` down for lack of space.
-    fn is_refused(&self, transfer: &Transfer) -> bool {
-        !transfer.begun
-            && self.rules.assumptions().refuses_without_space
-            && !self.can_begin(transfer)
+    /// Returns whether `transfer` is broken, or its receiver turns it down for lack of space.
+    fn has_failed(&self, transfer: &Transfer) -> bool {
+        let may_be_refused = !transfer.begun && self.rules.assumptions().refuses_without_space;
+        transfer.broken || may_be_refused && !self.can_begin(transfer)
     }
 
     /// Returns whether the next page of an incoming call can be relayed over `transfer`.

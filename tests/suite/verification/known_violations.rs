@@ -1,6 +1,7 @@
 //! A built-in policy may violate an invariant only for a known cause. Each cause has an example in
 //! `tests/fixtures/violations`, which `docs/invariants.md` explains.
 
+use std::fmt::Write as _;
 use std::fs;
 use std::num::NonZeroUsize;
 
@@ -81,9 +82,9 @@ fn with_policy(log: &str, policy: &str) -> String {
     let mut text = String::new();
     for line in log.lines() {
         if line.starts_with("set = ") {
-            text += &format!("set = [\"rules={policy}\"]");
+            let _ = write!(text, "set = [\"rules={policy}\"]");
         } else if line.starts_with("rules = ") {
-            text += &format!("rules = \"{policy}\"");
+            let _ = write!(text, "rules = \"{policy}\"");
         } else {
             text += line;
         }

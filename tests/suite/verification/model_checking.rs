@@ -6,7 +6,6 @@
 //! `Report`, `broken` holds the counterexamples, and `is_exhausted` says that every state was
 //! explored. A violation's `law` is the name of its invariant.
 
-use std::collections::HashSet;
 use std::num::NonZeroUsize;
 
 use faxsim::ids::{JobId, ServerId, TerminalId};

@@ -97,7 +97,7 @@ impl Day {
         let mut day = Self::default();
         let run = simulation::run(&scenario, &mut day, &mut |_| true).expect("the run ends");
         for metric in run.results(&scenario).values() {
-            day.metrics.insert(metric.name.to_string(), metric.value.unwrap_or_default());
+            day.metrics.insert(metric.name.clone(), metric.value.unwrap_or_default());
         }
         day
     }
