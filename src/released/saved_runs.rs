@@ -7,6 +7,7 @@ use std::path::Path;
 
 use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::evaluation::{Measured, RunSource};
+use crate::scenario::Scenario;
 use crate::study_store::run_log::RunLog;
 
 /// Parts of today's notes, each with its wording in revision 5.
@@ -88,5 +89,36 @@ fn definition(run: &RunSpec<'_>) -> String {
             || probe.metric.ends_with(".calls.dropped")
     });
     let counts = if has_corrected_count { " with all counts" } else { "" };
-    format!("{inputs:?}{under_way}{counts}")
+    with_released_thresholds(format!("{inputs:?}{under_way}{counts}"), &run.scenario)
+}
+
+/// Gives the fast LANs in the `Debug` output of `scenario` the default thresholds of revisions 5 and 6.
+fn with_released_thresholds(mut output: String, scenario: &Scenario) -> String {
+    let fields = |low: f64, high: f64| format!("congested_below: {low:?}, clear_above: {high:?},");
+    for lan in scenario.lans.iter().filter(|lan| lan.has_thresholds_of_fast_lan()) {
+        output = output.replace(&fields(lan.congested_below, lan.clear_above), &fields(0.02, 0.05));
+    }
+    output
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{self, Overrides};
+
+    fn gigabit_site(thresholds: &str) -> Scenario {
+        let text = format!(
+            "length = '1 h'\n[servers.fax]\n[lans.office]\nrate = '1 Gbit/s'\n{thresholds}"
+        );
+        scenario::parse("site.toml", &text, &Overrides::default()).unwrap().scenario
+    }
+
+    #[test]
+    fn fast_lan_keeps_the_key_of_its_released_runs() {
+        let today = gigabit_site("");
+        let released = gigabit_site("congested-below = 0.02\nclear-above = 0.05");
+        let output = format!("{:?}", today.lans);
+        assert_ne!(output, format!("{:?}", released.lans));
+        assert_eq!(with_released_thresholds(output, &today), format!("{:?}", released.lans));
+    }
 }

@@ -97,7 +97,8 @@ use logs::inline_logs;
 use sections::page_files::PageSizeTables;
 use sections::root::RootTable;
 use sections::{
-    custom_strategies, defaults, expect, page_files, policy_names, queues, server_behaviour, v34,
+    custom_strategies, defaults, expect, lan_load, page_files, policy_names, queues,
+    server_behaviour, v34,
 };
 use syntax::error::ScenarioSource;
 use syntax::parsers::ValueParser;
@@ -268,6 +269,7 @@ fn parse_file(
     logs.apply_defaults(&mut root, &source)?;
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
+    lan_load::add_default_thresholds(&mut root);
     defaults::infer_keys(&mut root);
     defaults::assume_default_lan_redundant(&mut root);
     v34::upgrade_default_facsimile(&mut root);

@@ -50,10 +50,6 @@ pub use crate::compat::network_lan_fluid::*;
 /// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
 pub const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
 
-/// Background traffic always leaves at least 1/`MIN_CAPACITY_DIVISOR` of a LAN's wire rate for
-/// transfers.
-const MIN_CAPACITY_DIVISOR: u64 = 1_000;
-
 /// The LANs and bridges of a network. `K` is the simulation's handle for a scheduled event.
 ///
 /// The times passed to its methods must not decrease. A token identifies one transfer at a time.
@@ -102,8 +98,6 @@ pub(crate) struct PathRates {
 struct LanRates {
     /// Whether the LAN is ideal: data sent from it arrives instantly.
     ideal: bool,
-    /// The bit rate on the wire.
-    wire: u64,
     /// The part of the wire rate that is available for payload.
     payload: u64,
 }
@@ -136,15 +130,14 @@ impl LanRates {
         assert!(efficiency > 0.0 && efficiency <= 1.0, "invalid LAN efficiency {efficiency}");
         let rate = config.rate.get();
         let payload = (rate as f64 * efficiency).round() as u64;
-        Self { ideal: config.ideal, wire: rate, payload }
+        Self { ideal: config.ideal, payload }
     }
 
     /// Returns the payload rate that remains when background traffic uses `fraction` of the wire
-    /// rate.
+    /// rate. `tests/lan/` has measurements of Linux TCP that agree with this.
     fn available_payload(self, fraction: f64) -> u64 {
-        let background = (self.wire as f64 * fraction).round() as u64;
-        let min_payload = self.payload.min(self.wire / MIN_CAPACITY_DIVISOR);
-        self.payload.saturating_sub(background).max(min_payload)
+        let remaining = (self.payload as f64 * (1.0 - fraction)).round() as u64;
+        remaining.max(1)
     }
 }
 
@@ -358,8 +351,8 @@ impl<K: Copy> FluidNetwork<K> {
         dropped
     }
 
-    /// Sets the background traffic on `lan` to `fraction` of its rate. At least a thousandth of the
-    /// rate always remains for transfers. Has no effect on an ideal LAN.
+    /// Sets the background traffic on `lan` to `fraction` of its rate. Transfers share the payload
+    /// of the rest, which is at least 1 bit/s. Has no effect on an ideal LAN.
     pub fn set_other_traffic(
         &mut self,
         now: Time,

@@ -313,11 +313,18 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles the diagnosis (check) of the local line and fax modem for a call to a helper. If
-    /// both are usable, asks the helper for a line.
+    /// both are usable, asks the helper for a line, unless a line was all that the fax lacked.
     pub(super) fn on_line_diagnosed(&mut self, id: JobId, is_usable: bool) {
+        let is_outbound = self.outbound(id).is_some();
         let Some(inquiry) = self.inquiry(id) else { return };
         if inquiry.stage != InquiryStage::DiagnosingLine {
             return;
+        }
+        // A call to the helper would hold the line for as long as the call to the recipient.
+        if is_usable && is_outbound && inquiry.shortage == Part::Line {
+            inquiry.stage = InquiryStage::NoHelper;
+            self.decline_offers(id, 0);
+            return self.send_locally(id);
         }
         let round = inquiry.round;
         let offer = inquiry.offers.iter().find(|offer| !offer.no_line);

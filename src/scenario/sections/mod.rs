@@ -22,6 +22,7 @@ pub(super) mod extensions;
 pub(super) mod failure_domains;
 pub(super) mod fault_classes;
 pub(super) mod faults;
+pub(super) mod lan_load;
 pub(super) mod load_balancers;
 pub(super) mod page_files;
 pub(super) mod phone_numbers;

@@ -3,6 +3,7 @@
 
 use serde_json::Value as Json;
 
+use super::lan_load::{OtherTrafficParser, resolve_thresholds, threshold};
 use super::phone_numbers::{PhoneNumber, phone_number};
 use super::v34;
 use crate::engine::Distribution;
@@ -13,9 +14,9 @@ use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{
-    ListParser, QuantityParser, ValueParser, boolean, check_ascending, choice_of, dots_per_inch,
-    float, fraction_below_one, inline_table, instant, integer, list, name, one_or_many,
-    positive_fraction, probability, quantity, reject_duplicates, time_distribution,
+    ListParser, QuantityParser, ValueParser, boolean, choice_of, dots_per_inch, float,
+    fraction_below_one, instant, integer, list, name, one_or_many, positive_fraction, probability,
+    quantity, reject_duplicates, time_distribution,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
@@ -24,7 +25,7 @@ use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
 
 section! {
     /// A LAN.
-    pub struct LanSpec => Self, check_lan {
+    pub struct LanSpec => Self, resolve_thresholds {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;
@@ -38,15 +39,17 @@ section! {
         efficiency: f64 = positive_fraction(), default "0.92";
         /// One-way latency of a frame, end to end.
         delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
-        /// Background load: the fraction of the bandwidth that other stations use from each time
-        /// on. Zero before the first entry.
-        other_traffic: Vec<OtherTraffic> = list(inline_table::<OtherTraffic>()), default "[]";
+        /// Background load: the fraction of the bandwidth that other stations use. Transfers share the
+        /// payload of the rest. A list gives the load from each time on, and zero before its first entry.
+        other_traffic: Vec<OtherTraffic> = OtherTrafficParser, default "[]";
         /// The LAN counts as congested when a new transfer would get less than this fraction of the
-        /// bandwidth.
-        congested_below: f64 = positive_fraction(), default "0.02";
+        /// bandwidth; 0 means never. A file may give a bit rate instead. A LAN of over 10 Mbit/s
+        /// that states neither threshold gets 200 kbit/s and 500 kbit/s.
+        congested_below: f64 = threshold(probability()), default "0.02";
         /// The LAN counts as clear when a new transfer would get more than this fraction of the
-        /// bandwidth.
-        clear_above: f64 = positive_fraction(), default "0.05";
+        /// bandwidth, or than a bit rate. If only one threshold is stated, and as a bit rate, this one is
+        /// 2.5 times `congested-below`.
+        clear_above: f64 = threshold(positive_fraction()), default "0.05";
         /// How long it must stay below `congested-below` to count as congested.
         congested_after: Span = quantity("0 s", "1 d"), default r#""2 s""#;
         /// How long it must stay above `clear-above` to count as clear again.
@@ -271,25 +274,6 @@ section! {
         /// reveals it.
         in_directory: bool = boolean(), default "true";
     }
-}
-
-fn check_lan(
-    lan: LanSpec,
-    table: &Table,
-    reader: &ScenarioReader,
-) -> Result<LanSpec, ScenarioError> {
-    if lan.clear_above <= lan.congested_below {
-        let message = format!(
-            "`clear-above` ({}) must be greater than `congested-below` ({})",
-            lan.clear_above, lan.congested_below
-        );
-        return Err(reader.error_at_keys(table, &["clear-above", "congested-below"], &message));
-    }
-    if let Some(node) = table.get("other-traffic") {
-        let start_times: Vec<_> = lan.other_traffic.iter().map(|change| change.at).collect();
-        check_ascending(&start_times, node, reader)?;
-    }
-    Ok(lan)
 }
 
 fn check_bridge(

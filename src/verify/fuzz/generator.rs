@@ -548,6 +548,10 @@ impl PlanGenerator<'_> {
     /// Returns background traffic that nearly saturates a LAN for a while.
     fn congestion(&mut self) -> PlanAction {
         let lan = self.rng.choose(&names(&self.scenario.lans));
+        let spec = self.scenario.lans.iter().find(|spec| spec.name == lan);
+        let is_fast = spec.is_some_and(|spec| spec.rate.get() > 100_000_000);
+        // What remains must be under the default of `congested-below`, up to 10 Gbit/s.
+        let load = if is_fast { 0.999_99 } else { 0.999 };
         let start_ms = self.random_time_ms();
         let end_ms = start_ms + 1 + u64::from(self.rng.below(600_000));
         let stage = |at: u64, load: f64| {
@@ -556,7 +560,7 @@ impl PlanGenerator<'_> {
                 ("load".to_owned(), load.into()),
             ]))
         };
-        let stages = vec![stage(start_ms, 0.99), stage(end_ms, 0.0)];
+        let stages = vec![stage(start_ms, load), stage(end_ms, 0.0)];
         PlanAction::set(&["lans", &lan, "other-traffic"], Value::Array(stages))
     }
 

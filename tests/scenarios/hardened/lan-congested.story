@@ -13,13 +13,13 @@
    114.092 s  Page 5 of job 1 is confirmed at server14.
    114.092 s  server14 accepts job 1.
    196.602 s  server15 confirms to server14 that it has job 1 on disk (d).
-   196.613 s  server14 notifies pc52 that job 1 has been received (e).
-   256.624 s  pc52 asks server14 for the image of job 1 (f).
-   256.636 s  server14 forwards pc52's request for the image of job 1 to server15 (g via the PSTN).
-   274.814 s  server15 sends pc52 the image of job 1 (a).
-   377.458 s  Job 1 is delivered after 6 min 07 s.
-   377.458 s  server15 tells server14 that the client has the image of job 1 (h).
-   377.469 s  server14 acknowledges server15's message about job 1 (y).
+   196.614 s  server14 notifies pc52 that job 1 has been received (e).
+   256.626 s  pc52 asks server14 for the image of job 1 (f).
+   256.638 s  server14 forwards pc52's request for the image of job 1 to server15 (g via the PSTN).
+   274.817 s  server15 sends pc52 the image of job 1 (a).
+   386.386 s  Job 1 is delivered after 6 min 16 s.
+   386.386 s  server15 tells server14 that the client has the image of job 1 (h).
+   386.398 s  server14 acknowledges server15's message about job 1 (y).
   1213.768 s  fax57 starts sending job 2 to server14, a fax for pc52 (a).
   1230.912 s  Page 1 of job 2 is confirmed at server14.
   1249.207 s  Page 2 of job 2 is confirmed at server14.

@@ -1,5 +1,6 @@
 //! Tests of the built-in policies and their protocols.
 
+mod congestion;
 mod failure_cases;
 mod hardened_invariants;
 mod lan_faults;

@@ -3,6 +3,7 @@
 mod hylafax;
 mod independent_models;
 mod kamailio;
+mod lan;
 mod reference;
 mod significance;
 mod statistics;

@@ -216,12 +216,12 @@ fn empty_message_takes_only_the_delay() {
 }
 
 #[test]
-fn background_traffic_leaves_at_least_a_thousandth() {
+fn background_traffic_leaves_the_payload_of_the_rest() {
     let mut harness = Harness::two_lans();
-    harness.set_background(A, 0.4);
+    harness.set_background(A, 0.5);
     harness.start(1, A, A, 500_000);
     harness.run_until(500 * MS);
-    harness.set_background(A, 1.0);
+    harness.set_background(A, 0.998_75);
     harness.run_until(100 * SECOND);
     // Half is carried in the first 0.5 s, at 4 Mbit/s. The remaining 99,500 ms run at 10 kbit/s,
     // which is 1,250 bytes per second.
@@ -341,7 +341,7 @@ fn congestion_without_time_hysteresis_is_reported_immediately() {
     let without_time_hysteresis =
         LanConfig { congested_after: Span::ZERO, clear_after: Span::ZERO, ..lan() };
     let mut harness = Harness::new(&[lan(), without_time_hysteresis], &[]);
-    harness.set_background(B, 0.7);
+    harness.set_background(B, 0.875);
     assert_eq!(harness.driver.congestion_changes, [(0, 1, true)]);
     harness.set_background(B, 0.3);
     assert_eq!(harness.driver.congestion_changes[1..], [(0, 1, false)]);
@@ -362,7 +362,7 @@ fn down_lan_counts_as_congested() {
 fn reset_clears_metrics() {
     let mut harness = Harness::two_lans();
     // This leaves 1 Mbit/s, so the LAN is congested and the transfer takes one second.
-    harness.set_background(A, 0.7);
+    harness.set_background(A, 0.875);
     harness.start(1, A, A, 125_000);
     harness.run_until(600 * MS);
     harness.fluid.reset_measures(harness.driver.now);

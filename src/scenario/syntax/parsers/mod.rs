@@ -28,8 +28,8 @@ pub(in crate::scenario) use name::{
     document_weights, endpoint, name, page_name, reject_duplicates,
 };
 pub(in crate::scenario) use number::{
-    QuantityParser, boolean, float, fraction_below_one, integer, positive_fraction, probability,
-    quantity,
+    FloatParser, QuantityParser, boolean, float, fraction_below_one, integer, positive_fraction,
+    probability, quantity,
 };
 pub(in crate::scenario) use resolution::dots_per_inch;
 

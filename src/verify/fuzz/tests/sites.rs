@@ -100,7 +100,7 @@ const LAN: Options = &[
     ("rate", "'2 Mbit/s' | '1 Gbit/s'"),
     ("efficiency", "0.7"),
     ("delay", "'20 ms'"),
-    ("other-traffic", "[{ at = '20 min', load = 0.99 }, { at = '40 min', load = 0.2 }]"),
+    ("other-traffic", "[{ at = '20 min', load = 0.999 }, { at = '40 min', load = 0.2 }]"),
     ("congested-below", "0.03"),
     ("clear-above", "0.1"),
     ("congested-after", "'5 s'"),

@@ -474,6 +474,6 @@ traffic = [{ from = "far", to = "pc", documents = "long", at = "30 min", redials
     };
     let just_repaired = r#"part = "west", at = "1 min", repair-after = "1860 s""#;
     assert_eq!(blamed_part(just_repaired, "").as_deref(), Some("west"));
-    let congestion = r#"other-traffic = [{ at = "0 s", load = 0.99 }]"#;
+    let congestion = r#"other-traffic = [{ at = "0 s", load = 0.999 }]"#;
     assert_eq!(blamed_part(r#"part = "annex", at = "1 min""#, congestion), None);
 }

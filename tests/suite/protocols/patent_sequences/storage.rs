@@ -58,7 +58,7 @@ sequences! {
         set: ["pc52.server=server16", "pc52.lan=lan12", "server16.storage=128 KiB",
             "server16.low-water=96 KiB",
             "server16.lines=2", "server15.low-water=20 MiB", "server14.storage=20 MiB",
-            "lan11.other-traffic=[]", "lan12.other-traffic=[{ at = \"60 s\", load = 0.91 }]",
+            "lan11.other-traffic=[]", "lan12.other-traffic=[{ at = \"60 s\", load = 0.99 }]",
             "lan12.congested-after=0 s"],
         detects: [ImageStaysOnLan, EverythingLeavesLan],
     }

@@ -35,7 +35,7 @@ pub(crate) fn run_with(text: &str, set: &[&str], observer: &mut dyn Observer) ->
     simulation::run(&scenario, observer, &mut |_| true).unwrap().results(&scenario)
 }
 
-fn metric(results: &Results, name: &str) -> f64 {
+pub(crate) fn metric(results: &Results, name: &str) -> f64 {
     let found = results.values().into_iter().find(|value| value.name == name);
     found.and_then(|it| it.value).unwrap_or_else(|| panic!("{name} has no value"))
 }

@@ -88,7 +88,8 @@ fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
         harness.set_background(lan, 0.0);
     }
     harness.set_bridge_up(true);
-    harness.run_until(10_000 * SECOND);
+    // A message that was sent over full LANs travels at 1 bit/s.
+    harness.run_until(100_000 * SECOND);
     result
 }
 
