@@ -5,6 +5,7 @@ mod failure_cases;
 mod hardened_invariants;
 mod lan_faults;
 mod lan_sessions;
+mod mechanisms;
 mod no_harm;
 pub(super) mod patent_sequences;
 mod policy_rules;

@@ -15,6 +15,17 @@ use super::repository;
 /// page.
 static PAGE_LOCK: Mutex<()> = Mutex::new(());
 
+/// The style sheet of the figures that tests draw. The colours are those of the reports.
+pub(crate) const STYLE: &str = "\
+:root{color-scheme:light dark;--bg:#fff;--ink:#1a1d21;--pale:#5c656f;--line:#d9dde1;--work:#0072b2}
+@media (prefers-color-scheme:dark){\
+:root{--bg:#12161b;--ink:#e8ecf0;--pale:#9da8b3;--line:#333c46;--work:#56b4e9}}
+text{font:12px ui-sans-serif,system-ui,'DejaVu Sans',sans-serif;fill:var(--ink)}
+.title{font-weight:650}.middle{text-anchor:middle}.end{text-anchor:end}
+.background{fill:var(--bg)}.grid{stroke:var(--line)}.exact{stroke:var(--pale)}
+.with{fill:var(--work);fill-opacity:.8}.without{fill:none;stroke:#e69f00}
+.chopped{fill:var(--pale);fill-opacity:.4}";
+
 /// Returns whether the tests are "blessing": rewriting the expected outputs instead of comparing
 /// with them. Always false under CI.
 pub(crate) fn is_blessing() -> bool {

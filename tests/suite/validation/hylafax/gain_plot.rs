@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::comparison::Pair;
-use super::plot::STYLE;
+use crate::support::doc_figures::STYLE;
 
 /// The mean completion times of one experiment, in seconds.
 pub(super) struct Bars {

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::comparison::Pair;
+use crate::support::doc_figures::STYLE;
 
 /// One square plot. Both axes show the time from submission to hang-up.
 #[derive(Default)]
@@ -31,17 +32,6 @@ const TOP: f64 = 64.0;
 const PANEL_WIDTH: f64 = LEFT + SIDE + 24.0;
 const HEIGHT: f64 = TOP + SIDE + 50.0;
 const TICK_SECONDS: usize = 120;
-
-/// The colours are those of the reports.
-pub(super) const STYLE: &str = "\
-:root{color-scheme:light dark;--bg:#fff;--ink:#1a1d21;--pale:#5c656f;--line:#d9dde1;--work:#0072b2}
-@media (prefers-color-scheme:dark){\
-:root{--bg:#12161b;--ink:#e8ecf0;--pale:#9da8b3;--line:#333c46;--work:#56b4e9}}
-text{font:12px ui-sans-serif,system-ui,'DejaVu Sans',sans-serif;fill:var(--ink)}
-.title{font-weight:650}.middle{text-anchor:middle}.end{text-anchor:end}
-.background{fill:var(--bg)}.grid{stroke:var(--line)}.exact{stroke:var(--pale)}
-.with{fill:var(--work);fill-opacity:.8}.without{fill:none;stroke:#e69f00}
-.chopped{fill:var(--pale);fill-opacity:.4}";
 
 pub(super) fn draw(panels: &[Panel]) -> String {
     let times = panels.iter().flat_map(Panel::series).flat_map(|(_, times)| times);
