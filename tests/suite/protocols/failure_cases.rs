@@ -53,8 +53,8 @@ const FAILURE_CASES: [(&str, Impact); 17] = [
     ("drain", Harmless),
 ];
 
-/// Runs of each failure case under each policy.
-const REPLICATIONS: u32 = 30;
+/// Runs of each failure case under each policy. The rarest harm, that of `no-room`, needs about 17 on average.
+const REPLICATIONS: u32 = 60;
 
 // Indices into `METRICS`.
 const OFFERED: usize = 0;
