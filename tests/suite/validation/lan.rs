@@ -1,4 +1,4 @@
-//! Compares transfers on a loaded LAN with the Linux TCP transfers that `tests/lan/record.py` recorded.
+//! Compares transfers on a loaded LAN with the Linux TCP transfers that are recorded in `tests/lan`.
 
 use std::fmt::Write as _;
 
