@@ -245,7 +245,7 @@ pub(crate) struct ResourceReadings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ImagingState {
     Ready,
-    /// It works, but a further page would take long.
+    /// The renderer works, but its queue and one more page exceed `slow-imaging-after`.
     Backlogged,
     Failed,
 }

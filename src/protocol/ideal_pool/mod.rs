@@ -215,7 +215,7 @@ impl Dispatcher {
             Some(Part::Storage) => step.before_storage_failure(server_id),
             Some(Part::Imaging) => {
                 step.pool.servers[server_id.index()].processor = ProcessorHealth::Suspect;
-                // It may have been the last healthy processor, or have just been repaired.
+                // This processor may have been the last healthy one, or may just have been repaired.
                 step.assign_processors();
             }
             Some(Part::Line | Part::Unit) => {}

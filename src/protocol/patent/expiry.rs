@@ -18,7 +18,9 @@ const POLL_INTERVAL: Span = Span::from_secs(600);
 impl<O: Outbox> PatentStep<'_, O> {
     /// Records that the document of the handover `round` has reached its helper.
     pub(super) fn on_handover_arrived(&mut self, id: JobId, round: HandoverId) {
-        if let Some(fax) = self.fax(id).filter(|fax| fax.sharing.round == round) {
+        if let Some(fax) = self.fax(id)
+            && fax.sharing.round == round
+        {
             fax.sharing.is_in_transit = false;
         }
     }

@@ -550,7 +550,7 @@ impl PlanGenerator<'_> {
         let lan = self.rng.choose(&names(&self.scenario.lans));
         let spec = self.scenario.lans.iter().find(|spec| spec.name == lan);
         let is_fast = spec.is_some_and(|spec| spec.rate.get() > 100_000_000);
-        // What remains must be under the default of `congested-below`, up to 10 Gbit/s.
+        // These loads leave less bandwidth than the default `congested-below`, up to 10 Gbit/s.
         let load = if is_fast { 0.999_99 } else { 0.999 };
         let start_ms = self.random_time_ms();
         let end_ms = start_ms + 1 + u64::from(self.rng.below(600_000));

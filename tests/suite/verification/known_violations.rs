@@ -23,7 +23,7 @@ const UNACKNOWLEDGED: &[&str] = &["conventional", "seed", "static-proxy", "order
 const PATENT: &[&str] = &["seed"];
 const FORWARDING: &[&str] = &["static-proxy", "ordered-list", "ranked"];
 
-/// What can cause a violation.
+/// The kind of fault that causes a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Trigger {
     /// A fault of a part, or a small disk.

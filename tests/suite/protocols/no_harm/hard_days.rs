@@ -44,7 +44,7 @@ struct Fax {
     is_harmed: bool,
 }
 
-/// What one run did to its faxes.
+/// The fax outcomes and metrics of one run.
 #[derive(Default)]
 pub(super) struct Day {
     faxes: Vec<Fax>,
