@@ -56,6 +56,9 @@ pub(crate) trait Monitor: Send + Sync {
     /// overrides. Those may answer a note, for example by choosing the policy.
     fn notes_for_choices(&self, loaded: &LoadedScenario, choices: &[Vec<String>]) {
         let base = &loaded.scenario;
+        if let Some(note) = base.unused_seed_note() {
+            self.note(&note);
+        }
         if scenario::notes(&[base]).is_empty() && scenario::warnings(&[base]).is_empty() {
             return;
         }

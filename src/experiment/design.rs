@@ -1,11 +1,12 @@
 //! The design of a study: its variations (sets of changes to the scenario), policies and metrics,
 //! and the units of work into which it is split. This module does no I/O.
 
-use std::fmt;
+use std::{fmt, mem};
 
 use super::backlog::BacklogSeries;
 use super::cases;
 use super::error::StudyError;
+use super::peak_hours::PeakHours;
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
@@ -16,6 +17,7 @@ use crate::record::alternatives::Alternative;
 use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, weight_of};
 use crate::record::run_details::FirstRun;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
+use crate::record::study_targets::StudyTarget;
 use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
@@ -42,6 +44,8 @@ pub struct Design {
     /// After [`Self::with_cases`], one entry for each variation: the index of the original variation
     /// from which it was derived, and its outage. Empty before that call.
     cases: Vec<(usize, Option<cases::Outage>)>,
+    /// After [`Self::measure_peak_hours`], those of each variation.
+    peak_hours: Vec<PeakHours>,
 }
 
 /// A variation in which one server fails.
@@ -129,7 +133,14 @@ impl Design {
         }
         let requested_count = metrics.len();
         plan.metrics = metrics;
-        Ok(Self { plan, metric_names, requested_count, scenarios, cases: Vec::new() })
+        Ok(Self {
+            plan,
+            metric_names,
+            requested_count,
+            scenarios,
+            cases: Vec::new(),
+            peak_hours: Vec::new(),
+        })
     }
 
     /// Requests `metrics` in addition to those of the plan. They are measured but not compared.
@@ -144,6 +155,29 @@ impl Design {
                 self.metric_names[self.requested_count..=self.requested_count + index]
                     .rotate_right(1);
                 self.requested_count += 1;
+            }
+        }
+    }
+
+    /// Lets the runs also measure `targets` in the peak hours of their variation, and counts those hours. A
+    /// batch is too short to have any.
+    pub(crate) fn measure_peak_hours(&mut self, targets: &mut [StudyTarget]) {
+        if self.plan.batches > 1 {
+            return;
+        }
+        let mut metrics: Vec<_> = targets.iter().map(|target| target.metric.as_str()).collect();
+        metrics.retain(|&metric| self.metric_names.iter().any(|name| name == metric));
+        self.peak_hours = vec![PeakHours::default(); self.scenarios.len()];
+        for (hours, by_policy) in self.peak_hours.iter_mut().zip(&self.scenarios) {
+            hours.add(&by_policy[0], &metrics);
+        }
+        for target in targets {
+            let counts = self.peak_hours.iter().map(|hours| hours.count(&target.metric));
+            target.peak_hours = counts.max().unwrap_or(0);
+            for column in target.peak_columns().into_iter().flatten() {
+                if !self.metric_names.contains(&column) {
+                    self.metric_names.push(column);
+                }
             }
         }
     }
@@ -267,16 +301,34 @@ impl Design {
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Option<ReplicationValues> {
+        let variation = unit.variation as usize;
+        let peak_hours = self.peak_hours.get(variation).cloned().unwrap_or_default();
+        let (peak_columns, probes) = peak_hours.into_probes(self.scenario(variation, 0), metrics);
         let mut by_policy = Vec::new();
-        for mut scenario in self.simulated_scenarios(unit.variation as usize) {
+        for mut scenario in self.simulated_scenarios(variation) {
             scenario.seed = unit.replication.into();
             scenario.measure_also(metrics);
-            by_policy.push(self.run_batches(&scenario, should_continue)?);
+            let mut rows = Vec::new();
+            if probes.is_empty() {
+                for results in self.run_batches(&scenario, should_continue)? {
+                    rows.push(metric_values(&results, metrics));
+                }
+            } else {
+                let run =
+                    simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue());
+                let (results, peak_values) = simulation::keep_limit_error(run)?;
+                let row = rows.push_mut(metric_values(&results, metrics));
+                for (&column, value) in peak_columns.iter().zip(peak_values) {
+                    row[column] = value;
+                }
+            }
+            by_policy.push(rows);
         }
-        let batch_indices = 0..self.plan.batches as usize;
-        let by_batch =
-            batch_indices.flat_map(|batch| by_policy.iter().map(move |results| &results[batch]));
-        Some(by_batch.map(|results| metric_values(results, metrics)).collect())
+        let mut values = Vec::new();
+        for batch in 0..self.plan.batches as usize {
+            values.extend(by_policy.iter_mut().map(|rows| mem::take(&mut rows[batch])));
+        }
+        Some(values)
     }
 
     /// Makes the first run of `alternative`. Returns its course, and the values of the plan's metrics.

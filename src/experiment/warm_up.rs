@@ -1,6 +1,7 @@
 //! Estimates the warm-up period (the initial transient) by applying MSER-5 to the delivery times of
 //! pilot runs.
 
+use super::steady_state::first_scheduled_change;
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, TraceEvent};
 use crate::statistics::warm_up::mser5;
@@ -18,21 +19,28 @@ pub enum WarmUp {
     NotOver,
 }
 
-/// Estimates a common warm-up for `scenarios`: the longest found in any pilot run. Pilot runs use
-/// the largest seeds, which no replication uses. Returns `None` if `should_continue` cancels them.
+/// Estimates a common warm-up for `scenarios`: the longest found in any pilot run, but never past
+/// the first scheduled change. Pilot runs use the largest seeds, which no replication uses.
+/// Returns `None` if `should_continue` cancels them.
 pub fn warm_up(
     scenarios: &[Scenario],
     should_continue: &mut dyn FnMut() -> bool,
 ) -> Option<WarmUp> {
+    let first_change = scenarios.iter().filter_map(first_scheduled_change).min();
+    let limit = first_change.map_or(Span::MAX, |change| change.since(Time::ZERO));
     let mut longest = Span::ZERO;
     for scenario in scenarios {
         for pilot in 0..PILOT_RUNS {
+            if longest == limit {
+                break;
+            }
             let seed = i64::MAX as u64 - pilot;
             let scenario = Scenario { seed, warm_up: Span::ZERO, ..scenario.clone() };
             let mut deliveries = DeliveryObserver::default();
             simulation::run(&scenario, &mut deliveries, &mut |_| should_continue())?;
             match deliveries.warm_up_length() {
-                Some(length) => longest = longest.max(length),
+                Some(length) => longest = longest.max(length).min(limit),
+                None if limit < Span::from_nanos(scenario.length.as_nanos() / 2) => longest = limit,
                 None => return Some(WarmUp::NotOver),
             }
         }

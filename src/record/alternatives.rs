@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::conclusion::{FindingIndex, IDEAL_POLICY};
 use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
+use super::study_targets::StudyTarget;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::units::Span;
 
@@ -12,7 +13,7 @@ use crate::units::Span;
 pub(crate) const LOAD_KEY: &str = "load";
 
 /// The user's question, as far as the runs do not show it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Focus {
     /// The key of the x axis, if the user chose it.
     pub(crate) x: Option<String>,
@@ -23,6 +24,9 @@ pub(crate) struct Focus {
     /// In a study of the default metrics, those of the first file's targets.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) targets: Vec<String>,
+    /// Those targets with their limits. Earlier releases saved none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) limits: Vec<StudyTarget>,
 }
 
 impl Focus {

@@ -8,6 +8,7 @@
 
 use super::metrics::{self, Better, DELIVERED_SHARE, MAX_LEFT_OUT};
 use super::study::{Finding, StudyPlan};
+use super::study_targets::StudyTarget;
 use crate::ordering::{CompactSet, StableSort as _};
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
@@ -64,7 +65,8 @@ pub(crate) struct Conclusion {
     pub(crate) comparison: Option<Comparison>,
 }
 
-/// How the other policies compare with the baseline, for `findings.comparison` in JSON.
+/// How the other policies compare with the baseline. It serves only `findings.comparison` in JSON, and
+/// ranks nothing.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Comparison {
     /// A policy is significantly better. `at` is the finding that shows this best, chosen by these
@@ -98,6 +100,8 @@ pub(crate) struct FindingsTable<'a> {
     pub(crate) findings: &'a [Finding],
     /// In a study of the default metrics, those of the targets.
     pub(crate) targets: &'a [String],
+    /// Those targets with their limits, if these are known.
+    pub(crate) limits: &'a [StudyTarget],
     /// The findings that leave out over [`MAX_LEFT_OUT`] of their faxes, in order, each with that
     /// fraction.
     pub(crate) partial: &'a [(FindingIndex, f64)],
@@ -105,7 +109,7 @@ pub(crate) struct FindingsTable<'a> {
 
 impl<'a> FindingsTable<'a> {
     pub(crate) const fn new(plan: &'a StudyPlan, findings: &'a [Finding]) -> Self {
-        Self { plan, findings, targets: &[], partial: &[] }
+        Self { plan, findings, targets: &[], limits: &[], partial: &[] }
     }
 
     /// Returns the fraction of its faxes that a finding leaves out, if that needs a mark.
@@ -194,7 +198,7 @@ impl<'a> FindingsTable<'a> {
             && !self.default_order().contains(&metric)
     }
 
-    /// Returns the metrics that rank a study of the default metrics, most severe first.
+    /// Returns the metrics that rank a study of the default metrics, with the harms first.
     fn default_order(&self) -> Vec<usize> {
         let mut names = vec![DELIVERED_SHARE];
         names.extend(DEFAULT_HARMS);
@@ -227,21 +231,13 @@ impl<'a> FindingsTable<'a> {
         }
     }
 
-    /// Returns the metrics that can make an alternative better, most severe first.
+    /// Returns the metrics that can make an alternative better, in the order in which tables show them.
     pub(crate) fn directed_metrics(&self) -> Vec<usize> {
         if self.has_default_metrics() {
             return self.default_order();
         }
         let metrics = &self.plan.metrics;
-        let mut indices: Vec<_> =
-            (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect();
-        indices.stable_sort_by_key(|&index| {
-            let (rank, is_minor, _) = self.severity_key(index);
-            let as_rejected =
-                named_harm_rank(&metrics[index].name.replace("undelivered", "refused"));
-            (self.harm_rank(index).or(as_rejected).unwrap_or(rank), is_minor)
-        });
-        indices
+        (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect()
     }
 
     /// Returns whether `metric` says how evenly the servers share the work, and not how faxes fare.
@@ -398,14 +394,6 @@ impl<'a> FindingsTable<'a> {
 }
 
 impl Conclusion {
-    /// Returns the metric in which a policy beats the baseline in the worst variation.
-    pub(crate) fn winning_metric(&self) -> Option<usize> {
-        let Some(Comparison::Better { at: [variation, _, metric], .. }) = self.comparison else {
-            return None;
-        };
-        (variation == self.worst_variation).then_some(metric)
-    }
-
     /// The differences of the findings in `indecisive` make no policy better or worse.
     pub(crate) fn new(table: FindingsTable<'_>, indecisive: &CompactSet<FindingIndex>) -> Self {
         let worst = table.worst_findings();

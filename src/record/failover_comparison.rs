@@ -2,11 +2,11 @@
 //! one of several policies.
 
 use super::failover::{FailoverFindings, Impact};
+use super::failover_ranking::{FailoverLead, FailoverRanking};
 use super::failure_changes::{
-    FailoverAlternative, FailureChange, PairComparison, Respect, Trend, match_failures,
-    tried_failure,
+    FailoverAlternative, FailureChange, PairComparison, Trend, match_failures, tried_failure,
 };
-use super::file_changes::FileChanges;
+use super::file_changes::{Condition, FileChanges};
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::ordering::{CompactMap, StableSort as _};
@@ -97,6 +97,8 @@ pub(crate) struct FailoverComparison<'a> {
     /// Those that miss a target come first. Among equals, those that a file makes worse come first, and
     /// then the largest differences. The runs without a failure are last.
     pub(crate) failures: Vec<ComparedFailure<'a>>,
+    /// `None` if the files have different traffic or remote fax machines.
+    pub(crate) ranking: Option<FailoverRanking>,
 }
 
 impl<'a> FailoverComparison<'a> {
@@ -112,7 +114,12 @@ impl<'a> FailoverComparison<'a> {
             pairs.push(PairComparison::new([&alternatives[baseline], own], files));
         }
         let designs: Vec<_> = alternatives.iter().map(|alternative| alternative.design).collect();
-        let mut comparison = Self { alternatives, file_changes, pairs, failures: Vec::new() };
+        let mut conditions = file_changes.iter().flat_map(FileChanges::conditions);
+        let has_other_work = conditions
+            .any(|condition| matches!(condition, Condition::Traffic | Condition::RemoteMachines));
+        let ranking = (!has_other_work).then(|| FailoverRanking::new(&alternatives));
+        let mut comparison =
+            Self { alternatives, file_changes, pairs, failures: Vec::new(), ranking };
         let times = &comparison.alternatives[0].findings.outages;
         let has_several_times =
             times.len() > 1 && comparison.pairs.iter().all(PairComparison::has_same_times);
@@ -177,107 +184,25 @@ impl<'a> FailoverComparison<'a> {
         self.alternatives[self.alternatives.len() - 1].findings
     }
 
+    /// Returns the indices of the alternatives from the best down, or as they were given if they have no order.
+    pub(crate) fn order(&self) -> Vec<usize> {
+        match &self.ranking {
+            Some(ranking) => ranking.order.iter().map(|placing| placing.alternative).collect(),
+            None => (0..self.alternatives.len()).collect(),
+        }
+    }
+
+    pub(crate) fn winners_lead(&self) -> Option<FailoverLead> {
+        self.ranking.as_ref()?.lead
+    }
+
     /// Returns the pair to lead with. Pairs that differ come first, and among them pairs of files. Then
-    /// the fewest failures that miss a target decide, and then the fewest undelivered and late faxes in the
-    /// failures that all alternatives have.
-    pub(crate) fn leading_pair(&self) -> usize {
-        let order = |&index: &usize| {
-            let pair = &self.pairs[index];
-            (
-                pair.balances().is_empty(),
-                pair.files.is_none(),
-                self.missed_failures(index + 1),
-                self.common_harm(index + 1),
-            )
-        };
-        (0..self.pairs.len()).min_by_key(order).expect("there are two alternatives")
-    }
-
-    /// Returns the alternatives that miss a target in the fewest failures.
-    pub(crate) fn contenders(&self) -> Vec<usize> {
-        let all = 0..self.alternatives.len();
-        let fewest = all.clone().map(|index| self.missed_failures(index)).min();
-        all.filter(|&index| Some(self.missed_failures(index)) == fewest).collect()
-    }
-
-    /// Returns the only [contender](Self::contenders), or else the one that beats each of the others in
-    /// some failure and is worse in none. That needs at least three alternatives, with the same parts
-    /// and conditions.
-    pub(crate) fn best(&self) -> Option<usize> {
-        let contenders = self.contenders();
-        if let [only] = contenders[..] {
-            return Some(only);
-        }
-        let has_same_parts = self.failures.iter().all(|failure| !failure.impacts.contains(&None));
-        if self.pairs.len() < 2 || !has_same_parts || !self.has_same_conditions() {
-            return None;
-        }
-        let best = contenders.iter().copied().min_by_key(|&index| self.common_harm(index))?;
-        let is_beaten = |&other: &usize| {
-            let pair = [&self.alternatives[other], &self.alternatives[best]];
-            other == best || PairComparison::new(pair, None).balances() == [Trend::Better]
-        };
-        contenders.iter().all(is_beaten).then_some(best)
-    }
-
-    /// Returns whether the inconclusive failures of the `best` alternative could cost it its lead.
-    pub(crate) fn could_change_with_more_runs(&self, best: usize) -> bool {
-        let inconclusive = self.alternatives[best].design.count(TargetVerdict::Undecided);
-        let most_missed = self.missed_failures(best) + inconclusive;
-        (0..self.alternatives.len())
-            .any(|other| other != best && self.missed_failures(other) <= most_missed)
-    }
-
-    /// Returns the number of failures in which an alternative misses a target. It is 0 for all if they
-    /// have different targets or conditions.
-    fn missed_failures(&self, alternative: usize) -> usize {
-        let has_same_targets =
-            self.pairs.iter().all(|pair| !pair.redefined_respects().contains(&Respect::Targets));
-        if has_same_targets && self.has_same_conditions() {
-            self.alternatives[alternative].design.count(TargetVerdict::No)
-        } else {
-            0
-        }
-    }
-
-    fn has_same_conditions(&self) -> bool {
-        self.file_changes.iter().all(|changes| changes.conditions().is_empty())
-    }
-
-    fn common_harm(&self, alternative: usize) -> [u64; 2] {
-        let mut faxes = [0.0; 2];
-        for failure in self.failures.iter().filter(|failure| !failure.impacts.contains(&None)) {
-            for (count, sum) in faxes.iter_mut().enumerate() {
-                *sum += failure.impacts[alternative].map_or(0.0, |impact| impact.total(count));
-            }
-        }
-        faxes.map(|sum| sum.round() as u64)
-    }
-
-    /// Returns the alternative whose worst failure leaves the fewest faxes undelivered, if every other
-    /// alternative has clearly more in some failure, and clearly fewer in none.
-    pub(crate) fn fewest_undelivered(&self) -> Option<usize> {
-        let all = 0..self.alternatives.len();
-        let best = all.clone().min_by(|&first, &second| {
-            self.most_undelivered(first).total_cmp(&self.most_undelivered(second))
-        })?;
-        for other in all.filter(|&other| other != best) {
-            let pair =
-                PairComparison::new([&self.alternatives[other], &self.alternatives[best]], None);
-            let gains =
-                pair.failures.iter().any(|change| change.better_in.contains(&Respect::UNDELIVERED));
-            let loses =
-                pair.failures.iter().any(|change| change.worse_in.contains(&Respect::UNDELIVERED));
-            if !gains || loses {
-                return None;
-            }
-        }
-        Some(best)
-    }
-
-    fn most_undelivered(&self, alternative: usize) -> f64 {
-        let impacts = self.failures.iter().filter_map(|failure| failure.impacts[alternative]);
-        impacts.map(|impact| impact.total(0)).fold(0.0, f64::max)
+    /// the order of the alternatives decides.
+    pub(crate) fn leading_pair(&self) -> &PairComparison<'a> {
+        let later = self.order().into_iter().filter_map(|alternative| alternative.checked_sub(1));
+        let pairs = later.map(|index| &self.pairs[index]);
+        let leading = pairs.min_by_key(|pair| (pair.balances().is_empty(), pair.files.is_none()));
+        leading.expect("there are two alternatives")
     }
 }
 

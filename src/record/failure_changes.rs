@@ -4,14 +4,20 @@
 use super::capacity::TargetResult;
 use super::failover::{FailoverFindings, HarmEstimates, Impact, PolicyFindings};
 use super::file_changes::FileChanges;
-use super::metrics::ValueKind;
-use super::ranking::is_negligible;
 use super::sizing::TargetVerdict;
 use super::window::Window;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate, mean_from_moments};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};
+
+/// A change of one failure below this fraction of the values is negligible, unless it is a whole fax.
+const NEGLIGIBLE_FRACTION: f64 = 0.01;
+const NEGLIGIBLE_SECONDS: f64 = 0.1;
+
+fn is_negligible_count(difference: f64, [before, after]: [f64; 2]) -> bool {
+    difference.abs() < f64::min(1.0, NEGLIGIBLE_FRACTION * before.max(after))
+}
 
 /// The kinds of change, in the order in which they are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,6 +59,8 @@ pub(crate) enum Respect {
 impl Respect {
     pub(crate) const UNDELIVERED: Self = Self::Count(0);
     pub(crate) const LATE: Self = Self::Count(1);
+    pub(crate) const LOST: Self = Self::Count(2);
+    pub(crate) const DUPLICATED: Self = Self::Count(3);
     const UNFINISHED: Self = Self::Count(4);
 }
 
@@ -103,8 +111,7 @@ impl<'a> FailureChange<'a> {
             .expect("there are runs");
             change.differences.push(difference);
             match difference.verdict {
-                _ if is_negligible(
-                    ValueKind::Count,
+                _ if is_negligible_count(
                     difference.value,
                     [before.total(count), after.total(count)],
                 ) => {}
@@ -116,14 +123,9 @@ impl<'a> FailureChange<'a> {
         change
     }
 
-    /// Returns whether a count rises or falls by at least one fax, and by more than a negligible amount.
+    /// Returns whether a count rises or falls by at least one fax.
     pub(crate) fn may_have_changed(&self) -> bool {
-        let [Some(before), Some(after)] = self.impacts else { return false };
-        self.differences.iter().enumerate().any(|(count, difference)| {
-            let values = [before.total(count), after.total(count)];
-            difference.value.abs() >= 1.0
-                && !is_negligible(ValueKind::Count, difference.value, values)
-        })
+        self.differences.iter().any(|difference| difference.value.abs() >= 1.0)
     }
 
     pub(crate) const fn trend(&self) -> Trend {
@@ -180,8 +182,7 @@ fn regressions(from: &Impact, to: &Impact) -> Vec<Respect> {
         respects.push(Respect::Target(index));
     }
     let stop = to.service_stop - from.service_stop;
-    let stops_longer = stop > 0.0
-        && !is_negligible(ValueKind::Time(""), stop, [from.service_stop, to.service_stop]);
+    let stops_longer = stop >= NEGLIGIBLE_SECONDS.max(NEGLIGIBLE_FRACTION * to.service_stop);
     if stops_longer || to.stopped.iter().any(|direction| !from.stopped.contains(direction)) {
         respects.push(Respect::Service);
     }
@@ -376,13 +377,20 @@ impl<'a> PairComparison<'a> {
 
     /// Returns the respects that the files define differently. They make no design better or worse.
     pub(crate) fn redefined_respects(&self) -> Vec<Respect> {
-        let [before, after] =
-            self.designs.map(|design| design.baseline.targets.iter().map(|result| &result.target));
-        let mut respects = Vec::from_iter((!before.eq(after)).then_some(Respect::Targets));
-        respects.extend(
-            (!self.findings[0].late_limits.is_like(&self.findings[1].late_limits))
-                .then_some(Respect::LATE),
-        );
-        respects
+        redefined_respects(self.findings, self.designs)
     }
+}
+
+/// See [`PairComparison::redefined_respects`].
+pub(super) fn redefined_respects(
+    findings: [&FailoverFindings; 2],
+    designs: [&PolicyFindings; 2],
+) -> Vec<Respect> {
+    let [before, after] =
+        designs.map(|design| design.baseline.targets.iter().map(|result| &result.target));
+    let mut respects = Vec::from_iter((!before.eq(after)).then_some(Respect::Targets));
+    respects.extend(
+        (!findings[0].late_limits.is_like(&findings[1].late_limits)).then_some(Respect::LATE),
+    );
+    respects
 }

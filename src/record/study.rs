@@ -6,6 +6,7 @@ use super::metrics::Better;
 use crate::statistics::autocorrelation::Correlation;
 use crate::statistics::interval::MeanEstimate;
 use crate::statistics::significance::Difference;
+use crate::units::Span;
 
 #[doc(hidden)]
 #[deprecated]
@@ -110,6 +111,20 @@ impl StudyPlan {
             }
         }
         policies
+    }
+
+    /// Returns the warm-up that the command gave to all variations, or estimated for them.
+    pub(crate) fn warm_up(&self) -> Option<Span> {
+        let own_warm_up = |variation: &Variation| {
+            let text =
+                variation.set.iter().rev().find_map(|option| option.strip_prefix("warm-up="))?;
+            text.trim().trim_matches('"').parse::<Span>().ok()
+        };
+        let first = own_warm_up(self.variations.first()?)?;
+        self.variations
+            .iter()
+            .all(|variation| own_warm_up(variation) == Some(first))
+            .then_some(first)
     }
 
     pub(crate) fn compares_files(&self) -> bool {

@@ -4,13 +4,16 @@
 use super::comparison::verdict_label;
 use super::file_changes::conditions_prefix;
 use super::format;
+use super::headline::pluralise;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::FindingIndex;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
-use crate::record::ranking::{Gap, OpenContest, RankedStudy, Ranking, Shortfall};
+use crate::record::ranking::{
+    Aspect, Contrast, Gap, Place, RankedStudy, Ranking, Shortfall, StudyCriterion, Win,
+};
 use crate::record::study::FILE_PREFIX;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
@@ -104,41 +107,90 @@ impl RankedStudy<'_> {
         metric_title(&self.table.plan.metrics[metric].name)
     }
 
+    /// Names what `contrast` compares.
+    pub(super) fn criterion_title(&self, contrast: &Contrast) -> String {
+        let title = self.title(contrast.criterion.metric);
+        match contrast.criterion.aspect {
+            Aspect::Coverage => format!("faxes that the {title} covers"),
+            _ => title,
+        }
+    }
+
+    /// Formats the two values of `contrast`, with enough digits to show their difference.
+    pub(super) fn format_judged(&self, contrast: &Contrast) -> [String; 2] {
+        let Contrast { own, other, criterion, values, difference } = *contrast;
+        let margin = difference
+            .interval
+            .map_or(f64::INFINITY, |interval| interval.margin_around(difference.value));
+        let resolution = margin.min(difference.value.abs() / 10.0);
+        let mut texts = [(own, values[0]), (other, values[1])].map(|(member, value)| {
+            let text = self.format_against_limit(criterion, value.mean, resolution);
+            let is_partial = self.table.left_out(member.at(criterion.metric)).is_some();
+            if is_partial && criterion.aspect != Aspect::Coverage && !value.is_of_peak_hour {
+                text + "*"
+            } else {
+                text
+            }
+        });
+        match values.map(|value| value.is_of_peak_hour) {
+            [true, true] => texts[1] += ", in peak hours",
+            [true, false] => texts[0] += " in a peak hour",
+            [false, true] => texts[1] += " in a peak hour",
+            [false, false] => {}
+        }
+        texts
+    }
+
+    /// Formats a `value` of `criterion` to this `resolution`, or more finely if it would otherwise have one
+    /// digit, or be rounded to the limit of its target or to 100 %.
+    pub(super) fn format_against_limit(
+        &self,
+        criterion: StudyCriterion,
+        value: f64,
+        resolution: f64,
+    ) -> String {
+        let unit = match criterion.aspect {
+            Aspect::Coverage => DisplayUnit::PERCENT,
+            _ => self.display_unit(criterion.metric),
+        };
+        let mut distances = vec![resolution, value.abs() / 10.0];
+        distances.extend(criterion.limit().map(|limit| (value - limit).abs()));
+        distances.extend((unit.name == "%").then_some(1.0 - value));
+        let finest =
+            distances.into_iter().filter(|distance| *distance > 1e-9).fold(f64::INFINITY, f64::min);
+        unit.format_with_suffix(value, Some(Interval { low: -finest, high: finest }))
+    }
+
     /// Returns at most `limit` rows under the [`RANKING_HEADINGS`], or none if all share the first rank.
     pub(super) fn ranking_rows(&self, ranking: &Ranking, limit: usize) -> Vec<Vec<String>> {
-        let (Ranking { group, leaders, behind, .. }, mut rows) = (ranking, Vec::new());
-        if behind.is_empty() {
+        let Ranking { group, places, behind, open_contests, .. } = ranking;
+        let mut rows = Vec::new();
+        if behind.is_empty() && open_contests.is_empty() {
             return rows;
         }
         for (index, member) in ranking.order(self.table).into_iter().enumerate().take(limit) {
-            let (rank, reason) = match index
-                .checked_sub(leaders.len())
-                .map(|index| behind.get(index))
-            {
-                None if ranking.shortfall.is_some_and(|shortfall| shortfall.leader == member) => {
-                    ("1".to_owned(), "leads, but delivers fewer faxes".to_owned())
+            let (rank, reason) = match places.get(index) {
+                Some(place) => {
+                    (place.number.to_string(), self.describe_step(ranking, index, place))
                 }
-                None if !ranking.open_contests.is_empty() => {
-                    ("1".to_owned(), "undecided".to_owned())
-                }
-                None if index == 0 => ("1".to_owned(), "best".to_owned()),
-                None => {
-                    ("1".to_owned(), format!("not clearly behind {}", self.name(group, leaders[0])))
-                }
-                Some(Some(gap)) => (
-                    (index + 1).to_string(),
-                    format!(
-                        "behind {} in {}, by {}",
-                        self.name(group, gap.other),
-                        self.title(gap.metric),
-                        self.amount(gap)
-                    ),
-                ),
-                Some(None) => ("-".to_owned(), "an idealised reference, not ranked".to_owned()),
+                None => ("-".to_owned(), "an idealised reference, not ranked".to_owned()),
             };
             rows.push(vec![rank, self.name(group, member), reason]);
         }
         rows
+    }
+
+    /// Says why `place`, which has this `index`, follows the one before it.
+    fn describe_step(&self, ranking: &Ranking, index: usize, place: &Place) -> String {
+        let Some(previous) = index.checked_sub(1) else {
+            let is_sole_winner = ranking.contenders() == [place.member];
+            return if is_sole_winner { "best" } else { "leads" }.to_owned();
+        };
+        let above = self.name(&ranking.group, ranking.places[previous].member);
+        let Some(Win { reason, doubt }) = &place.step else { return format!("level with {above}") };
+        let [own, other] = self.format_judged(reason);
+        let relation = if doubt.is_some() { "may be behind" } else { "behind" };
+        format!("{relation} {above} in {}: {own} against {other}", self.criterion_title(reason))
     }
 }
 
@@ -160,17 +212,18 @@ impl RankedStudy<'_> {
             let [first, second] = [first, second].map(|at| self.effect_size(at));
             second.0.cmp(&first.0).then(second.1.total_cmp(&first.1))
         });
-        let mut sentences = match decisive_gap(ranking) {
+        let mut sentences = match (ranking.open_contests.first(), ranking.behind.first()) {
             _ if worst.is_empty() => vec!["No run produced a value for these metrics.".to_owned()],
             _ if ranking.group.members.len() == 1 => Vec::new(),
-            _ if let Some(contest) = ranking.open_contests.first() => {
-                self.describe_open_contest(ranking, contest)
+            (Some(win), _) => self.describe_undecided(ranking, win),
+            (None, Some(win)) => {
+                let quoted = [Some(win), ranking.over_baseline.as_ref()];
+                worst.retain(|at| {
+                    quoted.iter().flatten().all(|win| *at != win.loser().at(win.metric()))
+                });
+                self.describe_winner(ranking, win, figures)
             }
-            Some(gap) => {
-                worst.retain(|at| *at != gap.own.at(gap.metric));
-                self.describe_winner(ranking, gap, figures)
-            }
-            None => self.describe_tie(ranking),
+            (None, None) => self.describe_tie(ranking),
         };
         if let Some(shortfall) = ranking.shortfall
             && !sentences.is_empty()
@@ -185,9 +238,8 @@ impl RankedStudy<'_> {
                 Dimension::Policy => ("variations", self.main(Dimension::Variation)),
                 Dimension::Variation => ("policies", self.main(Dimension::Policy)),
             };
-            if let Some(gap) = decisive_gap(others) {
-                let (leaders, title) = (self.describe_leaders(others), self.title(gap.metric));
-                sentences.push(format!("Among the {noun}, judged by {title}, {leaders}."));
+            if !others.behind.is_empty() {
+                sentences.push(format!("Among the {noun}, {}.", self.describe_leaders(others)));
             }
             let plan = self.table.plan;
             if plan.compares_files() && ranking.behind.is_empty() {
@@ -216,7 +268,8 @@ impl RankedStudy<'_> {
         let (best, condition) = (self.name(group, leaders[0]), self.condition(group));
         match &leaders[1..] {
             _ if !ranking.open_contests.is_empty() => {
-                format!("the result is undecided between {}{condition}", self.names(group, leaders))
+                let contenders = self.names(group, &ranking.contenders());
+                format!("the result is undecided between {contenders}{condition}")
             }
             [] => format!("{best} is best{condition}"),
             others => format!(
@@ -226,22 +279,32 @@ impl RankedStudy<'_> {
         }
     }
 
-    fn describe_shortfall(
-        &self,
-        group: &Group,
-        Shortfall { leader, other, amount, metric }: Shortfall,
-    ) -> String {
-        let remark = match metrics::population_suffix(&self.table.plan.metrics[metric].name) {
-            "" if self.table.has_default_metrics() => String::new(),
-            "" => format!(", although it is not behind in {}", self.title(metric)),
-            _ => ", and its times leave them out".to_owned(),
-        };
+    fn describe_shortfall(&self, group: &Group, shortfall: Shortfall) -> String {
         format!(
-            "{} delivers fewer faxes than {}{}, by {} of those offered{remark}",
-            self.name(group, leader),
-            self.name(group, other),
+            "{} delivers fewer faxes than {}{}, by {} of those offered, although it is not behind in the \
+             ranking",
+            self.name(group, shortfall.leader),
+            self.name(group, shortfall.other),
             self.condition(group),
-            format::short_percentage(amount)
+            format::short_percentage(shortfall.amount)
+        )
+    }
+
+    /// Returns a phrase such as "undelivered faxes: 13 against 69". The value of `own` comes first.
+    fn describe_contrast(&self, contrast: &Contrast) -> String {
+        let [own, other] = self.format_judged(contrast);
+        format!("{}: {own} against {other}", self.criterion_title(contrast))
+    }
+
+    /// Says in what the winner of `win` is ahead of its loser.
+    pub(super) fn describe_win(&self, group: &Group, win: &Win) -> String {
+        let [losers_value, winners_value] = self.format_judged(&win.reason);
+        format!(
+            "{} {} {} in {}: {winners_value} against {losers_value}.",
+            self.name(group, win.winner()),
+            if win.doubt.is_some() { "leads" } else { "beats" },
+            self.name(group, win.loser()),
+            self.criterion_title(&win.reason),
         )
     }
 
@@ -269,55 +332,50 @@ impl RankedStudy<'_> {
         format!("The difference is {}{scope}{confidence}.", self.amount(gap))
     }
 
-    fn describe_winner(&self, ranking: &Ranking, gap: &Gap, figures: Figures) -> Vec<String> {
-        let Ranking { group, leaders, trade_offs, .. } = ranking;
-        let means =
-            format::capitalise(&self.describe_means(group, gap.metric, [gap.other, gap.own]));
+    /// `win` is that over the best alternative that is not a leader.
+    fn describe_winner(&self, ranking: &Ranking, win: &Win, figures: Figures) -> Vec<String> {
+        let Ranking { group, leaders, trade_offs, over_baseline, .. } = ranking;
         let reservation = if trade_offs.is_empty() || leaders.len() > 1 {
             ""
         } else {
             ", but not in every metric"
         };
         let mut sentences = vec![format!("{}{reservation}.", self.describe_leaders(ranking))];
-        match figures {
-            Figures::InSentences => sentences.extend([means + ".", self.describe_difference(gap)]),
-            Figures::InTable => {
-                sentences.push(format!("The deciding metric: {}.", self.title(gap.metric)));
-            }
+        sentences.push(self.describe_win(group, win));
+        if let Some(other_win) = over_baseline
+            && other_win.loser() != win.loser()
+            && figures == Figures::InSentences
+        {
+            sentences.push(self.describe_win(group, other_win));
         }
-        let best = self.name(group, leaders[0]);
-        for gap in trade_offs.iter().take(MAX_LISTED) {
+        for contrast in trade_offs.iter().take(MAX_LISTED) {
             sentences.push(format!(
-                "{best} is behind in {}.",
-                self.describe_means(group, gap.metric, [gap.own, gap.other])
+                "{} is behind {} in {}.",
+                self.name(group, contrast.own),
+                self.name(group, contrast.other),
+                self.describe_contrast(contrast)
             ));
         }
         sentences
     }
 
-    /// Says why the leader of `ranking` has not won the `contest`, and how many runs may decide it.
-    fn describe_open_contest(&self, ranking: &Ranking, contest: &OpenContest) -> Vec<String> {
-        let OpenContest { lead, deficit } = contest;
+    /// Says why `win` is not sure, and how many runs may decide it.
+    fn describe_undecided(&self, ranking: &Ranking, win: &Win) -> Vec<String> {
         let group = &ranking.group;
-        let runs = match self.replications_needed(deficit) {
-            Some(runs @ ..MAX_ADVISED_REPLICATIONS) => runs,
-            _ => 4.0 * self.run_counts(deficit)[0] as f64,
-        };
-        vec![
+        let mut sentences = vec![
             format::capitalise(&self.describe_leaders(ranking)) + ".",
-            format!(
-                "{} is ahead in {}.",
-                self.name(group, lead.other),
-                self.describe_means(group, lead.metric, [lead.other, lead.own])
-            ),
-            format!(
-                "But {} may be behind in {}.",
-                self.name(group, deficit.own),
-                self.describe_means(group, deficit.metric, [deficit.own, deficit.other])
-            ),
-            self.describe_difference(deficit),
-            format!("More runs may decide it; try --replications {runs}."),
-        ]
+            self.describe_win(group, win),
+        ];
+        if let Some(doubt) = &win.doubt {
+            if doubt.contrast.criterion.metric != win.metric() {
+                sentences.push(format!(
+                    "But it may be behind in {}.",
+                    self.describe_contrast(&doubt.contrast)
+                ));
+            }
+            sentences.push(advise_runs(ranking, doubt.multiple_needed) + ".");
+        }
+        sentences
     }
 
     /// Names the winners wherever that of the `main` ranking is behind.
@@ -326,7 +384,7 @@ impl RankedStudy<'_> {
         for ranking in self.rankings(self.subject) {
             let mut behind = ranking.behind.iter();
             if behind
-                .any(|gap| main.behind.is_empty() || self.name(&ranking.group, gap.own) == best)
+                .any(|win| main.behind.is_empty() || self.name(&ranking.group, win.loser()) == best)
             {
                 clauses.push(self.describe_leaders(ranking));
             }
@@ -378,16 +436,26 @@ impl RankedStudy<'_> {
             String::new()
         };
         let headline = format!("No {noun} is clearly better than another{scope}.");
-        let ranking_metrics = self.ranking_metrics();
+        gaps.retain(|(group, gap)| {
+            ![gap.own, gap.other].iter().any(|&side| group.is_reference(side, plan))
+        });
         if let Some((group, gap)) = self.most_relevant_gap(&gaps, &main.group) {
             let means =
                 format::capitalise(&self.describe_means(group, gap.metric, [gap.own, gap.other]));
             let means = format!("{means}{}.", self.condition(group));
-            if ranking_metrics.is_empty() {
+            if self.criteria().is_empty() {
                 return vec![means, self.describe_difference(gap)];
             }
-            let reason = if group.is_reference(gap.own, plan) {
-                " The first is an idealised reference, and is not ranked."
+            let meets_target = |side: Alternative| {
+                let mut rankings = self.rankings(self.subject).iter();
+                let values = rankings.find_map(|ranking| ranking.targets.get(&side));
+                values
+                    .into_iter()
+                    .flatten()
+                    .any(|value| value.criterion.metric == gap.metric && value.is_met())
+            };
+            let reason = if meets_target(gap.own) && meets_target(gap.other) {
+                " Both meet its target."
             } else if self.subject == Dimension::Variation && self.table.is_load_balance(gap.metric)
             {
                 " Load balance alone makes no design better."
@@ -396,12 +464,13 @@ impl RankedStudy<'_> {
             };
             return vec![headline, means + reason];
         }
-        let headline = if ranking_metrics.is_empty() {
-            format!("No {noun} clearly differs from the first.")
-        } else {
-            gaps.retain(|(_, gap)| ranking_metrics.contains(&gap.metric));
-            headline
-        };
+        if !self.criteria().is_empty() {
+            return vec![
+                headline,
+                "The differences in these runs are too small to matter.".to_owned(),
+            ];
+        }
+        let headline = format!("No {noun} clearly differs from the first.");
         gaps.retain(|(_, gap)| !gap.is_negligible && gap.difference.value != 0.0);
         let needed =
             gaps.iter().filter_map(|(_, gap)| Some((*gap, self.replications_needed(gap)?)));
@@ -427,7 +496,7 @@ impl RankedStudy<'_> {
     /// Returns a metric of the ranking that counts faxes within a time, but has no value for an alternative
     /// because that time outlasts its runs.
     fn unfinished_service_level(&self) -> Option<usize> {
-        let ranked = self.ranking_metrics();
+        let ranked: Vec<_> = self.criteria().iter().map(|criterion| criterion.metric).collect();
         let mut partial = self.table.partial.iter().map(|(at, _)| *at);
         let [.., metric] =
             partial.find(|&at| ranked.contains(&at[2]) && self.table.get(at).mean.is_none())?;
@@ -517,10 +586,18 @@ impl RankedStudy<'_> {
     }
 }
 
-/// Returns the gap from the best to quote: that of the baseline, or else of the runner-up.
-pub(super) fn decisive_gap(ranking: &Ranking) -> Option<&Gap> {
-    let pair = [ranking.group.baseline, ranking.leaders[0]];
-    ranking.behind.iter().find(|gap| [gap.own, gap.other] == pair).or(ranking.behind.first())
+/// Says that the runs of `ranking` leave a question open, and that `multiple` times as many may decide it.
+pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
+    let runs = pluralise(ranking.replications as u64, "replication", "replications");
+    match multiple {
+        Some(multiple) => {
+            let advised = ranking.replications.max(1) * multiple as usize;
+            format!("That is not certain after {runs}; `--replications {advised}` may decide it")
+        }
+        None => format!(
+            "That is not certain after {runs}, and a hundred times as many may not decide it"
+        ),
+    }
 }
 
 /// Joins the `names` of alternatives, or counts them if they are too long for a headline.

@@ -60,6 +60,8 @@ pub(crate) struct DisplayUnit {
 }
 
 impl DisplayUnit {
+    pub(crate) const PERCENT: Self = Self { name: "%", size: 0.01 };
+
     /// Chooses a unit that suits the magnitude of the means in the metric's `findings`.
     pub(crate) fn for_metric(metric: &StudyMetric, findings: &[&Finding]) -> Self {
         let means = findings.iter().filter_map(|finding| finding.mean).map(|mean| mean.value.abs());

@@ -1,56 +1,93 @@
 //! Words the result of `compare --fail-if-worse`.
 
+use super::conclusion::advise_runs;
 use super::format;
-use crate::record::ranking::RankedStudy;
-use crate::record::regressions::{Judgement, Standing};
+use super::headline::pluralise;
+use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
 
 /// The most judgements that a message lists.
 const MAX_LISTED: usize = 10;
 
-/// Returns a line for each of the first `judgements`.
-pub(crate) fn list(study: &RankedStudy<'_>, judgements: &[&Judgement<'_>]) -> String {
-    let listed = judgements.iter().take(MAX_LISTED);
-    let mut lines: Vec<_> = listed.map(|judgement| describe(study, judgement)).collect();
-    if judgements.len() > MAX_LISTED {
-        lines.push(format!("and {} more", judgements.len() - MAX_LISTED));
+fn judgements<'s>(study: &'s RankedStudy<'_>) -> Vec<(&'s Ranking, &'s Judgement)> {
+    let mut judgements = Vec::new();
+    for ranking in study.asked_rankings() {
+        judgements.extend(ranking.judgements.iter().map(|judgement| (ranking, judgement)));
+    }
+    judgements
+}
+
+/// Returns a line for each of the first judgements with this `standing`. There must be one.
+pub(crate) fn list(study: &RankedStudy<'_>, standing: Standing) -> String {
+    let mut listed = judgements(study);
+    listed.retain(|(_, judgement)| judgement.standing == standing);
+    let mut lines = Vec::new();
+    for (ranking, judgement) in &listed {
+        let line = describe(study, ranking, judgement);
+        if lines.last() != Some(&line) {
+            lines.push(line);
+        }
+    }
+    if lines.len() > MAX_LISTED {
+        let omitted = lines.split_off(MAX_LISTED).len();
+        lines.push(format!("and {omitted} more"));
+    }
+    if standing == Standing::Undecided {
+        let multiples: Option<Vec<_>> =
+            listed.iter().map(|(_, judgement)| judgement.multiple_needed).collect();
+        let multiple = multiples.and_then(|multiples| multiples.into_iter().max());
+        lines.push(advise_runs(listed[0].0, multiple));
     }
     lines.join("\n       ")
 }
 
-fn describe(study: &RankedStudy<'_>, judgement: &Judgement<'_>) -> String {
-    let Judgement { group, member, metric, standing } = *judgement;
-    let (relation, reason) = match standing {
-        Standing::NotWorse => ("is not clearly worse than", ""),
-        Standing::Worse => ("is clearly worse than", ""),
-        Standing::NoValue => ("cannot be compared with", ""),
-        Standing::CoversFewerFaxes => ("cannot be compared with", ", but of fewer faxes"),
+fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -> String {
+    let Judgement { member, metric, standing, contrast, .. } = *judgement;
+    let group = &ranking.group;
+    let relation = match standing {
+        Standing::NotWorse => "is not clearly worse than",
+        Standing::Undecided => "may be worse than",
+        Standing::Incomparable => "cannot be compared with",
+        Standing::Worse => "is clearly worse than",
     };
+    let [own, baseline] = match &contrast {
+        Some(contrast) => study.format_judged(contrast),
+        None => [member, group.baseline].map(|side| study.format_mean(side.at(metric))),
+    };
+    let is_coverage =
+        contrast.is_some_and(|contrast| contrast.criterion.aspect == Aspect::Coverage);
     format!(
-        "{} {relation} {}{} in {}: {} against {}{reason}",
+        "{} {relation} {}{} in {}: {}",
         study.name(group, member),
         study.name(group, group.baseline),
         study.condition(group),
         study.table.plan.metrics[metric].name,
-        study.format_mean(member.at(metric)),
-        study.format_mean(group.baseline.at(metric)),
+        if is_coverage {
+            format!("its time covers {own} of the faxes, against {baseline}")
+        } else {
+            format!("{own} against {baseline}")
+        },
     )
 }
 
-/// Says what a study without a regression was held against. There must be `judgements`.
-pub(crate) fn describe_pass(study: &RankedStudy<'_>, judgements: &[Judgement<'_>]) -> String {
+/// Says what a study without a regression was held against. The gate must have judged something.
+pub(crate) fn describe_pass(study: &RankedStudy<'_>) -> String {
+    let judgements = judgements(study);
     let mut judged = Vec::new();
     let mut left_out = Vec::new();
     for (index, metric) in study.table.plan.metrics.iter().enumerate() {
-        if judgements.iter().any(|judgement| judgement.metric == index) {
+        if judgements.iter().any(|(_, judgement)| judgement.metric == index) {
             judged.push(metric.name.clone());
         } else if !study.table.has_default_metrics() {
             left_out.push(metric.name.clone());
         }
     }
-    let group = judgements[0].group;
-    let baseline = study.name(group, group.baseline);
-    let mut text =
-        format!("nothing is clearly worse than {baseline} in {}", format::join_with_and(&judged));
+    let (Ranking { group, replications, .. }, _) = judgements[0];
+    let mut text = format!(
+        "in {}, nothing is clearly worse than {} in {}",
+        pluralise(*replications as u64, "replication", "replications"),
+        study.name(group, group.baseline),
+        format::join_with_and(&judged)
+    );
     if !left_out.is_empty() {
         text += "; not judged, for lack of a value or a better direction: ";
         text += &left_out.join(", ");

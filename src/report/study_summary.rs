@@ -1,7 +1,7 @@
 //! Summarises a comparison for one screen.
 
 use super::comparison::{correlated_batches_warning, partial_values_warning};
-use super::conclusion::{Figures, decisive_gap};
+use super::conclusion::Figures;
 use super::file_changes::conditions_prefix;
 use super::metric_labels::metric_title;
 use super::screen::{Cell, Summary, Table, Tone};
@@ -25,7 +25,7 @@ impl RankedStudy<'_> {
         sentences[0].insert_str(0, &conditions_prefix(&conditions));
         let mut metrics = self.shown_metrics();
         let mut table = if self.rankings(self.series()).len() > 1 {
-            let deciding = decisive_gap(self.main(self.subject)).map(|gap| gap.metric);
+            let deciding = self.main(self.subject).deciding_metrics().first().copied();
             metrics = vec![deciding.or(metrics.first().copied()).unwrap_or(0)];
             self.sweep_table(metrics[0])
         } else {
@@ -149,9 +149,10 @@ impl RankedStudy<'_> {
             .flatten()
             .flat_map(|ranking| ranking.from_baseline.values())
             .collect();
-        let deciding = decisive_gap(self.main(self.subject)).map(|gap| gap.metric);
+        let deciding = self.main(self.subject).deciding_metrics();
         metrics.retain(|&metric| {
-            [table.delivery_time(), deciding].contains(&Some(metric))
+            table.delivery_time() == Some(metric)
+                || deciding.contains(&metric)
                 || table.harm_rank(metric).is_some() && table.varies(metric)
                 || gaps.iter().any(|gap| gap.metric == metric && gap.is_clear())
         });

@@ -61,7 +61,9 @@ pub(crate) use metrics::time_series::results_with_time_series;
 pub use metrics::time_series::run_with_time_series;
 pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::waits::WaitFacts;
-pub(crate) use metrics::windows::{Checkpoints, measure_probes, measure_with_checkpoints};
+pub(crate) use metrics::windows::{
+    Checkpoints, measure_probes, measure_with_checkpoints, run_with_probes,
+};
 pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 pub(crate) use reactions::{ReactionReplay, Reactions};
 pub(crate) use state_summary::StateSummary;

@@ -70,7 +70,7 @@ pub fn mean_from_moments(sample: &Moments, confidence: f64) -> Option<MeanEstima
 }
 
 /// Returns the half-width of a two-sided t interval, in standard errors.
-fn t_quantile(degrees_of_freedom: f64, confidence: f64) -> f64 {
+pub(crate) fn t_quantile(degrees_of_freedom: f64, confidence: f64) -> f64 {
     let distribution =
         StudentsT::new(0.0, 1.0, degrees_of_freedom).expect("at least one degree of freedom");
     distribution.inverse_cdf(upper_end_probability(confidence))

@@ -20,6 +20,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
 use crate::record::revision::REVISION;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
+use crate::record::study_targets::StudyTarget;
 use crate::report::origin::Command;
 #[cfg(feature = "cli")]
 use crate::report::page::study::StudyProvenance;
@@ -61,7 +62,7 @@ pub(crate) struct StudyManifest {
     baseline: String,
     metrics: Vec<MetricEntry>,
     variations: Vec<VariationEntry>,
-    /// Replications of each variation, or the maximum if `precision` is set.
+    /// Replications of each variation, with any that an undecided study got, or the maximum if `precision` is set.
     pub(crate) replications: u32,
     /// The value of `--precision`: the target width of the confidence intervals.
     pub(crate) precision: Option<String>,
@@ -322,7 +323,11 @@ impl StudyManifest {
             return Ok(Err(difference));
         }
         let headers = read_headers(folder, &journal_metrics)?;
-        if !headers.iter().all(|header| header.has_metrics(&self.metric_names())) {
+        let mut needed = self.metric_names();
+        if existing.revision == Some(REVISION) {
+            needed.extend(self.focus.limits.iter().flat_map(StudyTarget::peak_columns).flatten());
+        }
+        if !headers.iter().all(|header| header.has_metrics(&needed)) {
             return Ok(Err("different metrics"));
         }
         if !headers.is_empty() {
@@ -332,6 +337,7 @@ impl StudyManifest {
                 (self.log_hashes, self.request) =
                     (existing.log_hashes.clone(), existing.request.clone());
                 self.content.clone_from(&existing.content);
+                self.focus.limits.clone_from(&existing.focus.limits);
                 self.originals.retain(|_| !existing.originals.is_empty());
             }
         }
@@ -411,6 +417,11 @@ impl StudyManifest {
             blake3: self.blake3.clone(),
             made: format_replications(plan, completed),
         }
+    }
+
+    /// Loads the study's copy of its first scenario, if that is possible.
+    pub(crate) fn load_copy(&self, folder: &Path) -> Option<LoadedScenario> {
+        load(&self.scenario_path(folder), &Overrides::default()).ok()
     }
 
     /// Reads the manifest in `folder`; `None` if there is none.

@@ -9,10 +9,12 @@ use crate::ordering::CompactMap;
 use crate::record::alternatives::{Alternative, Focus};
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics::{self, MAX_LEFT_OUT};
-use crate::record::ranking::{PairedMoments, Quantity, RankedStudy};
+use crate::record::ranking::RankedStudy;
+use crate::record::ranking::series::AlternativeRuns;
 use crate::record::study::StudyPlan;
+use crate::record::study_targets::StudyTarget;
 use crate::scenario::quoted_list;
-use crate::statistics::estimate::{PairedSample, PooledSample};
+use crate::statistics::estimate::PooledSample;
 
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {
@@ -22,22 +24,25 @@ pub(crate) struct StoredFindings {
     coverage: CompactMap<FindingIndex, PooledSample>,
     runs: usize,
     runs_without_fault: usize,
+    /// Whether all runs so far are known to have offered no fax.
+    pub(crate) lacks_faxes: bool,
 }
 
 impl StoredFindings {
-    pub(crate) fn new(plan: &StudyPlan, journal: &Journal) -> Self {
+    pub(crate) fn new(plan: &StudyPlan, targets: &[StudyTarget], journal: &Journal) -> Self {
         Self {
             findings: Findings::new(plan.clone()),
-            columns: RunColumns::new(plan, journal),
+            columns: RunColumns::new(plan, targets, journal),
             coverage: CompactMap::new(),
             runs: 0,
             runs_without_fault: 0,
+            lacks_faxes: true,
         }
     }
 
     /// Returns the values that a journal needs besides the metrics of `plan`.
-    pub(crate) fn further_metrics(plan: &StudyPlan) -> Vec<String> {
-        RunColumns::further_metrics(plan)
+    pub(crate) fn further_metrics(plan: &StudyPlan, targets: &[StudyTarget]) -> Vec<String> {
+        RunColumns::further_metrics(plan, targets)
     }
 
     pub(crate) fn add(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {
@@ -52,6 +57,7 @@ impl StoredFindings {
         let mut values = Vec::new();
         let mut weights = Vec::new();
         for (policy, run) in (0..plan.rules.len()).cycle().zip(&runs) {
+            self.lacks_faxes &= run.offered == Some(0.0);
             values.push(run.metrics.iter().map(|metric| metric.value).collect());
             weights.push(run.metrics.iter().map(|metric| metric.weight).collect());
             for (metric, own) in run.metrics.iter().enumerate() {
@@ -88,50 +94,39 @@ impl StoredFindings {
         replications: &[u32],
     ) -> Result<RankedStudy<'a>, StoreError> {
         let mut failure = None;
-        let study = RankedStudy::new(table, focus, &mut |pair| {
-            let shared = replications[pair[0].variation].min(replications[pair[1].variation]);
-            self.pair_runs(journal, pair, shared).map_err(|error| failure = Some(error)).ok()
+        let study = RankedStudy::new(table, focus, &mut |members| {
+            self.read_runs(journal, members, replications)
+                .map_err(|error| failure = Some(error))
+                .ok()
         });
         failure.map_or(Ok(study), Err)
     }
 
-    fn pair_runs(
+    /// Returns the runs of each of `members`, and reads each line of the journal at most once for them.
+    fn read_runs(
         &self,
         journal: &mut Journal,
-        pair: [Alternative; 2],
-        replications: u32,
-    ) -> Result<PairedMoments, StoreError> {
-        let StudyPlan { rules, metrics, .. } = self.findings.plan();
-        let mut quantities = vec![
-            Quantity::DeliveredShare,
-            Quantity::Delivered,
-            Quantity::Undelivered,
-            Quantity::PageBalance,
-        ];
-        quantities.extend((0..metrics.len()).map(Quantity::Metric));
-        quantities.extend((0..metrics.len()).map(Quantity::Coverage));
-        let mut samples = vec![PairedSample::default(); quantities.len()];
-        for replication in 1..=replications {
-            let [own, other] = pair.map(|member| {
-                let unit = WorkUnit { variation: member.variation as u32, replication };
-                self.columns.read(journal, unit)
-            });
-            for (own, other) in own?.chunks(rules.len()).zip(other?.chunks(rules.len())) {
-                let own = &own[pair[0].policy];
-                let other = &other[pair[1].policy];
-                for (sample, &quantity) in samples.iter_mut().zip(&quantities) {
-                    sample.add(own.observe(quantity), other.observe(quantity));
+        members: &[Alternative],
+        replications: &[u32],
+    ) -> Result<Vec<AlternativeRuns>, StoreError> {
+        let policy_count = self.findings.plan().rules.len();
+        let mut all_series = Vec::new();
+        for neighbours in members.chunk_by(|first, second| first.variation == second.variation) {
+            let variation = neighbours[0].variation;
+            let is_exact = self.findings.exact_variations[variation];
+            let empty = AlternativeRuns { is_exact, ..self.columns.empty_series() };
+            let mut own_series = vec![empty; neighbours.len()];
+            for replication in 1..=replications[variation] {
+                let unit = WorkUnit { variation: variation as u32, replication };
+                for batch in self.columns.read(journal, unit)?.chunks(policy_count) {
+                    for (member, series) in neighbours.iter().zip(&mut own_series) {
+                        self.columns.append(&batch[member.policy], series);
+                    }
                 }
             }
+            all_series.extend(own_series);
         }
-        let is_exact = pair.iter().all(|member| self.findings.exact_variations[member.variation]);
-        let mut moments = PairedMoments::new();
-        for (quantity, sample) in quantities.into_iter().zip(samples) {
-            let difference = sample.difference();
-            moments
-                .insert(quantity, if is_exact { difference.without_error() } else { difference });
-        }
-        Ok(moments)
+        Ok(all_series)
     }
 
     /// Returns the warnings that follow from the runs, rather than from the scenario.

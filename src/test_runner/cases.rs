@@ -272,6 +272,19 @@ impl TestSuite {
         runs.map(|(variant, _)| self.scenario(variant)).collect()
     }
 
+    /// Returns the notes on seeds that checks with replications do not use.
+    pub(crate) fn unused_seed_notes(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        for case in &self.cases {
+            if let CaseKind::Claim(spec) | CaseKind::Messages(spec) = &case.kind
+                && spec.replications.is_some()
+            {
+                notes.extend(self.scenario(spec.variant).unused_seed_note());
+            }
+        }
+        notes
+    }
+
     /// Returns the `--set` options that reproduce `variant` from the file.
     pub(super) fn options(&self, variant: Option<usize>) -> Vec<String> {
         let Some(ScenarioVariant { overrides: set, full, scenario }) =

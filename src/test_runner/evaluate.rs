@@ -377,7 +377,8 @@ fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEs
     };
     format!(
         "{mean}, {confidence_percent} % interval {} to {}",
-        format(claim, low),
+        // No metric can be negative.
+        format(claim, low.max(0.0)),
         format(claim, high)
     )
 }

@@ -1,7 +1,7 @@
 //! Turns a request into the alternatives, metrics and stopping rule of a study.
 
-use super::default_metrics::{target_metrics, with_site_metrics};
-use super::{CompareRequest, MSER_5};
+use super::default_metrics::with_site_metrics;
+use super::{CompareRequest, MSER_5, targets};
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
@@ -31,12 +31,12 @@ const DEFAULT_REPLICATIONS: u32 = 20;
 const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
 
 impl CompareRequest {
-    /// Builds the study's design: its variations, policies and metrics. `warm_ups` holds one
-    /// warm-up period for each variation, or is empty.
+    /// Builds the study's design: its variations, policies and metrics. `warm_up` is an
+    /// estimate that replaces that of the files.
     pub(super) fn design(
         &self,
         analysis: &Analysis,
-        warm_ups: &[Span],
+        warm_up: Option<Span>,
     ) -> Result<Design, AnalysisError> {
         let (files, loaded, monitor) = (&analysis.files, analysis.site(), &*analysis.store.monitor);
         let mut study = loaded.scenario.study.clone();
@@ -105,8 +105,8 @@ impl CompareRequest {
                 "choose the policies to compare with --policy, not with --set".to_owned(),
             ));
         }
-        for (variation, warm_up) in variations.iter_mut().zip(warm_ups) {
-            variation.set.push(format!("warm-up={warm_up}"));
+        for variation in &mut variations {
+            variation.set.extend(warm_up.map(|warm_up| format!("warm-up={warm_up}")));
         }
         if variations.is_empty() {
             return Err(invalid(
@@ -188,6 +188,11 @@ impl CompareRequest {
         constraints.extend(study.only.iter().cloned());
         let combine = if self.lockstep { Combine::Lockstep } else { study.combine };
         variations(&study.vary, combine, &constraints, set)
+    }
+
+    /// Returns whether the request or the `study` says how many runs to make.
+    pub(super) const fn states_runs(&self, study: &Study) -> bool {
+        self.replications.is_some() || study.replications.is_some() || self.precision.is_some()
     }
 
     pub(super) fn stopping_rule(
@@ -284,7 +289,8 @@ impl CompareRequest {
         let has_site_metrics = !self.names_metrics(&loaded.scenario.study)
             && plan.metrics.len() > DEFAULT_METRICS.len();
         Ok(Focus {
-            targets: if has_site_metrics { target_metrics(loaded) } else { Vec::new() },
+            targets: if has_site_metrics { targets::metric_names(loaded) } else { Vec::new() },
+            limits: Vec::new(),
             x: x.map(str::to_owned),
             policy: (varies_site && !names_policies).then(|| loaded.scenario.rules.to_owned()),
             conditions: conditions

@@ -1,27 +1,29 @@
 //! Runs alternatives many times, and ranks them. An alternative is a policy, a value of a varied key,
 //! or a file.
 
+pub(crate) mod added_runs;
 mod default_metrics;
 mod definition;
 pub(crate) mod first_runs;
 pub(crate) mod results;
+mod steady_state;
+pub(crate) mod targets;
 
+use self::added_runs::{AddedRuns, Question};
 use self::results::StudyResults;
 use super::Analysis;
 use super::busy_signals::BusySignalMetrics;
 use super::error::AnalysisError;
 use super::files::ComparedFile;
 use super::policies::queue_warning;
-use super::store::RunStore;
 use super::store::folder::StudyDir;
 use super::store::saved_runs::RunSubject;
 use super::store::study::{Simulator, StudyRuns, check_replications, units_between};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::evaluation::ShouldContinue;
 use crate::experiment::stopping::StoppingRule;
-use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics::canonical_name;
-use crate::record::study::{Finding, ReplicationValues, StudyPlan, Variation};
+use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::report::format::with_patent_name;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Scenario, canonical_policy_name};
@@ -29,7 +31,6 @@ use crate::simulation::RunStopped;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::pooling::StoredFindings;
-use crate::units::Span;
 
 /// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard
 /// Error Rule with batches of 5.
@@ -52,6 +53,7 @@ pub struct CompareRequest {
     pub(crate) precision: Option<String>,
     /// Whether the study is only listed, so that few of its scenarios need to be loaded.
     pub(crate) is_listing: bool,
+    pub(crate) question: Question,
 }
 
 impl CompareRequest {
@@ -76,7 +78,7 @@ impl CompareRequest {
         self
     }
 
-    /// Sets the number of runs of each alternative.
+    /// Sets the number of runs of each alternative. Without it, an undecided comparison gets more runs.
     #[must_use]
     pub const fn replications(mut self, runs: u32) -> Self {
         self.replications = Some(runs);
@@ -143,6 +145,8 @@ impl Comparison {
 pub(crate) struct Study {
     pub(crate) design: Design,
     pub(crate) stopping: StoppingRule,
+    /// Present if the study may get more runs than the stopping rule gives it.
+    pub(crate) added_runs: Option<AddedRuns>,
     pub(crate) manifest: StudyManifest,
     busy_signals: BusySignalMetrics,
     queue_warning: Option<String>,
@@ -163,27 +167,52 @@ impl Analysis {
     pub(crate) fn define_study(&self, request: &CompareRequest) -> Result<Study, AnalysisError> {
         let (first, scenario, monitor) =
             (&self.files[0], &self.site().scenario, &self.store.monitor);
-        let mut design = request.design(self, &[])?;
+        let mut design = request.design(self, None)?;
         monitor.scenario_notes(&design.all_scenarios());
-        for caveat in Scenario::caveats_of(&design.all_scenarios()) {
-            monitor.note(&caveat);
+        let mut focus = request.focus(&first.loaded, &design.plan)?;
+        if request.warm_up.as_deref() == Some(MSER_5) && !request.is_listing {
+            let warm_up = steady_state::estimate_warm_up(&design, &self.store)?;
+            design = request.design(self, Some(warm_up))?;
         }
-        let mut warnings = Scenario::warnings_of(&design.all_scenarios());
-        let focus = request.focus(&first.loaded, &design.plan)?;
+        let seed_notes =
+            self.files.iter().filter_map(|file| file.loaded.scenario.unused_seed_note());
+        for note in Scenario::caveats_of(&design.all_scenarios()).into_iter().chain(seed_notes) {
+            monitor.note(&note);
+        }
+        let batches_warning = steady_state::uneven_batches_warning(&design);
+        if let Some(warning) = &batches_warning {
+            monitor.message("warning: ", warning);
+        }
         let queue_warning =
             queue_warning(scenario, design.plan.policies()).map(|warning| warning + ".");
-        warnings.extend(queue_warning.clone());
-        if request.warm_up.as_deref() == Some(MSER_5) && !request.is_listing {
-            design = request.design(self, &estimate_warm_ups(&design, &self.store)?)?;
+        let mut warnings = Scenario::warnings_of(&design.all_scenarios());
+        warnings.extend(queue_warning.iter().cloned().chain(batches_warning));
+        let is_outdated = self.storage.outdated_study().is_some();
+        let mut limits = targets::of_site(&first.loaded);
+        if !is_outdated {
+            design.measure_peak_hours(&mut limits);
         }
+        limits.retain(|target| focus.targets.contains(&target.metric));
+        focus.limits = limits;
         let busy_signals = BusySignalMetrics::new(
             design.plan.metrics.iter().map(|metric| &*metric.name),
             scenario,
         );
         design.request_extra_metrics(busy_signals.metrics());
-        design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan));
+        design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan, &focus.limits));
         let (plan, command) = (&design.plan, request.command_line(&self.files));
         let stopping = request.stopping_rule(&scenario.study, plan)?;
+        let is_sweep = plan.variations.len() > self.files.len();
+        let keeps_its_runs = request.states_runs(&scenario.study)
+            || plan.batches > 1
+            || is_sweep
+            || is_outdated
+            || self.storage.shard.is_some();
+        let added_runs = if keeps_its_runs {
+            None
+        } else {
+            AddedRuns::new(&design, request.question, stopping.most)
+        };
         let mut manifest = StudyManifest::new(
             first.name.as_ref(),
             &first.loaded,
@@ -200,7 +229,7 @@ impl Analysis {
         for file in &self.files[1..] {
             manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }
-        Ok(Study { design, stopping, manifest, busy_signals, queue_warning })
+        Ok(Study { design, stopping, added_runs, manifest, busy_signals, queue_warning })
     }
 
     /// Reads the runs that `study` has so far.
@@ -263,44 +292,66 @@ impl Study {
         Ok(units.len())
     }
 
-    /// Adds replications until the stopping rule is satisfied.
+    /// Adds replications until the stopping rule is satisfied, and then while the study is undecided.
     pub(crate) fn run(&self, runs: &mut StudyRuns<'_>) -> Result<StudyResults<'_>, AnalysisError> {
         let plan = &self.design.plan;
-        let (mut stored, mut completed) =
-            (StoredFindings::new(plan, &runs.journal), vec![0; plan.variations.len()]);
+        let mut stored = StoredFindings::new(plan, &self.manifest.focus.limits, &runs.journal);
+        let mut completed = vec![0; plan.variations.len()];
+        let mut stopping = self.stopping.clone();
+        let results = loop {
+            self.run_until(&stopping, runs, &mut stored, &mut completed)?;
+            let revision = runs.journal.revision();
+            let results = StudyResults::new(&self.manifest, stored, completed.clone(), revision);
+            results.check_has_content()?;
+            let Some(added_runs) = self.added_runs else { break results };
+            match added_runs.next_count(&results.rank(&mut runs.journal)?, stopping.most) {
+                Some(count) => stopping.most = count,
+                None => break results,
+            }
+            stored = results.stored;
+        };
+        runs.dir.write_pending_manifest()?;
+        if stopping.most > self.stopping.most {
+            runs.dir.record_replications(stopping.most)?;
+        }
+        runs.store.note_saved_runs();
+        Ok(results)
+    }
+
+    /// Adds replications to `stored` and `completed`, until they satisfy `stopping`.
+    fn run_until(
+        &self,
+        stopping: &StoppingRule,
+        runs: &mut StudyRuns<'_>,
+        stored: &mut StoredFindings,
+        completed: &mut Vec<u32>,
+    ) -> Result<(), AnalysisError> {
         loop {
             let mut target = Vec::new();
             for (variation, &count) in completed.iter().enumerate() {
-                target.push(self.stopping.target_replications(
+                target.push(stopping.target_replications(
                     &stored.findings,
                     variation,
                     count,
                     DEFAULT_CONFIDENCE,
                 ));
             }
-            if plan.compares_files() {
+            if self.design.plan.compares_files() {
                 // Only the runs that all files have can be paired.
                 let most = target.iter().copied().max().unwrap_or_default();
                 target.fill(most);
             }
-            if target == completed {
-                break;
+            if target == *completed {
+                return Ok(());
             }
             check_replications(target.iter().copied().map(u64::from).sum())?;
-            let units = units_between(&completed, &target);
+            let units = units_between(completed, &target);
             runs.complete(&units, ["replications", ""], &self.design)?;
             for unit in units {
                 stored.add(&mut runs.journal, unit)?;
             }
-            completed = target;
+            *completed = target;
         }
-        let results = StudyResults::new(&self.manifest, stored, completed, runs.journal.revision());
-        if results.findings.iter().all(|finding| finding.mean.is_none()) {
-            return Err(AnalysisError::vacuous("these metrics have no value in any run"));
-        }
-        runs.dir.write_pending_manifest()?;
-        runs.store.note_saved_runs();
-        Ok(results)
     }
 
     /// Returns the paragraphs that follow the tables. They may be empty.
@@ -308,24 +359,4 @@ impl Study {
         let warning = self.queue_warning.as_ref().map(|warning| format!("{warning}\n"));
         [self.busy_signals.format_notes(runs), warning.unwrap_or_default()]
     }
-}
-
-/// Estimates the warm-up period of each variation from pilot runs.
-fn estimate_warm_ups(design: &Design, store: &RunStore) -> Result<Vec<Span>, AnalysisError> {
-    let estimates =
-        store.map("pilots", design.plan.variations.len(), &|variation, should_continue| {
-            Ok(design.warm_up(variation, should_continue).ok_or_else(RunStopped::latest)?)
-        })?;
-    let warm_up_period = |(estimate, variation): (WarmUp, &Variation)| match estimate {
-        WarmUp::Lasts(span) => Ok(span),
-        WarmUp::NotOver => {
-            let message = format_args!(
-                "the pilot runs of the variation {} are too short to reach a steady state; raise `length`, or give \
-                 --warm-up as a duration",
-                variation.name
-            );
-            Err(AnalysisError::incomplete(message))
-        }
-    };
-    estimates.into_iter().zip(&design.plan.variations).map(warm_up_period).collect()
 }

@@ -1,6 +1,8 @@
 //! The results of a comparison, whether one process made its runs or several.
 
+use crate::analysis::error::AnalysisError;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
+use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::report::screen::Summary;
@@ -38,11 +40,28 @@ impl<'m> StudyResults<'m> {
         Self { manifest, stored, findings, partial, replications, warnings, revision }
     }
 
+    /// Fails if the runs have nothing to compare.
+    pub(crate) fn check_has_content(&self) -> Result<(), AnalysisError> {
+        let mut names = self.stored.findings.plan().metrics.iter().map(|metric| &metric.name);
+        let is_default = !self.manifest.focus.targets.is_empty();
+        if self.stored.lacks_faxes && (is_default || names.all(|name| metrics::is_about_jobs(name)))
+        {
+            return Err(AnalysisError::vacuous(
+                "no run offered a fax, so there is nothing to compare; check the traffic, `length` and `warm-up`",
+            ));
+        }
+        if self.findings.iter().all(|finding| finding.mean.is_none()) {
+            return Err(AnalysisError::vacuous("these metrics have no value in any run"));
+        }
+        Ok(())
+    }
+
     pub(crate) fn rank(&self, journal: &mut Journal) -> Result<RankedStudy<'_>, StoreError> {
         let table = FindingsTable {
             plan: self.stored.findings.plan(),
             findings: &self.findings,
             targets: &self.manifest.focus.targets,
+            limits: &self.manifest.focus.limits,
             partial: &self.partial,
         };
         self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
@@ -65,7 +84,10 @@ impl<'m> StudyResults<'m> {
         let mut summary = ranked.summary(&self.manifest.file_changes);
         summary.next_steps.push(if self.stored.findings.exact_variations.contains(&false) {
             let runs = manifest::format_replications(ranked.table.plan, &self.replications);
-            format!("These are means over whole runs ({runs} each), with 95 % confidence.")
+            match ranked.table.plan.warm_up() {
+                Some(warm_up) => format!("These are means of {runs} each, after a warm-up of {warm_up}, with 95 % confidence."),
+                None => format!("These are means over whole runs ({runs} each), with 95 % confidence."),
+            }
         } else {
             EXACT_RESULTS.to_owned()
         });
@@ -100,5 +122,7 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
         several => format!("{} policies", several.len()),
     };
     let variations = pluralize(plan.variations.len(), "variation");
-    format!("{title}{variations}, {policies}, {runs} each\n\n")
+    let warm_up =
+        plan.warm_up().map(|warm_up| format!(", after a warm-up of {warm_up}")).unwrap_or_default();
+    format!("{title}{variations}, {policies}, {runs} each{warm_up}\n\n")
 }

@@ -70,9 +70,13 @@ impl Failover {
     }
 
     pub(crate) fn render_json(&self) -> String {
-        let files = self.comparison().filter(|_| self.by_file.len() > 1);
-        let pairs = files.as_ref().map_or(&[][..], |comparison| &comparison.pairs);
-        json::failover::render(self.findings(), self.decision.as_ref(), pairs, &self.file)
+        let comparison = self.comparison();
+        json::failover::render(
+            self.findings(),
+            self.decision.as_ref(),
+            comparison.as_ref(),
+            &self.file,
+        )
     }
 
     /// Returns those of the last file.

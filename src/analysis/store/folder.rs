@@ -124,6 +124,18 @@ impl StudyDir {
         Ok(())
     }
 
+    /// Records that the study has got more replications than it began with, so that `merge` uses them too.
+    pub(crate) fn record_replications(&self, replications: u32) -> Result<(), AnalysisError> {
+        let Some(folder) = self.folder().filter(|folder| !is_read_only(folder)) else {
+            return Ok(());
+        };
+        if let Some(mut manifest) = StudyManifest::read(folder)? {
+            manifest.replications = replications;
+            manifest.write(folder, &[])?;
+        }
+        Ok(())
+    }
+
     /// Discards the runs for which faxsim cannot vouch, and returns whether there were any. A `shard` discards
     /// only its own, because the others may be running.
     fn discard_unverified(

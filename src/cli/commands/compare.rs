@@ -7,6 +7,8 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum, value_parser};
 
 use crate::analysis::CompareRequest;
+use crate::analysis::compare::Study;
+use crate::analysis::compare::added_runs::Question;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::output::output_file::OutputFile;
@@ -15,10 +17,8 @@ use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::ReportRequest;
 use crate::cli::study::{StudyArguments, fax_records, output, shard};
-use crate::experiment::stopping::StoppingRule;
 use crate::record::file_changes::FileChanges;
-use crate::record::ranking::RankedStudy;
-use crate::record::regressions::{self, Standing};
+use crate::record::ranking::{RankedStudy, Standing};
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::report::page::FILE;
@@ -82,7 +82,7 @@ pub(in crate::cli) struct Compare {
     /// Exclude a warm-up period from every run: a duration, or `mser-5` to estimate it from pilot runs
     #[arg(long, value_name = "TIME")]
     warm_up: Option<String>,
-    /// Number of runs per combination; with --precision, the maximum
+    /// Number of runs per combination; with --precision, the maximum [default: 20, and up to 200 while undecided]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
     replications: Option<u32>,
     /// Use batch means: split one long run into N batches, each of which counts as a replication
@@ -91,9 +91,9 @@ pub(in crate::cli) struct Compare {
     /// Add replications until this metric's confidence interval is this narrow, such as `outgoing.delivery_time.p95=5%`
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
-    /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric: significantly,
-    /// and by more than a negligible amount. If you name a count of messages, more are worse
-    #[arg(long, conflicts_with_all = ["shard", "list"])]
+    /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric, and with 5 if the
+    /// runs cannot rule that out. If you name a count of messages, more are worse
+    #[arg(long, conflicts_with = "shard")]
     fail_if_worse: bool,
     #[command(flatten)]
     study: StudyArguments,
@@ -171,31 +171,27 @@ fn hold_against_baseline(
     study: &RankedStudy<'_>,
     status: Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let judgements = regressions::judge(study);
-    let (worse, unknown): (Vec<_>, Vec<_>) = judgements
-        .iter()
-        .filter(|judgement| judgement.standing != Standing::NotWorse)
-        .partition(|judgement| judgement.standing == Standing::Worse);
-    if !worse.is_empty() {
-        return Err(Failure::unshortened(
-            Exit::CheckFailed,
-            report::regressions::list(study, &worse),
-        ));
+    let verdict = |exit: Exit, standing: Standing| {
+        Failure::unshortened(exit, report::regressions::list(study, standing))
+    };
+    let standing = study.gate_standing();
+    if standing == Some(Standing::Worse) {
+        return Err(verdict(Exit::CheckFailed, Standing::Worse));
     }
     status?;
-    if !unknown.is_empty() {
-        return Err(Failure::unshortened(
-            Exit::Vacuous,
-            report::regressions::list(study, &unknown),
-        ));
+    match standing {
+        Some(Standing::Incomparable) => Err(verdict(Exit::Vacuous, Standing::Incomparable)),
+        Some(Standing::Undecided) => Err(verdict(Exit::Undecided, Standing::Undecided)),
+        Some(_) => {
+            scenario_notes::print_new(&[report::regressions::describe_pass(study)]);
+            Ok(())
+        }
+        None => {
+            let message = "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
+                           metric that can be worse, such as outgoing.delivery_time.p95";
+            Err(Failure::new(Exit::Vacuous, message))
+        }
     }
-    if judgements.is_empty() {
-        let message = "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
-                       metric that can be worse, such as outgoing.delivery_time.p95";
-        return Err(Failure::new(Exit::Vacuous, message));
-    }
-    scenario_notes::print_new(&[report::regressions::describe_pass(study, &judgements)]);
-    Ok(())
 }
 
 impl Compare {
@@ -220,7 +216,7 @@ impl Compare {
         }
         let study = analysis.define_study(&request)?;
         if self.list {
-            return screen::print(&self.format_plan(&study.design.plan, &study.stopping));
+            return screen::print(&self.format_plan(&study));
         }
         if self.format == OutputFormat::Csv {
             let warnings =
@@ -307,6 +303,7 @@ impl Compare {
             replications: self.replications,
             batches: self.batches,
             is_listing: self.list,
+            question: if self.fail_if_worse { Question::Gate } else { Question::Ranking },
         }
     }
 
@@ -327,7 +324,9 @@ impl Compare {
         Err(Failure::new(Exit::Usage, refusal))
     }
 
-    fn format_plan(&self, plan: &StudyPlan, stopping: &StoppingRule) -> String {
+    fn format_plan(&self, study: &Study) -> String {
+        let Study { design, stopping, added_runs, .. } = study;
+        let plan = &design.plan;
         let mut text = String::new();
         for (index, variation) in plan.variations.iter().enumerate() {
             let _ = writeln!(text, "{:>6}  {}", index + 1, variation.name);
@@ -353,6 +352,9 @@ impl Compare {
             metrics.join(", "),
             stopping.most,
         );
+        if let Some(added_runs) = added_runs {
+            let _ = writeln!(text, "if undecided, up to {} replications of each", added_runs.most);
+        }
         text
     }
 }

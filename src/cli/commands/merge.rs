@@ -9,6 +9,7 @@ use clap::Args;
 use super::compare::OutputFormat;
 use super::failover::Failover;
 use crate::analysis::compare::results::StudyResults;
+use crate::analysis::compare::targets;
 use crate::analysis::store::RunStore;
 use crate::analysis::store::folder::StudyDir;
 use crate::analysis::store::study::{StudyRuns, check_replications, units_between};
@@ -68,7 +69,7 @@ impl Merge {
         let folder = &self.folder;
         let refuse =
             |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
-        let Some(manifest) = StudyManifest::read(folder)? else {
+        let Some(mut manifest) = StudyManifest::read(folder)? else {
             return Err(refuse(if folder.join(run_log::FILE).exists() {
                 HOLDS_SEARCH
             } else {
@@ -145,12 +146,21 @@ impl Merge {
         }
         runs.count_as_used(&units);
         store.note_saved_runs();
-        let mut stored = StoredFindings::new(&plan, &runs.journal);
+        // Earlier releases saved the metrics of the targets, but not their limits.
+        if manifest.focus.limits.is_empty()
+            && let Some(site) = manifest.load_copy(folder)
+        {
+            let mut limits = targets::of_site(&site);
+            limits.retain(|target| manifest.focus.targets.contains(&target.metric));
+            manifest.focus.limits = limits;
+        }
+        let mut stored = StoredFindings::new(&plan, &manifest.focus.limits, &runs.journal);
         for unit in units {
             stored.add(&mut runs.journal, unit)?;
         }
         let results = StudyResults::new(&manifest, stored, replications, runs.journal.revision());
         scenario_notes::print_new(&results.warnings);
+        results.check_has_content()?;
         let study = results.rank(&mut runs.journal)?;
         let report = self
             .report

@@ -1,6 +1,6 @@
 //! Words and tabulates the failures of several alternatives.
 
-use super::pair::heading;
+use super::pair::{COUNT_NOUNS, heading};
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
 use super::{MAX_LISTED, clock, list};
@@ -8,6 +8,7 @@ use crate::ordering::CompactSet;
 use crate::record::capacity::TargetResult;
 use crate::record::failover::{FailoverFindings, Impact, failure_title};
 use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
+use crate::record::failover_ranking::FailoverLead;
 use crate::record::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
 };
@@ -46,33 +47,66 @@ impl<'a> FailoverComparison<'a> {
 
     /// Returns the result in one short sentence.
     pub(in crate::report) fn headline(&self) -> String {
-        let Some(best) = self.best() else { return self.describe_tie() };
-        let FailoverAlternative { name, design, .. } = &self.alternatives[best];
+        let Some(lead) = self.winners_lead() else { return self.describe_tie() };
+        let FailoverAlternative { name, design, .. } = &self.alternatives[lead.winner];
+        if lead.respect != Respect::Targets {
+            return match lead.is_sure {
+                _ if self.pair_says_all(lead) => self.leading_pair().short_verdict(),
+                true => format!("{name} is best."),
+                false => format!("{name} leads."),
+            };
+        }
         let [met, missed] =
             [TargetVerdict::Yes, TargetVerdict::No].map(|verdict| design.count(verdict));
         let total = design.failure_count();
         // An alternative with more parts can both meet and miss the targets more often.
         let as_often =
             self.alternatives.iter().filter(|other| other.design.count(TargetVerdict::Yes) >= met);
-        match self.contenders().len() {
-            1 if as_often.count() == 1 => {
-                format!("{name} withstands the most failures: {met} of {total}.")
-            }
-            1 => format!("{name} misses a target in the fewest failures: {missed} of {total}."),
-            _ => format!("{name} is best."),
+        if as_often.count() == 1 {
+            format!("{name} withstands the most failures: {met} of {total}.")
+        } else {
+            format!("{name} misses a target in the fewest failures: {missed} of {total}.")
         }
     }
 
-    /// Returns the headline if no alternative is best.
+    /// Returns whether there are two alternatives, and `lead` adds nothing to the changes of their failures:
+    /// these all favour the winner, or its lead in faxes may be chance.
+    fn pair_says_all(&self, lead: FailoverLead) -> bool {
+        let [pair] = &self.pairs[..] else { return false };
+        let trend = if lead.winner == 0 { Trend::Worse } else { Trend::Better };
+        pair.balances() == [trend] || !lead.is_sure && lead.respect != Respect::Targets
+    }
+
+    /// Returns the headline if no alternative beats every other.
     fn describe_tie(&self) -> String {
-        let contenders = self.contenders();
-        if contenders.len() == self.alternatives.len() {
-            return self.pairs[self.leading_pair()].short_verdict();
+        match &self.ranking {
+            Some(ranking) if ranking.leaders.len() < self.alternatives.len() => {
+                format!("{} share the lead.", name_or_count(&self.names(&ranking.leaders)))
+            }
+            _ => self.leading_pair().short_verdict(),
         }
-        let names: Vec<_> =
-            contenders.iter().map(|&index| self.alternatives[index].name.clone()).collect();
-        let missed = self.alternatives[contenders[0]].design.count(TargetVerdict::No);
-        format!("{} miss a target in the fewest failures: {missed} each.", name_or_count(&names))
+    }
+
+    fn names(&self, alternatives: &[usize]) -> Vec<String> {
+        alternatives.iter().map(|&index| self.alternatives[index].name.clone()).collect()
+    }
+
+    /// Says in which count the winner beats the runner-up, and whether its lead is sure.
+    fn describe_lead(&self) -> Vec<String> {
+        let Some(lead) = self.winners_lead() else { return Vec::new() };
+        let mut sentences = Vec::new();
+        if let Respect::Count(count) = lead.respect {
+            let sides = [lead.winner, lead.runner_up].map(|index| &self.alternatives[index]);
+            let [own, other] = sides.map(|side| tables::number(side.design.highest_total(count)));
+            sentences.push(format!(
+                "At worst, {} has {own} {}, and {} {other}.",
+                sides[0].name, COUNT_NOUNS[count], sides[1].name
+            ));
+        }
+        if !lead.is_sure {
+            sentences.push("More runs could change the order.".to_owned());
+        }
+        sentences
     }
 
     /// Returns the sentences that qualify the headline.
@@ -85,7 +119,7 @@ impl<'a> FailoverComparison<'a> {
         if !conditions.is_empty() {
             sentences.push(conditions_prefix(&conditions).trim_end().to_owned());
         }
-        sentences.extend(self.describe_doubt());
+        sentences.extend(self.describe_lead());
         let mut misses =
             self.alternatives.iter().map(|alternative| alternative.design.count(TargetVerdict::No));
         if let Some(first @ 1..) = misses.next()
@@ -108,12 +142,6 @@ impl<'a> FailoverComparison<'a> {
                 name_or_count(&overloaded)
             ));
         }
-        if let Some(index) = self.fewest_undelivered() {
-            sentences.push(format!(
-                "{} has the fewest undelivered faxes.",
-                self.alternatives[index].name
-            ));
-        }
         let worse: Vec<_> =
             self.pairs.iter().filter(|pair| pair.balances().contains(&Trend::Worse)).collect();
         if worse.len() > 1 {
@@ -127,12 +155,6 @@ impl<'a> FailoverComparison<'a> {
             sentences.extend(worse.into_iter().filter_map(PairComparison::describe_regressions));
         }
         sentences
-    }
-
-    fn describe_doubt(&self) -> Option<String> {
-        let [best] = self.contenders()[..] else { return None };
-        self.could_change_with_more_runs(best)
-            .then(|| "More runs could change the order.".to_owned())
     }
 
     /// Names what the later alternatives are compared with.
@@ -155,6 +177,10 @@ impl<'a> FailoverComparison<'a> {
                 results.map(|result| TargetLabels::new(&result.target).requirement()).collect();
             sentences.push(format!("Required: {}.", join_with_and(&targets)));
         }
+        if self.ranking.is_some() && self.alternatives.len() > 2 {
+            sentences
+                .push(format!("From the best down: {}.", self.names(&self.order()).join(", ")));
+        }
         sentences.push(self.method());
         if findings.outages.len() > 1 {
             sentences.push("The charts show each alternative at its worst time.".to_owned());
@@ -164,10 +190,11 @@ impl<'a> FailoverComparison<'a> {
         sentences
     }
 
-    /// Returns a line for each alternative, with the number of failures in which it misses a target.
+    /// Returns a line for each alternative from the best down, with the number of failures in which it misses a target.
     fn tallies(&self) -> Vec<String> {
         let mut sentences = Vec::new();
-        for FailoverAlternative { name, design, .. } in &self.alternatives {
+        for index in self.order() {
+            let FailoverAlternative { name, design, .. } = &self.alternatives[index];
             let open = match design.count(TargetVerdict::Undecided) {
                 0 => String::new(),
                 count => format!(", and is inconclusive in {count}"),
@@ -306,11 +333,10 @@ impl<'a> FailoverComparison<'a> {
     pub(super) fn conclusions(&self) -> Vec<String> {
         let mut lines = vec![self.headline()];
         if let [pair] = &self.pairs[..] {
-            let plain_trend = if self.best() == Some(0) { Trend::Worse } else { Trend::Better };
-            if self.best().is_none() || pair.balances() == [plain_trend] {
+            if self.winners_lead().is_none_or(|lead| self.pair_says_all(lead)) {
                 lines.clear();
             } else {
-                lines.extend(self.describe_doubt());
+                lines.extend(self.describe_lead());
             }
             lines.push(pair.headline());
         } else {

@@ -16,7 +16,7 @@ use crate::report::format::join_with_and;
 const MAX_NAMED: usize = 4;
 
 /// Follows a number of faxes, in the order of the [`COUNT_HEADINGS`].
-const COUNT_NOUNS: [&str; 5] =
+pub(super) const COUNT_NOUNS: [&str; 5] =
     ["undelivered faxes", "late faxes", "lost faxes", "duplicates", "unfinished faxes"];
 
 impl FailureChange<'_> {

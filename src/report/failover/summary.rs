@@ -140,11 +140,12 @@ fn impact_row(name: &str, impact: &Impact, sign: &str) -> Vec<Cell> {
     row
 }
 
-/// Returns one row for each policy or file.
+/// Returns one row for each policy or file, from the best down.
 fn of_comparison(comparison: &FailoverComparison<'_>) -> Summary {
     let mut table =
         Table::new(["", "targets missed in", "inconclusive", "most undelivered", "most late"]);
-    for FailoverAlternative { name, design, .. } in &comparison.alternatives {
+    for index in comparison.order() {
+        let FailoverAlternative { name, design, .. } = &comparison.alternatives[index];
         let missed = design.count(TargetVerdict::No);
         let all = pluralise(design.failure_count() as u64, "failure", "failures");
         let undecided = match design.count(TargetVerdict::Undecided) {
@@ -157,7 +158,7 @@ fn of_comparison(comparison: &FailoverComparison<'_>) -> Summary {
             Cell::new(format!("{missed} of {all}"), tone),
             undecided.into(),
         ];
-        row.extend([0, 1].map(|count| Cell::from(numbers::amount(highest_total(design, count)))));
+        row.extend([0, 1].map(|count| Cell::from(numbers::amount(design.highest_total(count)))));
         table.push(row);
     }
     let findings = comparison.reservations();
@@ -170,12 +171,6 @@ fn of_comparison(comparison: &FailoverComparison<'_>) -> Summary {
         details,
         ..Summary::new(comparison.conclusions(), Tone::Neutral)
     }
-}
-
-/// Returns the highest mean of the `count` with this index, in any failure.
-fn highest_total(design: &PolicyFindings, count: usize) -> f64 {
-    let impacts = design.failures.iter().map(|failure| &failure.impact);
-    impacts.map(|impact| impact.total(count)).fold(design.baseline.total(count), f64::max)
 }
 
 /// Adds the best remedies for the worst failure that has any.

@@ -9,6 +9,7 @@ use crate::record::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     failure_name,
 };
+use crate::record::failover_comparison::FailoverComparison;
 use crate::record::failure_changes::PairComparison;
 use crate::record::metrics::Better;
 use crate::record::proposal::{Change, Item};
@@ -22,7 +23,7 @@ pub(crate) const FILE: &str = "failover.json";
 pub(crate) fn render(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
-    comparisons: &[PairComparison<'_>],
+    comparison: Option<&FailoverComparison<'_>>,
     file: &str,
 ) -> String {
     let mut document = json!({
@@ -46,12 +47,30 @@ pub(crate) fn render(
     if let Some(decision) = decision {
         document["proposal"] = proposal_json(findings, decision);
     }
-    let of_files = comparisons.iter().filter(|pair| pair.files.is_some());
+    let pairs = comparison.map_or(&[][..], |comparison| &comparison.pairs);
+    let of_files = pairs.iter().filter(|pair| pair.files.is_some());
     if of_files.clone().next().is_some() {
         document["comparisons"] = of_files.map(comparison_json).collect();
     }
+    if let Some(places) = comparison.and_then(places_json) {
+        document["places"] = places;
+    }
     crate::report::batch_advice::add_to_json(&mut document, findings.batch_advice.as_ref());
     pretty_print(&with_warnings(document, &findings.caveats))
+}
+
+/// Returns the alternatives from the best down, if they have an order.
+fn places_json(comparison: &FailoverComparison<'_>) -> Option<Json> {
+    let mut places = Vec::new();
+    for placing in &comparison.ranking.as_ref()?.order {
+        let alternative = &comparison.alternatives[placing.alternative];
+        places.push(json!({
+            "alternative": alternative.name,
+            "rules": alternative.design.policy,
+            "place": placing.place,
+        }));
+    }
+    Some(places.into())
 }
 
 /// Adds the fields of the object `more` to `object`.

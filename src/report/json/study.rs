@@ -13,7 +13,7 @@ use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, Conclusion, FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::Better;
-use crate::record::ranking::{Gap, RankedStudy, Ranking};
+use crate::record::ranking::{Aspect, Contrast, Gap, Place, RankedStudy, Ranking, TargetValue};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -65,17 +65,55 @@ pub(super) fn difference_json(difference: Difference, better: Option<Better>) ->
     })
 }
 
+/// Has the fields of [`gap_json`], for the values that the ranking judges.
+fn contrast_json(plan: &StudyPlan, contrast: &Contrast) -> Json {
+    let Contrast { own, other, criterion, values, difference } = *contrast;
+    let is_negligible = contrast.is_negligible();
+    let better = Some(criterion.better);
+    let gap = Gap { own, other, metric: criterion.metric, difference, is_negligible, better };
+    let mut object = gap_json(plan, &gap);
+    if criterion.aspect == Aspect::Coverage {
+        object["coverage"] = json!(true);
+    }
+    if values.iter().any(|value| value.is_of_peak_hour) {
+        object["peak_hour"] = json!(true);
+    }
+    object
+}
+
+fn target_json(plan: &StudyPlan, value: &TargetValue) -> Json {
+    json!({
+        "metric": plan.metrics[value.criterion.metric].name,
+        "mean": round_portably(value.mean.value),
+        "peak_hour": value.is_of_peak_hour,
+        "met": value.is_met(),
+    })
+}
+
+fn place_json(plan: &StudyPlan, ranking: &Ranking, place: &Place) -> Json {
+    let mut object = alternative_json(plan, place.member);
+    object["place"] = json!(place.number);
+    object["reason"] = json!(place.step.map(|win| contrast_json(plan, &win.reason)));
+    object["sure"] = json!(place.step.is_some_and(|win| win.doubt.is_none()));
+    let targets = ranking.targets.get(&place.member).into_iter().flatten();
+    object["targets"] = targets.map(|value| target_json(plan, value)).collect();
+    object
+}
+
 fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
+    let doubts = ranking.open_contests.iter().filter_map(|win| win.doubt);
     json!({
         "best": ranking.leaders.iter().map(|&member| alternative_json(plan, member)).collect::<Json>(),
-        "behind": ranking.behind.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
+        "behind": ranking.behind.iter().map(|win| contrast_json(plan, &win.reason)).collect::<Json>(),
         "delivers_fewer": ranking.shortfall.map(|shortfall| json!({
             "leader": alternative_json(plan, shortfall.leader),
             "against": alternative_json(plan, shortfall.other),
             "fraction": round_portably(shortfall.amount),
         })),
-        "trade_offs": ranking.trade_offs.iter().map(|gap| gap_json(plan, gap)).collect::<Json>(),
-        "undecided": ranking.open_contests.iter().map(|contest| gap_json(plan, &contest.deficit)).collect::<Json>(),
+        "trade_offs": ranking.trade_offs.iter().map(|contrast| contrast_json(plan, contrast)).collect::<Json>(),
+        "undecided": doubts.map(|doubt| contrast_json(plan, &doubt.contrast)).collect::<Json>(),
+        "places": ranking.places.iter().map(|place| place_json(plan, ranking, place)).collect::<Json>(),
+        "replications": ranking.replications,
     })
 }
 
@@ -120,6 +158,9 @@ pub(crate) fn render_with_conclusion(
     });
     object["rankings"] =
         study.rankings(study.subject).iter().map(|ranking| ranking_json(plan, ranking)).collect();
+    if let Some(warm_up) = plan.warm_up() {
+        object["warm_up_s"] = json!(warm_up.as_secs_f64());
+    }
     if !changes.is_empty() {
         object["file_changes"] = json!(changes);
     }

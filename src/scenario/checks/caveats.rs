@@ -7,7 +7,7 @@ use crate::scenario::sections::root::Scenario;
 use crate::scenario::syntax::parsers::{one_or_many, text};
 use crate::scenario::syntax::section::section;
 use crate::scenario::{Arrivals, FaultSchedule};
-use crate::units::Time;
+use crate::units::{Span, Time};
 
 const NO_SUBMISSIONS: &str = "The replayed log has no submission times, so outgoing faxes are \
     offered at their first call. Delivery times leave out how long they had really been queued, \
@@ -36,6 +36,7 @@ impl Scenario {
         let mut caveats = [self.record_caveats(), self.trunk_caveats()].concat();
         caveats.extend(self.bypass_caveat());
         caveats.extend(self.late_events_caveat());
+        caveats.extend(self.early_events_caveat());
         caveats
     }
 
@@ -152,6 +153,55 @@ impl Scenario {
         }
         let (end, late) = (self.time_label(end), short_list(late));
         Some(format!("The run ends at {end}, before the start of {late}."))
+    }
+
+    /// Names the faults, drains and disturbances that are over before anything is measured.
+    fn early_events_caveat(&self) -> Option<String> {
+        let is_covered =
+            |start: Time, duration: Span| start + duration <= Time::ZERO + self.warm_up;
+        let mut covered = Vec::new();
+        for fault in self.active_faults() {
+            let (last_start, duration) = match fault.when {
+                FaultSchedule::At { ref instants, repair_after } => {
+                    (instants.last().copied(), repair_after)
+                }
+                FaultSchedule::Between { latest, repair_after, .. } => (Some(latest), repair_after),
+                FaultSchedule::Random { .. } | FaultSchedule::Outputs { .. } => continue,
+            };
+            if last_start.zip(duration).is_some_and(|(start, duration)| is_covered(start, duration))
+            {
+                covered.push(fault.name);
+            }
+        }
+        for drain in &self.drains {
+            if drain.active && is_covered(drain.at, drain.r#for) {
+                covered.push(drain.name.clone());
+            }
+        }
+        for disturbance in &self.disturbances {
+            if disturbance.active && is_covered(disturbance.at, disturbance.r#for) {
+                covered.push(disturbance.name.clone());
+            }
+        }
+        if covered.is_empty() || self.warm_up == Span::ZERO {
+            return None;
+        }
+        let covered = short_list(covered);
+        Some(format!(
+            "The warm-up of {} covers all of {covered}, which the results therefore leave out.",
+            self.warm_up
+        ))
+    }
+
+    /// Returns a note if the scenario sets a `seed`, for runs that each have their own.
+    pub(crate) fn unused_seed_note(&self) -> Option<String> {
+        const DEFAULT_SEED: u64 = 1;
+        (self.seed != DEFAULT_SEED).then(|| {
+            format!(
+                "`seed = {}` applies only to single runs; replications use the seeds 1, 2, 3 and so on",
+                self.seed
+            )
+        })
     }
 
     /// Describes those of the ascending `starts` that are not before `end`.

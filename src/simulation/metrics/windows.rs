@@ -6,6 +6,7 @@ use std::ops::{ControlFlow, RangeInclusive};
 use super::aftermath::{self, Aftermath, UntilEnd};
 use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
+use crate::record::Results;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, AnnotationKind, Takeover};
 use crate::record::metrics::{self, MetricSpec, MetricValue};
@@ -14,7 +15,9 @@ use crate::scenario::Scenario;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{Core, FinishedRun, Progress, RunStopped, Simulation, StateSummary};
+use crate::simulation::{
+    Core, FinishedRun, Progress, RunStopped, Simulation, StateSummary, try_run,
+};
 use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
@@ -34,6 +37,20 @@ pub(crate) fn measure_probes(
 ) -> Result<Vec<Option<f64>>, RunStopped> {
     let checkpoints = Checkpoints { times: &[], visit: &mut |_, _| ControlFlow::Continue(()) };
     measure_with_checkpoints(scenario, (probes, outage), observer, checkpoints, progress)
+}
+
+/// Makes an ordinary run, and also returns the value of each of `probes`. No fax is followed beyond its end.
+pub(crate) fn run_with_probes(
+    scenario: &Scenario,
+    probes: &[WindowedMetric],
+    progress: Progress,
+) -> Result<(Results, Vec<Option<f64>>), RunStopped> {
+    let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, None);
+    let run = try_run(scenario, &mut collectors, progress)?;
+    let read =
+        |metrics: &MetricsCollector| metrics.results(&run.parts, scenario, run.events, &run.digest);
+    let values = collectors.values(probes, &indices, &read);
+    Ok((run.results(scenario), values))
 }
 
 /// The times at which a run shows its state, in order.
@@ -73,6 +90,7 @@ pub(crate) fn measure_with_checkpoints(
 ) -> Result<Vec<Option<f64>>, RunStopped> {
     let end = Time::ZERO + scenario.length;
     let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, outage);
+    collectors.scoped.iter_mut().for_each(|scoped| scoped.metrics.on_time.follow_jobs());
     let mut run = Simulation::new(scenario, (&mut collectors, UntilEnd { observer, end }));
     let simulation = run.core_mut();
     let watch_service = |probe: &WindowedMetric| {
@@ -111,20 +129,13 @@ pub(crate) fn measure_with_checkpoints(
     let service_records = finished.parts.service_by_window.clone();
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
-    let mut values_by_collector: Vec<Vec<MetricValue>> = Vec::new();
-    for (collector, scoped) in collectors.scoped.iter().enumerate() {
-        let own = probes.iter().zip(&indices).filter(|(_, index)| **index == Some(collector));
-        let names: Vec<&str> = own.map(|(probe, _)| &*probe.metric).collect();
-        let results = scoped.metrics.results(&resources, scenario, events, &digest);
-        values_by_collector.push(results.values_of(&names));
-    }
+    let read = |metrics: &MetricsCollector| metrics.results(&resources, scenario, events, &digest);
+    let values = collectors.values(probes, &indices, &read);
     let probe_value = |position: usize| {
         if let Some((get, window)) = service_probes[position] {
             return get(&service_records[window?]);
         }
-        let mut values = values_by_collector[indices[position]?].iter();
-        in_flight[position]
-            .or_else(|| values.find(|value| value.name == probes[position].metric)?.value)
+        in_flight[position].or(values[position])
     };
     Ok((0..probes.len()).map(probe_value).collect())
 }
@@ -354,10 +365,8 @@ impl ScopedCollectors {
                     MetricScope::of(metric, probe.window, &outages, Time::ZERO + scenario.length);
                 let added =
                     *index.insert(collectors.add(scope, metric, || template.fresh(scenario)));
-                let on_time = &mut collectors.scoped[added].metrics.on_time;
-                on_time.follow_jobs();
                 if probe.window.is_some() {
-                    on_time.ignore_later_losses();
+                    collectors.scoped[added].metrics.on_time.ignore_later_losses();
                 }
             }
         }
@@ -392,6 +401,25 @@ impl ScopedCollectors {
             (self.needs_all_events, self.scoped[index].needs_all_events) = (true, true);
         }
         index
+    }
+
+    /// Returns the value of each of `probes` in the collector at its index. `read` gives a collector's results.
+    fn values(
+        &self,
+        probes: &[WindowedMetric],
+        indices: &[Option<usize>],
+        read: &dyn Fn(&MetricsCollector) -> Results,
+    ) -> Vec<Option<f64>> {
+        let mut values_by_collector: Vec<Vec<MetricValue>> = Vec::new();
+        for (collector, scoped) in self.scoped.iter().enumerate() {
+            let own = probes.iter().zip(indices).filter(|(_, index)| **index == Some(collector));
+            let names: Vec<&str> = own.map(|(probe, _)| &*probe.metric).collect();
+            values_by_collector.push(read(&scoped.metrics).values_of(&names));
+        }
+        let probe_value = |(probe, index): (&WindowedMetric, &Option<usize>)| {
+            values_by_collector[(*index)?].iter().find(|value| value.name == probe.metric)?.value
+        };
+        probes.iter().zip(indices).map(probe_value).collect()
     }
 
     fn open(&mut self) -> impl Iterator<Item = &mut ScopedCollector> {

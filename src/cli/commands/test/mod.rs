@@ -219,6 +219,7 @@ impl Test {
             let scenarios = suite.scenarios_to_run();
             scenario_notes::print(&scenarios);
             scenario_notes::print_new(&Scenario::caveats_of(&scenarios));
+            scenario_notes::print_new(&suite.unused_seed_notes());
         }
         Ok((suites, names))
     }

@@ -16,7 +16,6 @@ use crate::record::run_details::RunDetails;
 use crate::record::service::is_unrecovered;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
-use crate::report::conclusion::decisive_gap;
 use crate::report::file_names::{
     DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
 };
@@ -372,11 +371,8 @@ impl StudyCharts<'_> {
             .metrics
             .iter()
             .position(|metric| metric.name.ends_with("delivery_time.p95"));
-        let deciding = decisive_gap(study.main(study.series())).map(|gap| gap.metric);
-        let mut metrics: Vec<_> = [study.conclusion.winning_metric(), deciding, delivery_time]
-            .into_iter()
-            .flatten()
-            .collect();
+        let mut metrics = study.main(study.series()).deciding_metrics();
+        metrics.extend(delivery_time);
         metrics.stable_sort();
         metrics.dedup();
         metrics.into_iter().filter_map(|metric| self.single_runs(metric)).collect()

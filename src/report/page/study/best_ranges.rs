@@ -83,7 +83,7 @@ fn winners(study: &RankedStudy<'_>, sweep: &Sweep, dimension: Dimension) -> Vec<
 }
 
 fn name_leaders(study: &RankedStudy<'_>, ranking: &Ranking) -> String {
-    let mut leaders = ranking.leaders.clone();
+    let mut leaders = ranking.contenders();
     leaders.stable_sort();
     let names: Vec<_> = leaders.iter().map(|&leader| study.name(&ranking.group, leader)).collect();
     let names = join_with_and(&names);

@@ -148,6 +148,7 @@ impl StudyPage<'_> {
             @if plan.rules.len() > 1 { span { (plan.rules.len()) " policies" } }
             @if plan.variations.len() > files { span { (plan.variations.len()) " variations" } }
             span { (self.provenance.made) " each" }
+            @if let Some(warm_up) = plan.warm_up() { span { "after a warm-up of " (warm_up) } }
             (warnings_link(warnings))
         }
     }
@@ -205,7 +206,7 @@ impl StudyPage<'_> {
         let main = study.main(study.subject);
         let rows = study.ranking_rows(main, MAX_SHOWN);
         let body = html! { div #ranking {
-            p.pale { "The most severe metric with a clear difference decides. Below the first rank, neighbours may not differ significantly." }
+            p.pale { "The most severe difference that matters decides." }
             div.wide { table {
                 thead { tr { @for heading in RANKING_HEADINGS { th { (heading) } } } }
                 tbody { @for row in &rows { tr { td { (row[0]) } th scope="row" { (row[1]) } td { (row[2]) } } } }

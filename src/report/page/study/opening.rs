@@ -7,9 +7,9 @@ use crate::record::alternatives::{Alternative, Dimension, Group, LOAD_KEY};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, DELIVERED_SHARE, MAX_LEFT_OUT};
-use crate::record::ranking::{Gap, RankedStudy, Ranking};
+use crate::record::ranking::{Aspect, RankedStudy, Ranking, Win};
 use crate::report::conclusion::Figures;
-use crate::report::conclusion::{decisive_gap, name_or_count};
+use crate::report::conclusion::name_or_count;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format::join_with_and;
 use crate::report::metric_labels::{metric_heading, metric_title};
@@ -41,14 +41,14 @@ impl<'a> Opening<'a> {
     /// Words the result. `changes` are those between the study's files.
     pub(super) fn summary(&self, changes: &[FileChanges]) -> Summary {
         let mut sentences = self.study.describe_result(Figures::InSentences);
-        let headline = match decisive_gap(self.ranking) {
+        let headline = match self.ranking.behind.first() {
             _ if let Some(shortfall) = self.ranking.shortfall => {
                 format!("{} leads, but delivers fewer faxes.", self.name(shortfall.leader))
             }
             _ if !self.ranking.open_contests.is_empty() => sentences.remove(0),
-            Some(gap) => {
-                sentences = self.reasons(gap);
-                self.name_winner(gap)
+            Some(win) => {
+                sentences = self.reasons(win);
+                self.name_winner(win)
             }
             None => self.describe_range().unwrap_or_else(|| sentences.remove(0)),
         };
@@ -74,14 +74,17 @@ impl<'a> Opening<'a> {
         self.study.condition(self.group).replace(&format!(" with {LOAD_KEY}="), " at load ")
     }
 
-    fn name_winner(&self, gap: &Gap) -> String {
+    fn name_winner(&self, win: &Win) -> String {
         let leaders = &self.ranking.leaders;
         let names =
             name_or_count(&leaders.iter().map(|&leader| self.name(leader)).collect::<Vec<_>>());
         let claim = match leaders.len() {
             1 if self.group.members.len() == 2 => {
-                let advantage = describe_advantage(&self.study.table.plan.metrics[gap.metric].name);
-                format!("{names} {advantage} than {}", self.name(gap.own))
+                let advantage = match win.reason.criterion.aspect {
+                    Aspect::Coverage => describe_advantage(DELIVERED_SHARE),
+                    _ => describe_advantage(&self.study.table.plan.metrics[win.metric()].name),
+                };
+                format!("{names} {advantage} than {}", self.name(win.loser()))
             }
             1 => format!("{names} is best"),
             _ => format!("{names} share the lead"),
@@ -91,7 +94,7 @@ impl<'a> Opening<'a> {
 
     /// Gives the extremes of the main metric, in a study whose alternatives nothing ranks.
     fn describe_range(&self) -> Option<String> {
-        if self.group.members.len() == 1 || !self.study.ranking_metrics().is_empty() {
+        if self.group.members.len() == 1 || !self.study.criteria().is_empty() {
             return None;
         }
         let metric = *sweep_metrics(self.study).first()?;
@@ -111,12 +114,13 @@ impl<'a> Opening<'a> {
         ))
     }
 
-    /// Returns what the tiles do not say about a result that the gap `decisive` has decided.
-    fn reasons(&self, decisive: &Gap) -> Vec<String> {
-        let Ranking { leaders, behind, trade_offs, .. } = self.ranking;
+    /// Returns what the tiles do not say about a result. `win` is that over the runner-up.
+    fn reasons(&self, win: &Win) -> Vec<String> {
+        let Ranking { leaders, over_baseline, trade_offs, .. } = self.ranking;
         let mut sentences = Vec::new();
         if !trade_offs.is_empty() {
-            let titles: Vec<_> = trade_offs.iter().map(|gap| self.title(gap.metric)).collect();
+            let titles: Vec<_> =
+                trade_offs.iter().map(|contrast| self.study.criterion_title(contrast)).collect();
             sentences.push(format!(
                 "But {} is not best in {}.",
                 self.name(leaders[0]),
@@ -127,11 +131,19 @@ impl<'a> Opening<'a> {
             sentences
                 .push(format!("{} do not clearly differ.", self.study.names(self.group, leaders)));
         }
-        if behind[0].own != decisive.own {
-            sentences.push(self.describe_deficit(&behind[0]));
+        // The tiles compare the winner with the baseline, over the whole run.
+        let is_in_tiles = self.study.x_axis.is_none()
+            && [win.loser(), win.winner()].contains(&self.group.baseline)
+            && win.reason.criterion.aspect != Aspect::Coverage
+            && win.reason.values.iter().all(|value| !value.is_of_peak_hour);
+        if !is_in_tiles {
+            sentences.push(self.study.describe_win(self.group, win));
         }
-        if self.study.x_axis.is_some() {
-            sentences.push(self.describe_deficit(decisive));
+        if let Some(other_win) = over_baseline
+            && other_win.loser() != win.loser()
+            && self.study.x_axis.is_some()
+        {
+            sentences.push(self.study.describe_win(self.group, other_win));
         }
         sentences.extend(self.describe_remaining_harm());
         match (self.study.describe_other_conditions(self.ranking), &self.study.x_axis) {
@@ -144,20 +156,10 @@ impl<'a> Opening<'a> {
             Dimension::Policy => self.study.main(Dimension::Variation),
             Dimension::Variation => self.study.main(Dimension::Policy),
         };
-        if decisive_gap(other_dimension).is_some() {
+        if !other_dimension.behind.is_empty() {
             sentences.push(self.study.describe_leaders(other_dimension) + ".");
         }
         sentences
-    }
-
-    fn describe_deficit(&self, gap: &Gap) -> String {
-        let [own, other] =
-            [gap.own, gap.other].map(|member| self.study.format_mean(member.at(gap.metric)));
-        format!(
-            "{} is behind in {}: {own} against {other}.",
-            self.name(gap.own),
-            self.title(gap.metric)
-        )
     }
 
     /// Names the worst harm that even the winner does, or says that no alternative does any.

@@ -2,7 +2,6 @@
 
 use crate::record::conclusion::DEFAULT_BALANCE;
 use crate::record::ranking::RankedStudy;
-use crate::report::conclusion::decisive_gap;
 use crate::report::figure::study::{Chart, StudyCharts};
 use crate::report::page::charts::Width;
 use crate::report::page::load_balance;
@@ -36,12 +35,7 @@ impl Topic {
 pub(super) fn main_metrics(study: &RankedStudy<'_>, further: &[&str]) -> Vec<usize> {
     let table = study.table;
     let ranking = study.main(study.subject);
-    let mut candidates = Vec::new();
-    if let Some(contest) = ranking.open_contests.first() {
-        candidates.extend([contest.deficit.metric, contest.lead.metric]);
-    }
-    candidates.extend(decisive_gap(ranking).map(|gap| gap.metric));
-    candidates.extend(ranking.behind.first().map(|gap| gap.metric));
+    let mut candidates = ranking.deciding_metrics();
     if table.has_default_metrics() {
         let clear_gaps = ranking.from_baseline.values().filter(|gap| gap.is_clear());
         let differing = clear_gaps.map(|gap| gap.metric);

@@ -343,3 +343,21 @@ fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
     assert_eq!([&failures[0]["verdict"], &failures[1]["verdict"]], ["missed", "met"]);
     assert!(failures[1]["late"].as_f64() > failures[0]["late"].as_f64(), "{failures:?}");
 }
+
+#[test]
+fn policy_with_other_parts_does_not_change_the_order_of_the_rest() {
+    let dir = TestDir::new(
+        "length = '8 h'\nservers.fax = { count = 3, lines = 2 }\n\
+         traffic = [{ from = 'clients1', rate = '60 /h' }, { rate = '30 /h' }, { from = 'remote', rate = '30 /h' }]\n",
+    );
+    for policies in ["conventional,patent,hardened", "shared-queue,patent,conventional,hardened"] {
+        let findings = dir
+            .faxsim(&format!("failover office.toml --policy {policies} {OPTIONS} --json"))
+            .json();
+        let places = findings["places"].as_array().unwrap().iter();
+        let mut order: Vec<_> =
+            places.map(|place| place["alternative"].as_str().unwrap()).collect();
+        order.retain(|&name| name != "shared-queue");
+        assert_eq!(order, ["hardened", "patent", "conventional"]);
+    }
+}

@@ -212,7 +212,7 @@ fn other_output_folders_are_refused_if_they_hold_a_users_file() {
         "fuzz office.toml --set rules=hardened --runs 1 --force --report",
         "mutants --force --report",
         "plan office.toml --force --report",
-        "compare office.toml --force --report",
+        "compare office.toml --replications 2 --force --report",
         "failover office.toml --force --report",
         "live office.toml --set rules=hardened --keep",
         "new --protocol mine",

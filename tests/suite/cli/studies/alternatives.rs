@@ -255,7 +255,7 @@ fn short_times_of_fewer_faxes_win_no_headline() {
     let study = "compare office.toml --policy conventional --metric";
     let vary = "outgoing.delivery_time.mean --vary s.waiting-room=0,1000";
     let headline = first_line(&dir, &format!("{study} {vary}"));
-    assert!(headline.starts_with("s.waiting-room=0 delivers fewer faxes than"), "{headline}");
+    assert!(headline.starts_with("s.waiting-room=1000 is best"), "{headline}");
     let advised = first_line(&dir, &format!("{study} delivered,{vary}"));
     assert!(advised.starts_with("s.waiting-room=1000 is best"), "{advised}");
     let faster =

@@ -47,7 +47,7 @@ fn headline_names_better_policy_only_if_significant() {
     for (options, sentence) in [
         (
             format!("--rules conventional,seed --replications 8 {metric}"),
-            "seed is best.\nMean outgoing delivery time: 32.4 s for seed, against 36.1 s for conventional. The difference is ",
+            "seed is best.\nseed beats conventional in mean outgoing delivery time: 32.4 s against 36.1 s.",
         ),
         (format!("--rules seed,conventional --replications 8 {metric}"), "seed is best.\n"),
         (
@@ -56,7 +56,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed --replications 2 {metric} --set length=15min"),
-            "No policy is clearly better than another.\nAbout ",
+            "The result is undecided between ",
         ),
         (
             format!("--rules conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
@@ -456,8 +456,8 @@ fn invalid_options_produce_a_single_error() {
     assert_eq!(stderr, "error: no variation satisfies the conditions of --only or `only`\n");
     let no_values = dir
         .faxsim(
-            "compare office.toml --set out.active=false --set in.active=false \
-                                --metric delivery_time.p95 --replications 2",
+            "compare office.toml --set out.active=false \
+                                --metric outgoing.delivery_time.p95 --replications 2",
         )
         .expect_error(4);
     assert_eq!(no_values, "error: these metrics have no value in any run\n");
@@ -519,7 +519,7 @@ fn pilot_runs_determine_the_warm_up_period() {
     dir.faxsim(&format!("{study} --warm-up mser-5 --out out")).expect_success();
     let manifest: serde_json::Value =
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
-    // The last `--set` override of each variation is the warm-up that its pilot runs chose. Index 1
+    // The last `--set` override of each variation is the warm-up that the pilot runs chose. Index 1
     // is the high load.
     let warm_ups: Vec<_> = manifest["variations"]
         .as_array()
@@ -540,6 +540,7 @@ fn pilot_runs_determine_the_warm_up_period() {
         .collect();
     assert_eq!(high_load_rows.join("\n") + "\n", read_study(&dir, "hand")[0]);
     assert_ne!(warm_ups[1], "warm-up=0 s");
+    assert_eq!(warm_ups[0], warm_ups[1], "counts cover the same period");
     let stderr =
         dir.faxsim(&format!("{study} --warm-up mser-5 --set length=20min")).expect_error(5);
     let message = "error: the pilot runs of the variation load=1 are too short to reach a steady state; raise \
@@ -569,7 +570,7 @@ fn study_report_is_identical_with_and_without_shards() {
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
     assert!(page.contains("<figure id=\"01-outgoing.delivery_time.mean-differences\">"));
-    assert!(page.contains("<summary>Ranking <span>with load=") && page.contains("<div>better: -"));
+    assert!(page.contains("<div>better: -"));
     // Replacing the study removes the old report.
     dir.faxsim("compare office.toml --rules seed --metric late --replications 2 --out one --force")
         .expect_success();

@@ -1,12 +1,16 @@
 //! Tests of `faxsim compare` and `faxsim merge`.
 
+mod added_runs;
 pub(super) mod alternatives;
 mod cluster;
 mod compare;
 mod figures;
+mod oracle;
 mod page;
 mod ranking;
 mod regressions;
 mod saved_runs;
+mod steady_state;
 mod study_records;
+mod targets;
 mod worse_sites;

@@ -38,8 +38,10 @@ fn headline_names_the_winner_and_its_advantage_in_either_order() {
     for policies in ["conventional,patent", "patent,conventional"] {
         for (rate, advantage) in [(75, "delivers faxes sooner"), (200, "delivers more faxes")] {
             let dir = TestDir::new(&one_busy_server(rate));
-            dir.faxsim(&format!("compare office.toml --policy {policies} --report study"))
-                .expect_success();
+            dir.faxsim(&format!(
+                "compare office.toml --policy {policies} --replications 20 --report study"
+            ))
+            .expect_success();
             let page = page(&dir);
             assert!(
                 page.contains(&format!("<h1>patent {advantage} than conventional.</h1>")),

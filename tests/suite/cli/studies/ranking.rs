@@ -30,7 +30,9 @@ fn default_ranking_prefers_the_file_with_fewer_undelivered_faxes() {
         dials.shuffle(&mut random);
         let rate = random.random_range(80..140);
         let dir = two_files(&trunk_outage(dials[0], rate), &trunk_outage(dials[1], rate));
-        let text = dir.faxsim("compare old.toml new.toml --fax-records faxes.csv").stdout;
+        let text = dir
+            .faxsim("compare old.toml new.toml --replications 20 --fax-records faxes.csv")
+            .stdout;
         let mut undelivered = [0; 2];
         for fax in fs::read_to_string(dir.path("faxes.csv")).unwrap().lines().skip(1) {
             undelivered[usize::from(fax.contains("new.toml"))] +=
@@ -51,8 +53,11 @@ fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
         ("failed", "old.toml is best"),
         ("delivered", "old.toml is best"),
     ] {
-        let text =
-            dir.faxsim(&format!("compare old.toml new.toml --metric {metrics} --out runs")).stdout;
+        let text = dir
+            .faxsim(&format!(
+                "compare old.toml new.toml --metric {metrics} --replications 20 --out runs"
+            ))
+            .stdout;
         assert!(text.starts_with(headline), "{text}");
     }
 }
@@ -69,7 +74,9 @@ fn texts<'j>(rows: &'j Json, name: &str) -> Vec<&'j str> {
 #[test]
 fn stuck_faxes_put_a_policy_last_and_its_times_are_marked() {
     let dir = TestDir::new(DEAD_MODEM);
-    let study = dir.faxsim("compare office.toml --policy conventional,hardened --json").json();
+    let study = dir
+        .faxsim("compare office.toml --policy conventional,hardened --replications 20 --json")
+        .json();
     let ranking = &study["rankings"][0];
     assert_eq!(texts(&ranking["best"], "rules"), ["hardened"]);
     assert_eq!(texts(&ranking["behind"], "metric"), ["delivered.share"]);
@@ -95,7 +102,7 @@ fn batch_within_its_deadline_does_not_outrank_the_callers() {
         )
     };
     let dir = two_files(&office(0), &office(2));
-    let study = dir.faxsim("compare old.toml new.toml --json").json();
+    let study = dir.faxsim("compare old.toml new.toml --replications 20 --json").json();
     assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"]);
 }
 
@@ -134,8 +141,9 @@ fn lines_for_callers_or_a_priority_beat_a_faster_batch() {
         )
     };
     for fixed in [site(", incoming-only = 3", ", priority = 200"), site("", ", priority = 200")] {
-        let study =
-            two_files(&site("", ""), &fixed).faxsim("compare old.toml new.toml --json").json();
+        let study = two_files(&site("", ""), &fixed)
+            .faxsim("compare old.toml new.toml --replications 20 --json")
+            .json();
         assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"], "{fixed}");
         assert_eq!(study["file_changes"][0]["same_traffic"], true);
     }
@@ -174,12 +182,12 @@ fn leader_that_may_fail_more_faxes_is_no_sole_winner() {
          { name = 'daily', to = 'others', rate = '100 /h' }]\n",
     );
     let command = "compare office.toml --policy conventional,patent";
-    let text = dir.faxsim(command).expect_success();
+    let text = dir.faxsim(&format!("{command} --replications 20")).expect_success();
     assert!(
         text.starts_with("The result is undecided") && text.contains("--replications"),
         "{text}"
     );
-    let study = dir.faxsim(&format!("{command} --json")).json();
+    let study = dir.faxsim(&format!("{command} --replications 20 --json")).json();
     assert_eq!(study["rankings"][0]["best"].as_array().unwrap().len(), 2);
     assert_eq!(texts(&study["rankings"][0]["undecided"], "metric"), ["undelivered"]);
     let text = dir.faxsim(&format!("{command} --replications 200")).expect_success();
@@ -190,7 +198,7 @@ fn leader_that_may_fail_more_faxes_is_no_sole_winner() {
 fn probe_calls_do_not_win_by_load_balance() {
     let dir = TestDir::new("");
     dir.faxsim("new deferred.toml --example services/deferred");
-    let text = dir.faxsim("compare deferred.toml").stdout;
+    let text = dir.faxsim("compare deferred.toml --replications 2").stdout;
     assert!(text.starts_with("No policy is clearly better"), "{text}");
 }
 

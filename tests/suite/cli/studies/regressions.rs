@@ -24,7 +24,7 @@ fn only_a_worse_alternative_fails() {
         ("office.toml dead.toml --metric delivery_time.p95", 4, "dead.toml cannot be compared"),
         ("office.toml dead.toml", 1, "in delivered.share"),
     ] {
-        let output = dir.faxsim(&format!("compare {options} --fail-if-worse"));
+        let output = dir.faxsim(&format!("compare {options} --replications 20 --fail-if-worse"));
         assert!(output.code == code && output.stderr.contains(text), "{options}: {output:?}");
     }
 }

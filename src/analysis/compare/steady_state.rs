@@ -1,0 +1,58 @@
+//! Applies the two options that assume a steady state: `--warm-up mser-5` and `--batches`.
+
+use crate::analysis::error::AnalysisError;
+use crate::analysis::store::RunStore;
+use crate::experiment::design::Design;
+use crate::experiment::steady_state::{are_batches_alike, first_scheduled_change};
+use crate::experiment::warm_up::WarmUp;
+use crate::record::metrics;
+use crate::simulation::RunStopped;
+use crate::units::{Span, Time};
+
+/// Estimates one warm-up for all variations from pilot runs, so that their counts cover the same period.
+pub(super) fn estimate_warm_up(design: &Design, store: &RunStore) -> Result<Span, AnalysisError> {
+    let estimates =
+        store.map("pilots", design.plan.variations.len(), &|variation, should_continue| {
+            Ok(design.warm_up(variation, should_continue).ok_or_else(RunStopped::latest)?)
+        })?;
+    let mut warm_up = Span::ZERO;
+    for (estimate, variation) in estimates.into_iter().zip(&design.plan.variations) {
+        let WarmUp::Lasts(span) = estimate else {
+            return Err(AnalysisError::incomplete(format_args!(
+                "the pilot runs of the variation {} are too short to reach a steady state; raise `length`, or give \
+                 --warm-up as a duration",
+                variation.name
+            )));
+        };
+        warm_up = warm_up.max(span);
+    }
+    for scenario in design.all_scenarios() {
+        // The estimate of one variation must leave the changes and half the run of every other.
+        let half = Time::from_nanos(scenario.length.as_nanos() / 2);
+        let limit = first_scheduled_change(scenario).map_or(half, |change| change.min(half));
+        warm_up = warm_up.min(limit.since(Time::ZERO));
+    }
+    Ok(warm_up)
+}
+
+/// Returns a warning if `design` takes a percentile from batches that differ by their schedule. The mean of
+/// their percentiles is then not the percentile of their faxes.
+pub(super) fn uneven_batches_warning(design: &Design) -> Option<String> {
+    let plan = &design.plan;
+    let has_percentile =
+        plan.metrics.iter().any(|metric| metrics::percentile_family(&metric.name).is_some());
+    let scenarios: Vec<_> = design.all_scenarios().into_iter().step_by(plan.rules.len()).collect();
+    if !has_percentile || are_batches_alike(&scenarios, plan.batches) {
+        return None;
+    }
+    let remedy = match (2..plan.batches).rfind(|&count| are_batches_alike(&scenarios, count)) {
+        Some(count) => format!("`--batches {count}` gives batches that are alike."),
+        None => "No smaller number avoids that, so leave out the batches, and use replications."
+            .to_owned(),
+    };
+    Some(format!(
+        "The {} batches differ in their scheduled traffic or outages, so the mean of their percentiles can be \
+         far from the percentile of all faxes. {remedy}",
+        plan.batches
+    ))
+}

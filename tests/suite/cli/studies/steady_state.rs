@@ -1,0 +1,76 @@
+//! Tests that warm-ups, batches and seeds hide nothing without a word.
+
+use std::fs;
+
+use crate::cli::TestDir;
+
+const SITE: &str = "length = '8 h'\nservers.fax = { count = 2, lines = 3 }\n\
+    clients.desk = { count = 2, server = 'fax' }\n\
+    documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+    [[traffic]]\nrate = '80 /h'\n";
+
+const OUTAGE: &str =
+    "[[faults]]\nname = 'outage'\npart = 'fax1.modem'\nat = '1 h'\nrepair-after = '1 h'\n";
+
+const STUDY: &str = "compare office.toml --policy conventional,patent --replications 4";
+
+#[test]
+fn estimated_warm_up_ends_by_the_first_scheduled_change_and_is_shown() {
+    for change in [
+        OUTAGE,
+        "[[drains]]\nserver = 'fax1'\nat = '1 h'\nfor = '1 h'\n",
+        "[[traffic]]\nat = '1 h'\nbatch = 200\n",
+        "[[traffic]]\nstages = [{ at = '1 h', rate = '300 /h' }, { at = '2 h', rate = '0 /h' }]\n",
+    ] {
+        let dir = TestDir::new(&format!("{SITE}{change}"));
+        let command = format!("{STUDY} --metric offered --vary load=0.8,1 --warm-up mser-5");
+        let seconds =
+            dir.faxsim(&format!("{command} --json")).json()["warm_up_s"].as_f64().unwrap();
+        assert!(seconds <= 3_600.0, "{change}: {seconds}");
+        let text = dir.faxsim(&format!("{command} --report study")).expect_success();
+        let page = fs::read_to_string(dir.path("study/index.html")).unwrap();
+        assert!(text.contains("after a warm-up of ") && page.contains("after a warm-up of "));
+    }
+}
+
+#[test]
+fn warm_up_that_covers_a_fault_gets_a_warning() {
+    let dir = TestDir::new(&format!("{SITE}{OUTAGE}"));
+    for (warm_up, is_covered) in [("90min", false), ("2h", true)] {
+        let study = dir.faxsim(&format!("{STUDY} --warm-up {warm_up} --json")).json();
+        assert_eq!(study["warnings"].to_string().contains("covers all of outage"), is_covered);
+    }
+}
+
+#[test]
+fn percentile_of_unlike_batches_comes_with_a_number_of_batches_that_works() {
+    let day = "stages = [{ at = '06:00', rate = '30 /h' }, { at = '09:00', rate = '200 /h' },\
+               { at = '12:00', rate = '10 /h' }]\nevery = 'day'";
+    let dir = TestDir::new(&SITE.replace("rate = '80 /h'", day).replace("'8 h'", "'6 d'"));
+    let study =
+        |options: &str| dir.faxsim(&format!("compare office.toml --policy conventional {options}"));
+    let percentile = "--metric outgoing.delivery_time.p95";
+    assert!(study(&format!("{percentile} --batches 24")).stderr.contains("`--batches 6`"));
+    assert_eq!(study(&format!("{percentile} --batches 6")).stderr, "");
+    assert_eq!(study("--metric wait.mean --batches 24").stderr, "");
+}
+
+#[test]
+fn unused_seed_gets_a_note_and_no_interval_is_negative() {
+    let rare_outage = OUTAGE
+        .replace("at = '1 h'\nrepair-after", "mean-time-to-failure = '1 d'\nmean-time-to-repair");
+    let expectation = "[[expect]]\nthat = 'late < 900'\nreplications = 10\n";
+    for (seed, has_note) in [("", false), ("seed = 7\n", true)] {
+        let dir = TestDir::new(&format!(
+            "policy = 'conventional'\n{seed}{SITE}{rare_outage}{expectation}"
+        ));
+        for command in
+            [STUDY, "test office.toml", "failover office.toml --part fax1 --replications 2"]
+        {
+            assert_eq!(dir.faxsim(command).stderr.contains("`seed = 7`"), has_note, "{command}");
+        }
+        assert!(!dir.faxsim("run office.toml").stderr.contains("`seed = 7`"));
+        let text = dir.faxsim("test office.toml").stdout;
+        assert!(text.contains("interval 0 to ") && !text.contains("0 to 0\n"), "{text}");
+    }
+}
