@@ -4,6 +4,7 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::protocol::SelectionStrategy;
 use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
+use crate::systems::BUILT_IN_POLICIES;
 
 /// Returns a warning if any of `policies` compares queues that are always empty. The warning names
 /// the setting that lets faxes queue at another server. Without it, a strategy chooses only among
@@ -34,6 +35,24 @@ pub(crate) fn queue_warning<'r>(
          set settings.{protocol}.waits-at=\"shortest-queue\" to let faxes queue at another server",
         quoted_list(&affected)
     ))
+}
+
+/// Returns `names` with every built-in policy in place of `all`, unless `scenario` has a policy of that name.
+/// Those that are also named keep their own place.
+pub(crate) fn expand_all(names: &[String], scenario: &Scenario) -> Vec<String> {
+    const ALL: &str = "all";
+    let is_named =
+        |policy: &str| names.iter().any(|name| scenario::canonical_policy_name(name) == policy);
+    let mut expanded = Vec::new();
+    for name in names {
+        if name == ALL && !scenario.rule_names().contains(&ALL) {
+            let built_in = BUILT_IN_POLICIES.iter().map(|policy| policy.name);
+            expanded.extend(built_in.filter(|policy| !is_named(policy)).map(str::to_owned));
+        } else {
+            expanded.push(name.clone());
+        }
+    }
+    expanded
 }
 
 /// Returns the canonical name of the policy `name`, which the user gave for the command-line

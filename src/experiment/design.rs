@@ -343,11 +343,15 @@ impl Design {
         };
         let measured = scenario.measured_window();
         let mut backlog = BacklogSeries::new(measured);
-        let run = simulation::try_run(&scenario, &mut backlog, &mut |_| should_continue())?;
-        let values =
-            metric_values(&run.results(&scenario), &self.metric_names[..self.plan.metrics.len()]);
+        let (results, series) =
+            simulation::results_with_time_series(&scenario, &mut backlog, &mut |_| {
+                should_continue()
+            })
+            .ok_or_else(simulation::RunStopped::latest)?;
+        let values = metric_values(&results, &self.metric_names[..self.plan.metrics.len()]);
         let start = scenario.start.since_monday();
-        Ok((FirstRun { alternative, start, measured, backlog: backlog.finish() }, values))
+        let backlog = backlog.finish();
+        Ok((FirstRun { alternative, start, measured, backlog, outages: series.outages }, values))
     }
 
     /// Runs `scenario` and returns one set of results for each batch. The batches are the

@@ -7,7 +7,8 @@ use super::conclusion::{FindingIndex, IDEAL_POLICY};
 use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
 use super::study_targets::StudyTarget;
 use crate::ordering::{CompactMap, CompactSet};
-use crate::units::Span;
+use crate::units::text::Quantity;
+use crate::units::{BitRate, EventRate, Octets, Span};
 
 /// The key that scales the traffic. It is a condition rather than a choice.
 pub(crate) const LOAD_KEY: &str = "load";
@@ -107,6 +108,15 @@ pub(crate) enum Dimension {
     Variation,
 }
 
+impl Dimension {
+    pub(crate) const fn other(self) -> Self {
+        match self {
+            Self::Policy => Self::Variation,
+            Self::Variation => Self::Policy,
+        }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
     pub(crate) dimension: Dimension,
@@ -150,6 +160,8 @@ pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension
 pub(crate) struct Sweep {
     /// Its values may repeat, and be in any order.
     pub(crate) axis: SweepAxis,
+    /// The value as it was written, with a space before its unit.
+    pub(crate) labels: Vec<String>,
     /// The rest of the variation's name, or nothing if the key alone identifies each variation.
     pub(crate) remainders: Vec<String>,
 }
@@ -186,12 +198,13 @@ impl Sweep {
             remainders.push(parts.join(", "));
         }
         let texts: Vec<_> = settings.iter().map(|setting| &setting[prefix.len()..]).collect();
-        let axis = SweepAxis::parse(key, &texts).or_else(|| axis_of_durations(key, &texts))?;
+        let axis = SweepAxis::parse(key, &texts).or_else(|| axis_of_quantities(key, &texts))?;
+        let labels = texts.iter().map(|text| label_of(text)).collect();
         let distinct: CompactSet<_> = axis.values.iter().map(|value| value.to_bits()).collect();
         if distinct.len() == settings.len() {
             remainders.fill(String::new());
         }
-        (distinct.len() > 1).then_some(Self { axis, remainders })
+        (distinct.len() > 1).then_some(Self { axis, labels, remainders })
     }
 
     pub(crate) fn has_other_keys(&self) -> bool {
@@ -199,12 +212,41 @@ impl Sweep {
     }
 }
 
-/// Reads durations in several units, such as `30 s` and `2 min`.
-fn axis_of_durations(key: &str, texts: &[&str]) -> Option<SweepAxis> {
-    let seconds = texts.iter().map(|text| text.parse().ok().map(Span::as_secs_f64));
-    Some(SweepAxis {
-        path: key.to_owned(),
-        unit: " s".to_owned(),
-        values: seconds.collect::<Option<_>>()?,
-    })
+/// Splits a value into its number and the rest.
+fn split_number(text: &str) -> (&str, &str) {
+    text.split_at(
+        text.find(|symbol: char| !symbol.is_ascii_digit() && !".-".contains(symbol))
+            .unwrap_or(text.len()),
+    )
+}
+
+fn label_of(text: &str) -> String {
+    let (number, unit) = split_number(text);
+    format!("{} {}", number.trim_end_matches(".0"), unit.trim_start()).trim().to_owned()
+}
+
+/// Reads values in several units, such as `30 s` and `2 min`, or `512 kbit/s` and `1 Mbit/s`.
+fn axis_of_quantities(key: &str, texts: &[&str]) -> Option<SweepAxis> {
+    let seconds: Option<_> =
+        texts.iter().map(|text| text.parse().ok().map(Span::as_secs_f64)).collect();
+    let (unit, values) = (seconds.map(|values| ("s", values)))
+        .or_else(|| in_smallest_unit::<Octets>(texts))
+        .or_else(|| in_smallest_unit::<BitRate>(texts))
+        .or_else(|| in_smallest_unit::<EventRate>(texts))?;
+    Some(SweepAxis { path: key.to_owned(), unit: format!(" {unit}"), values })
+}
+
+/// Converts quantities to the smallest of the units in which they are written.
+fn in_smallest_unit<Q: Quantity>(texts: &[&str]) -> Option<(&'static str, Vec<f64>)> {
+    let mut written = Vec::new();
+    for text in texts {
+        let (number, symbol) = split_number(text);
+        let unit = Q::UNITS.iter().find(|(known, _)| *known == symbol.trim())?;
+        written.push((number.parse::<f64>().ok()?, *unit));
+    }
+    let (symbol, smallest) = written.iter().map(|&(_, unit)| unit).min_by_key(|&(_, size)| size)?;
+    Some((
+        symbol,
+        written.iter().map(|&(number, (_, size))| number * size as f64 / smallest as f64).collect(),
+    ))
 }

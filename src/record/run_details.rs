@@ -2,6 +2,7 @@
 
 use super::alternatives::Alternative;
 use super::load_balance::AlternativeLoad;
+use super::time_series::OutagePeriod;
 use super::window::Window;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
@@ -16,6 +17,11 @@ pub(crate) struct RunDetails {
     pub(crate) loads: Vec<AlternativeLoad>,
     pub(crate) percentiles: Option<TimePercentiles>,
     pub(crate) first_runs: Vec<FirstRun>,
+    /// Whether the charts of undelivered faxes and of a fax's time are drawn, from the study's context.
+    pub(crate) has_losses: bool,
+    pub(crate) has_times: bool,
+    /// Whether the chart of a sweep's ranges is also written as a file.
+    pub(crate) has_ranges_file: bool,
 }
 
 /// The [`PERCENTILES`] of a delivery time, in seconds.
@@ -34,4 +40,5 @@ pub(crate) struct FirstRun {
     pub(crate) measured: Window,
     /// The mean number of waiting faxes in equal intervals of `measured`.
     pub(crate) backlog: Vec<f64>,
+    pub(crate) outages: Vec<OutagePeriod>,
 }

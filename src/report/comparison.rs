@@ -61,10 +61,21 @@ pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> Stri
     const MAX_RANKS: usize = 12;
     let (bold, [result, details]) = (Style::new().bold(), study.sentences(changes));
     let mut text = format!("{bold}{result}{bold:#}\n{details}\n\n");
-    let rows = study.ranking_rows(study.main(study.subject), MAX_RANKS);
-    if rows.len() > 2 {
-        text = text + &render_table(RANKING_HEADINGS, |column| column == 0, rows, None) + "\n";
+    // The sentences have the ranges of a sweep.
+    let rankings =
+        study.asked_rankings().filter(|_| study.x_axis.is_none() || study.sole_ranking().is_some());
+    for ranking in rankings.take(MAX_RANKS) {
+        let rows = study.ranking_rows(ranking, MAX_RANKS);
+        if rows.len() > 2 {
+            if study.sole_ranking().is_none() {
+                text = text
+                    + &format::capitalise(study.condition(&ranking.group).trim_start())
+                    + ":\n";
+            }
+            text = text + &render_table(RANKING_HEADINGS, |column| column == 0, rows, None) + "\n";
+        }
     }
+    text.extend(study.describe_collapse().map(|sentence| sentence + "\n\n"));
     text.extend(changes.iter().map(FileChanges::to_text));
     text
 }

@@ -6,15 +6,17 @@ use super::file_changes::conditions_prefix;
 use super::format;
 use super::headline::pluralise;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
+use super::sweep_verdict::SweepWording;
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension, Group};
-use crate::record::conclusion::FindingIndex;
+use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS, FindingIndex};
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics;
+use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::ranking::{
     Aspect, Contrast, Gap, Place, RankedStudy, Ranking, Shortfall, StudyCriterion, Win,
 };
 use crate::record::study::FILE_PREFIX;
+use crate::record::sweep_ranges::SweepRanges;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
@@ -116,29 +118,49 @@ impl RankedStudy<'_> {
         }
     }
 
-    /// Formats the two values of `contrast`, with enough digits to show their difference.
-    pub(super) fn format_judged(&self, contrast: &Contrast) -> [String; 2] {
+    /// Returns a phrase such as "13 against 69", with enough digits to show the difference in `contrast`. The
+    /// value of `first` comes first.
+    pub(super) fn format_judged(&self, contrast: &Contrast, first: Alternative) -> String {
         let Contrast { own, other, criterion, values, difference } = *contrast;
         let margin = difference
             .interval
             .map_or(f64::INFINITY, |interval| interval.margin_around(difference.value));
         let resolution = margin.min(difference.value.abs() / 10.0);
-        let mut texts = [(own, values[0]), (other, values[1])].map(|(member, value)| {
-            let text = self.format_against_limit(criterion, value.mean, resolution);
-            let is_partial = self.table.left_out(member.at(criterion.metric)).is_some();
-            if is_partial && criterion.aspect != Aspect::Coverage && !value.is_of_peak_hour {
-                text + "*"
-            } else {
-                text
-            }
-        });
-        match values.map(|value| value.is_of_peak_hour) {
-            [true, true] => texts[1] += ", in peak hours",
-            [true, false] => texts[0] += " in a peak hour",
-            [false, true] => texts[1] += " in a peak hour",
-            [false, false] => {}
+        let mut sides = [(own, values[0]), (other, values[1])];
+        if first != own {
+            sides.reverse();
         }
-        texts
+        let texts =
+            match sides.map(|(member, _)| self.format_percentage_target(member, criterion)) {
+                [Some(left), Some(right)] if left != right => [left, right],
+                _ => sides
+                    .map(|(_, value)| self.format_against_limit(criterion, value.mean, resolution)),
+            };
+        let [left, right] = [0, 1].map(|side| {
+            let (member, value) = sides[side];
+            let is_partial = self.table.left_out(member.at(criterion.metric)).is_some()
+                && criterion.aspect != Aspect::Coverage
+                && !value.is_of_peak_hour;
+            format!("{}{}", texts[side], if is_partial { "*" } else { "" })
+        });
+        match sides.map(|(_, value)| value.is_of_peak_hour) {
+            [true, true] => format!("{left} against {right}, in peak hours"),
+            [true, false] => format!("{left} in a peak hour against {right}"),
+            [false, true] => format!("{left} against {right} in a peak hour"),
+            [false, false] => format!("{left} against {right}"),
+        }
+    }
+
+    /// Formats the value of `member` as the scoreboard does, if `criterion` is a target for a percentage.
+    fn format_percentage_target(
+        &self,
+        member: Alternative,
+        criterion: StudyCriterion,
+    ) -> Option<String> {
+        criterion.limit()?;
+        let value = self.judged_value(member, criterion)?;
+        metrics::is_fraction(&self.table.plan.metrics[criterion.metric].name)
+            .then(|| self.format_score(criterion.metric, Some(criterion), value.mean))
     }
 
     /// Formats a `value` of `criterion` to this `resolution`, or more finely if it would otherwise have one
@@ -159,6 +181,48 @@ impl RankedStudy<'_> {
         let finest =
             distances.into_iter().filter(|distance| *distance > 1e-9).fold(f64::INFINITY, f64::min);
         unit.format_with_suffix(value, Some(Interval { low: -finest, high: finest }))
+    }
+
+    /// Formats the limit of `criterion`, if it is a target.
+    pub(super) fn format_limit(&self, criterion: StudyCriterion) -> Option<String> {
+        let limit = criterion.limit()?;
+        let metric = &self.table.plan.metrics[criterion.metric];
+        // The limit may have been a complement, with its rounding error.
+        let exact = |number: f64| libm::round(number * 1e6) / 1e6;
+        Some(match metric.unit {
+            "s" => format::short_span(limit),
+            "1" if metrics::is_fraction(&metric.name) => format!("{} %", exact(100.0 * limit)),
+            "1" => exact(limit).to_string(),
+            unit => format::value_with_unit(limit, unit),
+        })
+    }
+
+    /// Returns a phrase such as "95 % for outgoing faxes delivered within 10 minutes".
+    pub(super) fn describe_target(&self, target: StudyCriterion) -> String {
+        format!(
+            "{} for {}",
+            self.format_limit(target).unwrap_or_default(),
+            self.title(target.metric)
+        )
+    }
+
+    /// Says what an alternative does that is ahead in `criterion`, in words that "than" can follow.
+    pub(super) fn describe_advantage(&self, criterion: StudyCriterion) -> String {
+        let name = self.table.plan.metrics[criterion.metric].name.as_str();
+        let phrase = match name {
+            _ if criterion.aspect == Aspect::Coverage => "delivers more faxes",
+            DELIVERED_SHARE | "delivered" => "delivers more faxes",
+            DEFAULT_BALANCE => "balances the load better",
+            "late" => "has fewer late faxes",
+            "calls.incoming.answered" => "answers more calls",
+            _ if metrics::is_delivery_time(name) => "delivers faxes sooner",
+            _ if metrics::span(name).is_some() => "delivers more faxes on time",
+            _ if DEFAULT_HARMS.contains(&name) => {
+                return format!("has fewer {}", metric_title(name));
+            }
+            _ => "is better",
+        };
+        phrase.to_owned()
     }
 
     /// Returns at most `limit` rows under the [`RANKING_HEADINGS`], or none if all share the first rank.
@@ -188,9 +252,9 @@ impl RankedStudy<'_> {
         };
         let above = self.name(&ranking.group, ranking.places[previous].member);
         let Some(Win { reason, doubt }) = &place.step else { return format!("level with {above}") };
-        let [own, other] = self.format_judged(reason);
+        let values = self.format_judged(reason, reason.own);
         let relation = if doubt.is_some() { "may be behind" } else { "behind" };
-        format!("{relation} {above} in {}: {own} against {other}", self.criterion_title(reason))
+        format!("{relation} {above} in {}: {values}", self.criterion_title(reason))
     }
 }
 
@@ -205,58 +269,173 @@ impl RankedStudy<'_> {
 
     /// Returns the verdict, and then its details.
     pub(super) fn describe_result(&self, figures: Figures) -> Vec<String> {
-        let ranking = self.main(self.subject);
         let mut worst = self.conclusion.worst_findings.clone();
         worst.retain(|at| !self.table.is_breakdown(at[2]));
         worst.stable_sort_by(|&first, &second| {
             let [first, second] = [first, second].map(|at| self.effect_size(at));
             second.0.cmp(&first.0).then(second.1.total_cmp(&first.1))
         });
-        let mut sentences = match (ranking.open_contests.first(), ranking.behind.first()) {
-            _ if worst.is_empty() => vec!["No run produced a value for these metrics.".to_owned()],
-            _ if ranking.group.members.len() == 1 => Vec::new(),
-            (Some(win), _) => self.describe_undecided(ranking, win),
-            (None, Some(win)) => {
-                let quoted = [Some(win), ranking.over_baseline.as_ref()];
-                worst.retain(|at| {
-                    quoted.iter().flatten().all(|win| *at != win.loser().at(win.metric()))
-                });
-                self.describe_winner(ranking, win, figures)
-            }
-            (None, None) => self.describe_tie(ranking),
-        };
-        if let Some(shortfall) = ranking.shortfall
-            && !sentences.is_empty()
-        {
-            sentences[0] = self.describe_shortfall(&ranking.group, shortfall) + ".";
-            sentences
-                .push("To rank by the faxes that arrive, use `--metric delivered`.".to_owned());
+        if worst.is_empty() {
+            return vec!["No run produced a value for these metrics.".to_owned()];
         }
+        let mut sentences = self.describe_verdict();
         if !sentences.is_empty() {
-            sentences.extend(self.describe_other_conditions(ranking));
-            let (noun, others) = match self.subject {
-                Dimension::Policy => ("variations", self.main(Dimension::Variation)),
-                Dimension::Variation => ("policies", self.main(Dimension::Policy)),
-            };
-            if !others.behind.is_empty() {
-                sentences.push(format!("Among the {noun}, {}.", self.describe_leaders(others)));
-            }
-            let plan = self.table.plan;
-            if plan.compares_files() && ranking.behind.is_empty() {
-                sentences.push(
-                    "To compare their failures, use `faxsim failover` with the same files."
-                        .to_owned(),
-                );
-            }
-            let has_ranked_variations =
-                self.subject == Dimension::Variation && ranking.behind.len() > 1;
-            worst.retain(|at| has_ranked_variations || self.table.harm_rank(at[2]).is_some());
+            worst.retain(|at| self.table.harm_rank(at[2]).is_some());
         }
         if figures == Figures::InTable {
             worst.truncate(usize::from(sentences.is_empty()));
         }
         sentences.extend(worst.into_iter().map(|at| self.describe_worst_case(at)));
         sentences
+    }
+
+    /// Returns nothing for a single alternative that meets its targets.
+    fn describe_verdict(&self) -> Vec<String> {
+        let ranges = SweepRanges::of(self);
+        let of_sweep =
+            ranges.as_ref().and_then(|ranges| SweepWording { study: self, ranges }.verdict());
+        let mut other_dimension = Some(self.subject.other());
+        let mut sentences = match (of_sweep, self.sole_ranking()) {
+            (Some(mut sentences), sole_ranking) => {
+                match (ranges.filter(SweepRanges::compares_curves), sole_ranking) {
+                    // In a single panel, nothing else varies but the x axis.
+                    (Some(ranges), _) if ranges.panels.len() == 1 => other_dimension = None,
+                    (Some(ranges), _) => other_dimension = Some(ranges.dimension.other()),
+                    (None, Some(ranking)) if !ranking.winners().is_empty() => {
+                        sentences.extend(self.describe_ranking(ranking));
+                    }
+                    (None, _) => {}
+                }
+                sentences
+            }
+            (None, Some(ranking)) => self.describe_ranking(ranking),
+            (None, None) => self.describe_conditions(),
+        };
+        if self.sole_ranking().is_none()
+            && let Some(ranking) = self.asked_rankings().find(|ranking| ranking.shortfall.is_some())
+        {
+            sentences.insert(1, format!("But {}.", self.describe_leaders(ranking)));
+        }
+        sentences.extend(other_dimension.and_then(|other| self.describe_common_winners(other)));
+        sentences
+    }
+
+    fn describe_ranking(&self, ranking: &Ranking) -> Vec<String> {
+        let mut sentences = match (ranking.open_contests.first(), ranking.behind.first()) {
+            _ if ranking.group.members.len() == 1 => Vec::new(),
+            (Some(win), _) => self.describe_undecided(ranking, win),
+            (None, Some(win)) => self.describe_winner(ranking, win),
+            (None, None) => self.describe_tie(ranking),
+        };
+        if !self.criteria_of(ranking.group.dimension).is_empty() {
+            let position = sentences.len().min(2);
+            sentences.splice(position..position, self.describe_missed_target(ranking));
+        }
+        if ranking.shortfall.is_some() && !sentences.is_empty() {
+            sentences[0] = self.describe_leaders(ranking) + ".";
+            sentences
+                .push("To rank by the faxes that arrive, use `--metric delivered`.".to_owned());
+        }
+        if self.table.plan.compares_files() && ranking.behind.is_empty() {
+            sentences.push(
+                "To compare their failures, use `faxsim failover` with the same files.".to_owned(),
+            );
+        }
+        sentences
+    }
+
+    /// Returns the names of the winners of `ranking` in the study's order, and the verb "is" or "are".
+    fn name_winners(&self, ranking: &Ranking) -> Option<String> {
+        let mut winners = ranking.winners();
+        winners.stable_sort();
+        let verb = if winners.len() == 1 { "is" } else { "are" };
+        (!winners.is_empty()).then(|| format!("{} {verb}", self.names(&ranking.group, &winners)))
+    }
+
+    /// Says who wins under which of several conditions that form no axis.
+    fn describe_conditions(&self) -> Vec<String> {
+        let mut by_winners: Vec<(String, Vec<String>)> = Vec::new();
+        let mut undecided = Vec::new();
+        for ranking in self.asked_rankings() {
+            let condition = self.condition(&ranking.group).trim_start().to_owned();
+            undecided.extend((!ranking.open_contests.is_empty()).then(|| condition.clone()));
+            let Some(winners) = self.name_winners(ranking) else { continue };
+            match by_winners.iter_mut().find(|(known, _)| *known == winners) {
+                Some((_, conditions)) => conditions.push(condition),
+                None => by_winners.push((winners, vec![condition])),
+            }
+        }
+        let [noun, _] = self.nouns(self.subject);
+        let mut sentences = Vec::new();
+        let is_by_policy =
+            self.subject == Dimension::Variation && self.grouping.settings[0].is_empty();
+        let condition = if is_by_policy { "policy" } else { "condition" };
+        match &by_winners[..] {
+            [] if undecided.is_empty() => return self.describe_tie(self.detailed(self.subject)),
+            [] => sentences.push(format!("No {noun} is clearly best under any {condition}.")),
+            [(winners, conditions)] if conditions.len() == self.asked_rankings().count() => {
+                sentences.push(format!("{winners} best under every {condition}."));
+            }
+            [(winners, conditions)] => {
+                sentences.push(format!("{winners} best {}.", join_truncated(conditions.clone())));
+                sentences.push(format!("Elsewhere, no {noun} is clearly better than another."));
+            }
+            _ => {
+                sentences.push(format!("The best {noun} depends on the {condition}."));
+                for (winners, conditions) in by_winners.into_iter().take(MAX_LISTED) {
+                    sentences.push(format!("{winners} best {}.", join_truncated(conditions)));
+                }
+            }
+        }
+        if !undecided.is_empty() {
+            sentences.push(format!(
+                "The best is undecided {}; more `--replications` may decide it.",
+                join_truncated(undecided)
+            ));
+        }
+        sentences
+    }
+
+    /// Names the alternatives that win in `dimension` wherever any do.
+    pub(super) fn describe_common_winners(&self, dimension: Dimension) -> Option<String> {
+        let rankings = self.rankings(dimension);
+        let winners: Vec<_> =
+            rankings.iter().filter_map(|ranking| self.name_winners(ranking)).collect();
+        let first = winners.first().filter(|first| winners.iter().all(|other| other == *first))?;
+        let scope = if winners.len() < rankings.len() { " wherever they differ" } else { "" };
+        Some(format!("Among the {}, {first} best{scope}.", self.nouns(dimension)[1]))
+    }
+
+    /// Returns the singular and the plural for the alternatives of `dimension`.
+    fn nouns(&self, dimension: Dimension) -> [&'static str; 2] {
+        match dimension {
+            Dimension::Policy => ["policy", "policies"],
+            Dimension::Variation if self.table.plan.compares_files() => ["file", "files"],
+            Dimension::Variation => ["variation", "variations"],
+        }
+    }
+
+    /// Returns a phrase such as "a target" for those that the first leader of `ranking` misses.
+    pub(super) fn count_missed_targets(&self, ranking: &Ranking) -> Option<String> {
+        match self.target_values(ranking.leaders[0]).filter(|value| !value.is_met()).count() {
+            0 => None,
+            1 => Some("a target".to_owned()),
+            count => Some(format!("{count} targets")),
+        }
+    }
+
+    /// Names the first target that the first leader of `ranking` misses.
+    pub(super) fn describe_missed_target(&self, ranking: &Ranking) -> Option<String> {
+        let leader = ranking.leaders[0];
+        let value = self.target_values(leader).find(|value| !value.is_met())?;
+        Some(format!(
+            "{} misses the target of {} for {}, with {}{}.",
+            self.name(&ranking.group, leader),
+            self.format_limit(value.criterion)?,
+            self.title(value.criterion.metric),
+            self.format_score(value.criterion.metric, Some(value.criterion), value.mean),
+            if value.is_of_peak_hour { " in a peak hour" } else { "" }
+        ))
     }
 
     /// Returns a clause such as "hardened is best with load=2".
@@ -272,10 +451,11 @@ impl RankedStudy<'_> {
                 format!("the result is undecided between {contenders}{condition}")
             }
             [] => format!("{best} is best{condition}"),
-            others => format!(
-                "{best} leads{condition}, but cannot be distinguished from {}",
-                self.names(group, others)
-            ),
+            _ => {
+                let names: Vec<_> =
+                    leaders.iter().map(|&leader| self.name(group, leader)).collect();
+                format!("{} share the lead{condition}", name_or_count(&names))
+            }
         }
     }
 
@@ -292,19 +472,22 @@ impl RankedStudy<'_> {
 
     /// Returns a phrase such as "undelivered faxes: 13 against 69". The value of `own` comes first.
     fn describe_contrast(&self, contrast: &Contrast) -> String {
-        let [own, other] = self.format_judged(contrast);
-        format!("{}: {own} against {other}", self.criterion_title(contrast))
+        format!(
+            "{}: {}",
+            self.criterion_title(contrast),
+            self.format_judged(contrast, contrast.own)
+        )
     }
 
     /// Says in what the winner of `win` is ahead of its loser.
     pub(super) fn describe_win(&self, group: &Group, win: &Win) -> String {
-        let [losers_value, winners_value] = self.format_judged(&win.reason);
         format!(
-            "{} {} {} in {}: {winners_value} against {losers_value}.",
+            "{} {} {} in {}: {}.",
             self.name(group, win.winner()),
             if win.doubt.is_some() { "leads" } else { "beats" },
             self.name(group, win.loser()),
             self.criterion_title(&win.reason),
+            self.format_judged(&win.reason, win.winner()),
         )
     }
 
@@ -333,20 +516,25 @@ impl RankedStudy<'_> {
     }
 
     /// `win` is that over the best alternative that is not a leader.
-    fn describe_winner(&self, ranking: &Ranking, win: &Win, figures: Figures) -> Vec<String> {
+    fn describe_winner(&self, ranking: &Ranking, win: &Win) -> Vec<String> {
         let Ranking { group, leaders, trade_offs, over_baseline, .. } = ranking;
-        let reservation = if trade_offs.is_empty() || leaders.len() > 1 {
-            ""
-        } else {
-            ", but not in every metric"
+        let reservation = match (self.count_missed_targets(ranking), leaders.len()) {
+            (Some(targets), 1) => format!(", but it misses {targets}"),
+            (Some(targets), _) => format!(", but miss {targets}"),
+            (None, 1) if win.reason.criterion.aspect == Aspect::TieBreaker => {
+                format!(", ahead of {} only in load balance", self.name(group, win.loser()))
+            }
+            (None, 1) if !trade_offs.is_empty() => ", but not in every metric".to_owned(),
+            (None, _) => String::new(),
         };
         let mut sentences = vec![format!("{}{reservation}.", self.describe_leaders(ranking))];
+        if leaders.len() > 2 {
+            sentences.push(format!("{} do not clearly differ.", self.names(group, leaders)));
+        }
         sentences.push(self.describe_win(group, win));
-        if let Some(other_win) = over_baseline
-            && other_win.loser() != win.loser()
-            && figures == Figures::InSentences
+        if let Some(other_win) = over_baseline.filter(|other_win| other_win.loser() != win.loser())
         {
-            sentences.push(self.describe_win(group, other_win));
+            sentences.push(self.describe_win(group, &other_win));
         }
         for contrast in trade_offs.iter().take(MAX_LISTED) {
             sentences.push(format!(
@@ -378,34 +566,12 @@ impl RankedStudy<'_> {
         sentences
     }
 
-    /// Names the winners wherever that of the `main` ranking is behind.
-    pub(super) fn describe_other_conditions(&self, main: &Ranking) -> Option<String> {
-        let (best, mut clauses) = (self.name(&main.group, main.leaders[0]), Vec::new());
-        for ranking in self.rankings(self.subject) {
-            let mut behind = ranking.behind.iter();
-            if behind
-                .any(|win| main.behind.is_empty() || self.name(&ranking.group, win.loser()) == best)
-            {
-                clauses.push(self.describe_leaders(ranking));
-            }
-        }
-        let more = match clauses.split_off(clauses.len().min(MAX_LISTED)).len() {
-            0 => String::new(),
-            count => format!("; and the order differs in {count} more"),
-        };
-        (!clauses.is_empty()).then(|| format!("However, {}{more}.", clauses.join("; ")))
-    }
-
     /// Describes a study in which no alternative is clearly behind another.
     fn describe_tie(&self, main: &Ranking) -> Vec<String> {
         let plan = self.table.plan;
-        let [noun, plural] = match self.subject {
-            Dimension::Policy => ["policy", "policies"],
-            Dimension::Variation if plan.compares_files() => ["file", "files"],
-            Dimension::Variation => ["variation", "variations"],
-        };
+        let [noun, plural] = self.nouns(self.subject);
         let mut gaps = Vec::new();
-        for ranking in std::iter::once(main).chain(self.rankings(self.subject)) {
+        for ranking in std::iter::once(main).chain(self.asked_rankings()) {
             gaps.extend(ranking.from_baseline.values().map(|gap| (&ranking.group, gap)));
         }
         if gaps.is_empty() {
@@ -428,9 +594,8 @@ impl RankedStudy<'_> {
                 self.advice_for_identical_results().to_owned(),
             ];
         }
-        let has_other_winner =
-            self.rankings(self.subject).iter().any(|ranking| !ranking.behind.is_empty());
-        let scope = if has_other_winner {
+        let scope = if self.rankings(self.subject).iter().any(|ranking| !ranking.behind.is_empty())
+        {
             format!(" under {}", self.policy_name(main.group.baseline))
         } else {
             String::new()
@@ -443,15 +608,11 @@ impl RankedStudy<'_> {
             let means =
                 format::capitalise(&self.describe_means(group, gap.metric, [gap.own, gap.other]));
             let means = format!("{means}{}.", self.condition(group));
-            if self.criteria().is_empty() {
+            if self.criteria_of(self.subject).is_empty() {
                 return vec![means, self.describe_difference(gap)];
             }
             let meets_target = |side: Alternative| {
-                let mut rankings = self.rankings(self.subject).iter();
-                let values = rankings.find_map(|ranking| ranking.targets.get(&side));
-                values
-                    .into_iter()
-                    .flatten()
+                self.target_values(side)
                     .any(|value| value.criterion.metric == gap.metric && value.is_met())
             };
             let reason = if meets_target(gap.own) && meets_target(gap.other) {
@@ -464,7 +625,7 @@ impl RankedStudy<'_> {
             };
             return vec![headline, means + reason];
         }
-        if !self.criteria().is_empty() {
+        if !self.criteria_of(self.subject).is_empty() {
             return vec![
                 headline,
                 "The differences in these runs are too small to matter.".to_owned(),
@@ -496,7 +657,8 @@ impl RankedStudy<'_> {
     /// Returns a metric of the ranking that counts faxes within a time, but has no value for an alternative
     /// because that time outlasts its runs.
     fn unfinished_service_level(&self) -> Option<usize> {
-        let ranked: Vec<_> = self.criteria().iter().map(|criterion| criterion.metric).collect();
+        let ranked: Vec<_> =
+            self.criteria_of(self.subject).iter().map(|criterion| criterion.metric).collect();
         let mut partial = self.table.partial.iter().map(|(at, _)| *at);
         let [.., metric] =
             partial.find(|&at| ranked.contains(&at[2]) && self.table.get(at).mean.is_none())?;
@@ -592,10 +754,12 @@ pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
     match multiple {
         Some(multiple) => {
             let advised = ranking.replications.max(1) * multiple as usize;
-            format!("That is not certain after {runs}; `--replications {advised}` may decide it")
+            format!(
+                "The result is not certain after {runs}; `--replications {advised}` may decide it"
+            )
         }
         None => format!(
-            "That is not certain after {runs}, and a hundred times as many may not decide it"
+            "The result is not certain after {runs}, and a hundred times as many may not decide it"
         ),
     }
 }
@@ -617,7 +781,7 @@ pub(super) fn without_file_key(name: &str) -> &str {
 
 /// Joins `items` with commas and "and". If two or more items follow the first `MAX_LISTED`, they
 /// are replaced by their count.
-fn join_truncated(mut items: Vec<String>) -> String {
+pub(super) fn join_truncated(mut items: Vec<String>) -> String {
     if items.len() > MAX_LISTED + 1 {
         let omitted = items.split_off(MAX_LISTED).len();
         items.push(format!("{omitted} more"));

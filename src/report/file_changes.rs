@@ -54,6 +54,26 @@ impl FileChanges {
         }
     }
 
+    /// Names the first change in a few words, as in "fax.lines 4 → 6".
+    pub(super) fn to_phrase(&self) -> String {
+        const MAX_LENGTH: usize = 14;
+        let Some(change) = self.keys.first() else { return "the same settings".to_owned() };
+        let [before, after] = change
+            .values()
+            .map(|value| abbreviate(value, MAX_LENGTH).replace(char::is_control, " "));
+        let key = match change.path.split_once('.') {
+            Some((_, rest)) if rest.contains('.') => rest,
+            _ if change.path == "rules" => "policy",
+            _ => &change.path,
+        };
+        let others = if self.keys.len() > 1 {
+            format!(", and {} more", self.keys.len() - 1)
+        } else {
+            String::new()
+        };
+        format!("{key} {before} → {after}{others}")
+    }
+
     /// Names the first few changes in one sentence.
     pub(super) fn to_sentence(&self) -> String {
         const MAX_NAMED: usize = 3;

@@ -11,6 +11,12 @@ pub(crate) const PERCENTILES_NAME: &str = "delivery-percentiles";
 pub(crate) const PERCENTILES_FILE: &str = "delivery-percentiles.csv";
 pub(crate) const FIRST_RUN_NAME: &str = "first-run-backlog";
 pub(crate) const FIRST_RUN_FILE: &str = "first-run-backlog.csv";
+pub(crate) const LOSSES_NAME: &str = "undelivered-causes";
+pub(crate) const LOSSES_FILE: &str = "undelivered-causes.csv";
+pub(crate) const TIMES_NAME: &str = "time-causes";
+pub(crate) const TIMES_FILE: &str = "time-causes.csv";
+pub(crate) const RANGES_NAME: &str = "ranges";
+pub(crate) const RANGES_FILE: &str = "ranges.csv";
 /// Follows a chart's name, with a number, in the file names of its further parts.
 pub(crate) const PART_SUFFIX: &str = "-part";
 

@@ -49,9 +49,11 @@ fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -
         Standing::Incomparable => "cannot be compared with",
         Standing::Worse => "is clearly worse than",
     };
-    let [own, baseline] = match &contrast {
-        Some(contrast) => study.format_judged(contrast),
-        None => [member, group.baseline].map(|side| study.format_mean(side.at(metric))),
+    let values = match &contrast {
+        Some(contrast) => study.format_judged(contrast, member),
+        None => [member, group.baseline]
+            .map(|side| study.format_mean(side.at(metric)))
+            .join(" against "),
     };
     let is_coverage =
         contrast.is_some_and(|contrast| contrast.criterion.aspect == Aspect::Coverage);
@@ -61,11 +63,7 @@ fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -
         study.name(group, group.baseline),
         study.condition(group),
         study.table.plan.metrics[metric].name,
-        if is_coverage {
-            format!("its time covers {own} of the faxes, against {baseline}")
-        } else {
-            format!("{own} against {baseline}")
-        },
+        if is_coverage { format!("its time covers {values} of the faxes") } else { values },
     )
 }
 

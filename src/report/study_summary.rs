@@ -3,15 +3,23 @@
 use super::comparison::{correlated_batches_warning, partial_values_warning};
 use super::conclusion::Figures;
 use super::file_changes::conditions_prefix;
+use super::format::capitalise;
 use super::metric_labels::metric_title;
+use super::scoreboard::{BoardBuilder, BoardSize, MISS_MARK, Scoreboard};
 use super::screen::{Cell, Summary, Table, Tone};
+use super::sweep_verdict::SweepWording;
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{DEFAULT_HARMS, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::DELIVERED_SHARE;
-use crate::record::ranking::{Gap, RankedStudy};
+use crate::record::ranking::{Gap, RankedStudy, Ranking, StudyCriterion};
+use crate::record::sweep_ranges::{Attainment, SweepRanges};
 
+/// The most values of a sweep that its table shows.
+const MAX_VALUES: usize = 10;
+/// The sentences after the verdict always show up to this length, which is two lines.
+const MAX_LEAD_LENGTH: usize = 155;
 const MAX_ROWS: usize = 10;
 /// The states of a fax that the [`DEFAULT_HARMS`] count.
 const HARM_STATES: [&str; 4] = ["undelivered", "lost", "duplicated", "late"];
@@ -23,115 +31,152 @@ impl RankedStudy<'_> {
         let mut sentences = self.describe_result(Figures::InTable);
         let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
         sentences[0].insert_str(0, &conditions_prefix(&conditions));
-        let mut metrics = self.shown_metrics();
-        let mut table = if self.rankings(self.series()).len() > 1 {
-            let deciding = self.main(self.subject).deciding_metrics().first().copied();
-            metrics = vec![deciding.or(metrics.first().copied()).unwrap_or(0)];
-            self.sweep_table(metrics[0])
-        } else {
-            self.metric_table(&metrics)
-        };
-        table.truncate(MAX_ROWS);
-        let mut findings = Vec::from_iter(self.describe_absent_harms());
-        let mut partial = self.table.partial.iter();
-        if partial.any(|([.., metric], _)| metrics.contains(metric))
-            || sentences.concat().contains('*')
-        {
-            findings.extend(partial_values_warning(self.table));
+        let further = sentences.split_off(lead_end(&sentences));
+        let mut summary = Summary::new(sentences, Tone::Neutral);
+        let ranges = SweepRanges::of(self).filter(|ranges| ranges.asked_curves().len() > 1);
+        let mut has_marks = summary.lead.concat().contains('*') || summary.verdict.contains('*');
+        match (ranges, self.sole_ranking()) {
+            (Some(ranges), _) => summary.tables.push(self.sweep_table(&ranges)),
+            (None, Some(ranking)) if ranking.group.members.len() <= 2 => {
+                summary.tables.push(self.metric_table(ranking));
+                summary.findings.extend(further.iter().cloned());
+            }
+            (None, _) => summary.tables = self.scoreboards(changes, &mut summary.findings),
         }
-        findings.push(correlated_batches_warning(plan, self.table.findings));
-        Summary {
-            tables: vec![table],
-            findings,
-            details: changes.iter().map(FileChanges::to_sentence).collect(),
-            ..Summary::new(sentences, Tone::Neutral)
-        }
+        has_marks |= summary.tables.iter().any(|table| table.contains("*"));
+        let causes: Vec<_> =
+            self.describe_losses().into_iter().chain(self.describe_times()).collect();
+        // What would decide a study matters more than why its alternatives differ.
+        summary.details =
+            if self.is_undecided() { [further, causes] } else { [causes, further] }.concat();
+        summary.details.retain(|sentence| !summary.findings.contains(sentence));
+        summary.details.extend(self.describe_absent_harms());
+        summary.details.extend(changes.iter().map(FileChanges::to_sentence));
+        summary.findings.extend(self.describe_collapse());
+        summary.findings.extend(partial_values_warning(self.table).filter(|_| has_marks));
+        summary.findings.push(correlated_batches_warning(plan, self.table.findings));
+        summary
     }
 
-    /// Returns `metric` with a row for each condition, such as a load, and a column for each alternative.
-    fn sweep_table(&self, metric: usize) -> Table {
-        let dimension = self.series();
-        let groups: Vec<_> =
-            self.rankings(dimension).iter().map(|ranking| &ranking.group).collect();
-        let mut names = Vec::new();
-        for group in &groups {
-            for name in group.members.iter().map(|&member| self.name(group, member)) {
-                if !names.contains(&name) {
-                    names.push(name);
+    /// Returns a table for each ranking, as far as they fit. Adds a sentence to `findings` if some do not.
+    fn scoreboards(&self, changes: &[FileChanges], findings: &mut Vec<String>) -> Vec<Table> {
+        /// The headings, the targets and an empty line.
+        const ROWS_AROUND: usize = 3;
+        let mut tables = Vec::new();
+        let mut rows = 0;
+        for ranking in self.asked_rankings() {
+            rows += ranking.group.members.len().min(MAX_ROWS) + ROWS_AROUND;
+            if rows > MAX_ROWS + 2 * ROWS_AROUND && !tables.is_empty() {
+                let hidden = self.asked_rankings().count() - tables.len();
+                findings.push(format!("Conditions that are not shown: {hidden}."));
+                break;
+            }
+            let size = BoardSize { rows: MAX_ROWS, named_columns: usize::MAX };
+            let board = BoardBuilder { study: self, ranking, changes }.build(size);
+            tables.push(lay_out(board, self.sole_ranking().is_none()));
+        }
+        tables
+    }
+
+    /// Returns the value that was judged, with a row for each curve and a column for each value of the sweep.
+    fn sweep_table(&self, ranges: &SweepRanges<'_>) -> Table {
+        let wording = SweepWording { study: self, ranges };
+        let metric = ranges.main_metric().unwrap_or(0);
+        let target = ranges.main_criterion().filter(|criterion| criterion.limit().is_some());
+        let positions = shown_positions(ranges);
+        let labels = positions.iter().map(|&position| ranges.labels[position].as_str());
+        let mut table = Table::new([ranges.sweep.axis.path.as_str()].into_iter().chain(labels));
+        for panel in ranges.asked_panels() {
+            for (index, curve) in panel.curves.iter().enumerate() {
+                let mut name = wording.curve_name(curve);
+                if ranges.asked_panels().len() > 1 {
+                    name = format!("{name}, {}", wording.panel_title(panel));
                 }
+                let mut row = vec![Cell::from(name)];
+                for &position in &positions {
+                    let is_best = panel.leads[position]
+                        .as_ref()
+                        .is_some_and(|lead| lead.curves.contains(&index));
+                    let cell = curve.members[position]
+                        .map(|member| self.sweep_cell(member, metric, target, is_best));
+                    row.push(cell.unwrap_or_default());
+                }
+                table.push(row);
             }
         }
-        let mut title = metric_title(&self.table.plan.metrics[metric].name);
-        let mut conditions = Vec::new();
-        for variation in groups.iter().map(|group| group.baseline.variation) {
-            conditions.push(match dimension {
-                Dimension::Policy => self.variation_name(variation),
-                Dimension::Variation => &self.grouping.settings[variation],
-            });
-        }
-        // Variations have long names, so the table will turn, and then needs short headings.
-        if dimension == Dimension::Variation
-            && let Some((key, value)) = conditions[0].split_once('=')
-            && !value.contains('=')
-        {
-            title = format!("{title}, by {key}");
-            for condition in &mut conditions {
-                *condition = condition.split_once('=').map_or(*condition, |(_, value)| value);
-            }
-        }
-        let mut table = Table::new([title].into_iter().chain(names.clone()));
-        table.verdict_row = groups.iter().position(|group| group.members.contains(&self.leader()));
-        for (group, condition) in groups.into_iter().zip(conditions) {
-            let mut row = vec![Cell::from(condition)];
-            for name in &names {
-                let member =
-                    group.members.iter().find(|&&member| self.name(group, member) == *name);
-                row.push(
-                    member.map(|&own| self.mean_cell(own, metric, dimension)).unwrap_or_default(),
-                );
-            }
-            table.push(row);
-        }
+        let unit = self.display_unit(metric);
+        let mut note = capitalise(&metric_title(&self.table.plan.metrics[metric].name));
+        note.extend(
+            target.filter(|&target| ranges.has_peak_hours(target)).map(|_| " in the worst hour"),
+        );
+        note.extend((!unit.name.is_empty()).then(|| format!(", in {}", unit.name)));
+        let marks = [(MISS_MARK, "misses the target"), ("?", "borderline")];
+        let used = marks.into_iter().filter(|(mark, _)| table.contains(mark));
+        let legend: Vec<_> = used.map(|(mark, meaning)| format!("{mark} {meaning}")).collect();
+        table.note = format!("{note}\n{}", legend.join("   "));
         table.may_turn = true;
+        table.truncate(MAX_ROWS);
         table
     }
 
-    /// Returns the metrics of the policies or of the variations. Two alternatives also get their difference.
-    fn metric_table(&self, metrics: &[usize]) -> Table {
-        let plan = self.table.plan;
-        let mut members = Vec::new();
+    fn sweep_cell(
+        &self,
+        member: Alternative,
+        metric: usize,
+        target: Option<StudyCriterion>,
+        is_best: bool,
+    ) -> Cell {
+        let judged = target.and_then(|target| self.judged_value(member, target));
+        let Some(mean) = judged.map(|value| value.mean).or(self.table.get(member.at(metric)).mean)
+        else {
+            return Cell::from("-");
+        };
+        let text = self.format_score(metric, target, mean);
+        let number = text.trim_end_matches(&self.display_unit(metric).suffix());
+        let partial = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
+        match judged.map(Attainment::of) {
+            Some(Attainment { is_borderline: true, .. }) => {
+                Cell::new(format!("? {number}{partial}"), Tone::Doubtful)
+            }
+            Some(Attainment { is_met: false, .. }) => {
+                Cell::new(format!("{MISS_MARK} {number}{partial}"), Tone::Bad)
+            }
+            _ => Cell::new(
+                format!("{number}{partial}"),
+                if is_best { Tone::Good } else { Tone::Neutral },
+            ),
+        }
+    }
+
+    /// Returns the metrics of one alternative, or of two with their difference.
+    fn metric_table(&self, ranking: &Ranking) -> Table {
+        let group = &ranking.group;
         let mut headings = vec![String::new()];
-        for variation in 0..plan.variations.len() {
-            for policy in 0..plan.rules.len() {
-                let member = Alternative { variation, policy };
-                members.push(member);
-                headings.push(match plan.variations.len() {
-                    1 => self.policy_name(member),
-                    _ => self.variation_name(variation).to_owned(),
-                });
-            }
-        }
-        headings.extend((members.len() == 2).then(|| "difference".to_owned()));
+        headings.extend(group.members.iter().map(|&member| self.name(group, member)));
+        headings.extend((group.members.len() == 2).then(|| "difference".to_owned()));
         let mut table = Table::new(headings);
-        for &metric in metrics {
-            let mut row = vec![Cell::from(metric_title(&plan.metrics[metric].name))];
-            row.extend(members.iter().map(|&member| self.mean_cell(member, metric, self.subject)));
-            if let Some(gap) = members.iter().find_map(|&own| self.gap(own, metric, self.subject)) {
-                row.push(self.difference_cell(gap));
-            }
+        for metric in self.shown_metrics() {
+            let mut row = vec![Cell::from(metric_title(&self.table.plan.metrics[metric].name))];
+            row.extend(group.members.iter().map(|&member| self.mean_cell(ranking, member, metric)));
+            let mut gaps =
+                group.members.iter().filter_map(|&own| ranking.from_baseline.get(&(own, metric)));
+            row.extend(gaps.next().map(|gap| self.difference_cell(gap)));
             table.push(row);
+            if let Some(row) = self.worst_hour_row(ranking, metric) {
+                table.push(row);
+            }
         }
-        table.may_turn = members.len() > 2;
-        if plan.variations.len() > 2 {
-            table = table.turned();
-            table.verdict_row = members.iter().position(|&member| member == self.leader());
-        }
+        table.truncate(MAX_ROWS);
         table
     }
 
-    /// Returns the alternative that leads in the ranking of the verdict.
-    fn leader(&self) -> Alternative {
-        self.main(self.subject).leaders[0]
+    fn worst_hour_row(&self, ranking: &Ranking, metric: usize) -> Option<Vec<Cell>> {
+        let mut row = vec![Cell::from("\u{a0}\u{a0}in the worst hour")];
+        row.extend(
+            self.format_worst_hours(&ranking.group.members, metric)?.into_iter().map(Cell::from),
+        );
+        row.extend((ranking.group.members.len() == 2).then(Cell::default));
+        Some(row)
     }
 
     /// Returns the metrics that the user has named, or else the delivery time, the harms that occur, and
@@ -149,7 +194,7 @@ impl RankedStudy<'_> {
             .flatten()
             .flat_map(|ranking| ranking.from_baseline.values())
             .collect();
-        let deciding = self.main(self.subject).deciding_metrics();
+        let deciding = self.detailed(self.subject).deciding_metrics();
         metrics.retain(|&metric| {
             table.delivery_time() == Some(metric)
                 || deciding.contains(&metric)
@@ -159,14 +204,8 @@ impl RankedStudy<'_> {
         metrics
     }
 
-    /// Returns the difference of `member` from its baseline in `dimension`.
-    fn gap(&self, member: Alternative, metric: usize, dimension: Dimension) -> Option<&Gap> {
-        let mut rankings = self.rankings(dimension).iter();
-        rankings.find_map(|ranking| ranking.from_baseline.get(&(member, metric)))
-    }
-
-    fn mean_cell(&self, member: Alternative, metric: usize, dimension: Dimension) -> Cell {
-        let tone = self.gap(member, metric, dimension).map_or(Tone::Neutral, tone_of);
+    fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Cell {
+        let tone = ranking.from_baseline.get(&(member, metric)).map_or(Tone::Neutral, tone_of);
         // All means of a metric get the digits that the typical interval supports.
         let findings = self.table.for_metric(metric);
         let mut intervals: Vec<_> = findings.filter_map(|finding| finding.mean?.interval).collect();
@@ -202,6 +241,73 @@ impl RankedStudy<'_> {
             (last, others) => format!("No fax was {} or {last}.", others.join(", ")),
         })
     }
+}
+
+/// Returns the number of `sentences` that form the verdict and its lead.
+fn lead_end(sentences: &[String]) -> usize {
+    let mut length = 0;
+    let fitting = sentences.iter().skip(1).take_while(|sentence| {
+        length += sentence.len() + 1;
+        length <= MAX_LEAD_LENGTH
+    });
+    (1 + fitting.count().max(1)).min(sentences.len())
+}
+
+/// Chooses the values of a sweep that its table shows: both sides of each change in the targets, and then ever
+/// closer ones.
+fn shown_positions(ranges: &SweepRanges<'_>) -> Vec<usize> {
+    let last = ranges.values.len() - 1;
+    let mut candidates = vec![0, last];
+    for curve in ranges.asked_curves() {
+        let is_met = |attainment: &Option<Attainment>| attainment.is_some_and(|own| own.is_met);
+        for (position, pair) in ranges.common_attainments(curve).windows(2).enumerate() {
+            if is_met(&pair[0]) != is_met(&pair[1]) {
+                candidates.extend([position, position + 1]);
+            }
+        }
+    }
+    candidates.extend((1..MAX_VALUES).map(|step| step * last / (MAX_VALUES - 1)));
+    let mut positions = Vec::new();
+    for position in candidates {
+        if positions.len() < MAX_VALUES && !positions.contains(&position) {
+            positions.push(position);
+        }
+    }
+    positions.stable_sort();
+    positions
+}
+
+/// `names_condition` is set if the study has several scoreboards.
+fn lay_out(board: Scoreboard, names_condition: bool) -> Table {
+    let corner = if names_condition { board.condition } else { String::new() };
+    let headings = board.columns.iter().map(|column| column.heading.clone());
+    let mut table = Table::new([corner, String::new()].into_iter().chain(headings));
+    table.remark_column = Some(1);
+    // A cell keeps spaces that do not break.
+    let place_width = board.rows.iter().map(|row| row.place.len()).max().unwrap_or(0);
+    let labelled = |place: &str, name: &str| match place_width {
+        0 => name.to_owned(),
+        _ => format!("{place}{}{name}", "\u{a0}".repeat(1 + place_width - place.len())),
+    };
+    for row in board.rows {
+        let place = if row.is_reference { "-" } else { &row.place };
+        let tone = if row.is_winner { Tone::Good } else { Tone::Neutral };
+        let mut cells = vec![Cell::new(labelled(place, &row.name), tone), Cell::from(row.summary)];
+        for score in row.scores {
+            cells.push(if score.misses_target {
+                Cell::new(format!("{MISS_MARK} {}", score.text), Tone::Bad)
+            } else {
+                Cell::from(score.text)
+            });
+        }
+        table.push(cells);
+    }
+    if board.columns.iter().any(|column| column.target.is_some()) {
+        let limits = board.columns.iter().map(|column| column.target.clone().unwrap_or_default());
+        table.push([labelled("", "target"), String::new()].into_iter().chain(limits));
+    }
+    [board.legend.join("   "), board.notes.join(" ")].join("\n").trim().clone_into(&mut table.note);
+    table
 }
 
 fn tone_of(gap: &Gap) -> Tone {

@@ -1,4 +1,4 @@
-//! The data of a study's charts of delivery time and backlog.
+//! The data of a study's charts of delivery time, backlog and ranges.
 
 use std::io::Write;
 
@@ -10,6 +10,7 @@ use crate::record::metrics::percentile_family;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, PERCENTILES, TimePercentiles};
 use crate::record::study::StudyPlan;
+use crate::record::sweep_ranges::{Attainment, SweepRanges};
 use crate::report::csv::text_cell;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, mean_from_moments};
 use crate::statistics::moments::Moments;
@@ -25,7 +26,7 @@ pub(super) fn read_percentiles(
     replications: &[u32],
 ) -> Result<Option<TimePercentiles>, StoreError> {
     let plan = study.table.plan;
-    let members = &study.main(study.subject).group.members;
+    let members = &study.detailed(study.subject).group.members;
     let Some(metric) = study.table.delivery_time() else { return Ok(None) };
     let Some(family) = percentile_family(&plan.metrics[metric].name) else { return Ok(None) };
     if study.x_axis.is_some() || plan.variations.len() * plan.rules.len() > MAX_WITH_PERCENTILES {
@@ -93,6 +94,58 @@ pub(super) fn write_first_runs(
         for (index, mean) in backlog.iter().enumerate() {
             let from = measured.from.as_secs_f64() + step * index as f64;
             out.write_record(keys.iter().chain(&[format!("{from:.3}"), mean.to_string()]))?;
+        }
+    }
+    Ok(out.flush()?)
+}
+
+/// Writes what the strips and the curves of a sweep's first chart show, with a row for each point.
+pub(super) fn write_ranges(
+    study: &RankedStudy<'_>,
+    ranges: &SweepRanges<'_>,
+    out: impl Write,
+) -> csv::Result<()> {
+    let plan = study.table.plan;
+    let mut out = csv::Writer::from_writer(out);
+    out.write_record([
+        "variation",
+        "rules",
+        "best",
+        "targets",
+        "metric",
+        "mean",
+        "mean_low",
+        "mean_high",
+    ])?;
+    let Some(metric) = ranges.main_metric() else { return Ok(()) };
+    let target = ranges.main_criterion().filter(|criterion| criterion.limit().is_some());
+    for panel in ranges.asked_panels() {
+        for (index, curve) in panel.curves.iter().enumerate() {
+            for (position, attainment) in ranges.attainments(curve).into_iter().enumerate() {
+                let Some(member) = curve.members[position] else { continue };
+                let is_best =
+                    panel.leads[position].as_ref().map(|lead| lead.curves.contains(&index));
+                let judged = target.and_then(|target| study.judged_value(member, target));
+                let mean =
+                    judged.map(|value| value.mean).or(study.table.get(member.at(metric)).mean);
+                let interval = mean.and_then(|mean| mean.interval);
+                let numbers = [
+                    mean.map(|mean| mean.value),
+                    interval.map(|it| it.low),
+                    interval.map(|it| it.high),
+                ];
+
+                let mut cells = key_cells(plan, member).to_vec();
+                cells.push(is_best.map(|is_best| is_best.to_string()).unwrap_or_default());
+                cells.push(attainment.map_or("", Attainment::name).to_owned());
+                cells.push(text_cell(&plan.metrics[metric].name));
+                cells.extend(
+                    numbers.map(|number| {
+                        number.map(|number| format!("{number:.6}")).unwrap_or_default()
+                    }),
+                );
+                out.write_record(cells)?;
+            }
         }
     }
     Ok(out.flush()?)

@@ -231,7 +231,7 @@ impl StudyManifest {
     }
 
     /// Returns the name and hash of each scenario file.
-    pub(super) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
         let further = self.further_files.iter().map(|(name, hash)| (&**name, &**hash));
         std::iter::once((&*self.scenario, &*self.blake3)).chain(further)
     }

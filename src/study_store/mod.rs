@@ -12,6 +12,7 @@
 //! - `result_files` replaces results, and records their hashes.
 
 pub(crate) mod answers;
+pub(crate) mod breakdowns;
 pub(crate) mod builds;
 mod chart_data;
 mod error;

@@ -15,6 +15,7 @@ use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
 use crate::scenario::quoted_list;
 use crate::statistics::estimate::PooledSample;
+use crate::statistics::moments::Moments;
 
 /// The findings from the units that have been added so far.
 pub(crate) struct StoredFindings {
@@ -24,8 +25,8 @@ pub(crate) struct StoredFindings {
     coverage: CompactMap<FindingIndex, PooledSample>,
     runs: usize,
     runs_without_fault: usize,
-    /// Whether all runs so far are known to have offered no fax.
-    pub(crate) lacks_faxes: bool,
+    /// The faxes of each run under the first policy, by variation. Older journals may lack them.
+    offered: Vec<Moments>,
 }
 
 impl StoredFindings {
@@ -36,7 +37,7 @@ impl StoredFindings {
             coverage: CompactMap::new(),
             runs: 0,
             runs_without_fault: 0,
-            lacks_faxes: true,
+            offered: vec![Moments::default(); plan.variations.len()],
         }
     }
 
@@ -57,7 +58,9 @@ impl StoredFindings {
         let mut values = Vec::new();
         let mut weights = Vec::new();
         for (policy, run) in (0..plan.rules.len()).cycle().zip(&runs) {
-            self.lacks_faxes &= run.offered == Some(0.0);
+            if let Some(offered) = run.offered.filter(|_| policy == 0) {
+                self.offered[variation].add(offered);
+            }
             values.push(run.metrics.iter().map(|metric| metric.value).collect());
             weights.push(run.metrics.iter().map(|metric| metric.weight).collect());
             for (metric, own) in run.metrics.iter().enumerate() {
@@ -69,6 +72,13 @@ impl StoredFindings {
         self.findings.exact_variations[variation] = plan.batches == 1 && runs[0].is_exact;
         self.findings.add_weighted(variation, &values, &weights);
         Ok(())
+    }
+
+    /// Returns the mean number of faxes in a whole run of each variation, or none if that is not known.
+    pub(crate) fn mean_offered(&self) -> Vec<f64> {
+        let batches = f64::from(self.findings.plan().batches);
+        let means = self.offered.iter().map(|moments| Some(batches * moments.mean()?));
+        means.collect::<Option<_>>().unwrap_or_default()
     }
 
     /// Returns the findings for [`FindingsTable::partial`].

@@ -6,19 +6,20 @@ use std::io;
 use super::StoreError;
 use super::journal::Journal;
 use super::result_files::ResultFiles;
-use super::{chart_data, load_balance};
+use super::{breakdowns, chart_data, load_balance};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, RunDetails};
-use crate::record::study::StudyPlan;
+use crate::record::study_context::{LOSS_SEGMENTS, TIME_SEGMENTS};
+use crate::record::sweep_ranges::SweepRanges;
 use crate::report::diagram::{self, Diagram};
 use crate::report::figure::Size;
 use crate::report::figure::study::{Placement, StudyCharts, shown_members};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, FIRST_RUN_FILE, LOAD_FILE, PERCENTILES_FILE, RUNS_FILE, SUMMARY_FILE,
-    SUMMARY_JSON_FILE,
+    DIFFERENCES_FILE, FIRST_RUN_FILE, LOAD_FILE, LOSSES_FILE, PERCENTILES_FILE, RANGES_FILE,
+    RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMES_FILE,
 };
 use crate::report::page::{FILE, study as page};
 use crate::report::{comparison, json};
@@ -101,7 +102,7 @@ fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
         return vec![study.conclusion.worst_variation];
     }
     let mut variations: Vec<_> = study
-        .main(Dimension::Variation)
+        .detailed(Dimension::Variation)
         .group
         .members
         .iter()
@@ -118,7 +119,7 @@ fn read_details(
     replications: &[u32],
 ) -> Result<RunDetails, StoreError> {
     let plan = study.table.plan;
-    let members = shown_members(study, study.main(study.series()));
+    let members = shown_members(study, study.detailed(study.series()));
     let mut details = RunDetails::default();
     for &member in &members {
         let mut runs = Vec::new();
@@ -143,10 +144,11 @@ fn read_details(
 /// Stages the data file of each optional chart. Drops its `details` if a user's file is in its way.
 fn stage_details(
     files: &mut ResultFiles<'_>,
-    plan: &StudyPlan,
+    study: &RankedStudy<'_>,
     details: &mut RunDetails,
     warnings: &mut Vec<String>,
 ) -> Result<(), StoreError> {
+    let plan = study.table.plan;
     let mut is_free = |files: &ResultFiles<'_>, data_file: &str, figure: &str| {
         has_free_names(files, &[data_file, &data_file.replace(".csv", ".svg")], figure, warnings)
     };
@@ -171,6 +173,30 @@ fn stage_details(
     } else {
         first_runs.clear();
     }
+    let losses = &study.context.losses;
+    // The chart would only show noise for less than a fax in twenty runs.
+    if losses.values().flatten().any(|&faxes| faxes >= 0.05)
+        && is_free(files, LOSSES_FILE, "chart of undelivered faxes")
+    {
+        files.stage(LOSSES_FILE, &mut |out| {
+            breakdowns::write_csv(plan, &LOSS_SEGMENTS, losses, "faxes", out)
+        })?;
+        details.has_losses = true;
+    }
+    if let Some((_, times)) = &study.context.times
+        && is_free(files, TIMES_FILE, "chart of a fax's time")
+    {
+        files.stage(TIMES_FILE, &mut |out| {
+            breakdowns::write_csv(plan, &TIME_SEGMENTS, times, "seconds", out)
+        })?;
+        details.has_times = true;
+    }
+    if let Some(ranges) = SweepRanges::of(study).filter(|ranges| ranges.main_metric().is_some())
+        && is_free(files, RANGES_FILE, "file of its first chart")
+    {
+        files.stage(RANGES_FILE, &mut |out| chart_data::write_ranges(study, &ranges, out))?;
+        details.has_ranges_file = true;
+    }
     Ok(())
 }
 
@@ -187,7 +213,7 @@ pub(crate) fn stage_report<E: From<StoreError>>(
     let mut details = read_details(study, journal, replications)?;
     details.first_runs.clone_from(&context.first_runs);
     let mut warnings = context.warnings.to_vec();
-    stage_details(files, study.table.plan, &mut details, &mut warnings)?;
+    stage_details(files, study, &mut details, &mut warnings)?;
     let mut sites = Vec::new();
     if let Some(design) = context.design
         && has_free_names(files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)

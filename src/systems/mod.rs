@@ -82,6 +82,23 @@ pub const BUILT_IN_POLICIES: [PolicyInfo; 8] = [
     },
 ];
 
+/// What each of the [`BUILT_IN_POLICIES`] does, in few enough words for a row of a table.
+const SUMMARIES: [&str; BUILT_IN_POLICIES.len()] = [
+    "each server works alone",
+    "asks peers to take over",
+    "fault-tolerant takeover",
+    "overflows to one peer",
+    "overflows down a list",
+    "sends at lowest cost",
+    "all share one queue",
+    "pools lines at no cost",
+];
+
+/// Returns a few words on what the policy `name` does, if it is built in and has its usual selection strategy.
+pub(crate) fn summary_of(name: &str) -> Option<&'static str> {
+    BUILT_IN_POLICIES.iter().position(|policy| policy.name == name).map(|index| SUMMARIES[index])
+}
+
 /// A policy with its settings: the value of a scenario's `rules` key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[doc(alias = "Policy")]

@@ -6,7 +6,7 @@ use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::monitor::Monitor;
-use crate::analysis::policies::resolve;
+use crate::analysis::policies::{expand_all, resolve};
 use crate::experiment::design::{Design, path_of, variations};
 use crate::experiment::stopping::{Precision, StoppingRule};
 use crate::ordering::CompactSet;
@@ -69,7 +69,7 @@ impl CompareRequest {
         let policies: Vec<&str> = if self.rules.is_empty() {
             default_policies(analysis, &study)
         } else {
-            self.rules
+            expand_all(&self.rules, &loaded.scenario)
                 .iter()
                 .map(|name| resolve_policy("--policy", name))
                 .collect::<Result<_, _>>()?
@@ -277,7 +277,7 @@ impl CompareRequest {
             && Sweep::of_key(plan, key).is_none()
         {
             return Err(invalid(format_args!(
-                "--x {key}: name a key to which --vary gives several numbers in one unit"
+                "--x {key}: name a key to which --vary gives several numbers or quantities"
             )));
         }
         let names_policies = !self.rules.is_empty()

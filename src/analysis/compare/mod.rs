@@ -29,6 +29,7 @@ use crate::report::origin::{Command, option_args};
 use crate::scenario::{Scenario, canonical_policy_name};
 use crate::simulation::RunStopped;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::study_store::breakdowns;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::pooling::StoredFindings;
 
@@ -200,6 +201,7 @@ impl Analysis {
         );
         design.request_extra_metrics(busy_signals.metrics());
         design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan, &focus.limits));
+        design.request_extra_metrics(&breakdowns::metric_names());
         let (plan, command) = (&design.plan, request.command_line(&self.files));
         let stopping = request.stopping_rule(&scenario.study, plan)?;
         let is_sweep = plan.variations.len() > self.files.len();

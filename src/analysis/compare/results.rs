@@ -1,17 +1,21 @@
 //! The results of a comparison, whether one process made its runs or several.
 
 use crate::analysis::error::AnalysisError;
+use crate::experiment::design::Design;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
+use crate::record::study_context::StudyContext;
 use crate::report::screen::Summary;
 use crate::report::{comparison, format, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::StoreError;
+use crate::study_store::breakdowns::BreakdownReader;
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::{self, StudyManifest};
 use crate::study_store::pooling::StoredFindings;
+use crate::systems;
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
@@ -44,8 +48,8 @@ impl<'m> StudyResults<'m> {
     pub(crate) fn check_has_content(&self) -> Result<(), AnalysisError> {
         let mut names = self.stored.findings.plan().metrics.iter().map(|metric| &metric.name);
         let is_default = !self.manifest.focus.targets.is_empty();
-        if self.stored.lacks_faxes && (is_default || names.all(|name| metrics::is_about_jobs(name)))
-        {
+        let lacks_faxes = self.stored.mean_offered().into_iter().reduce(f64::max) == Some(0.0);
+        if lacks_faxes && (is_default || names.all(|name| metrics::is_about_jobs(name))) {
             return Err(AnalysisError::vacuous(
                 "no run offered a fax, so there is nothing to compare; check the traffic, `length` and `warm-up`",
             ));
@@ -67,6 +71,38 @@ impl<'m> StudyResults<'m> {
         self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
     }
 
+    /// Like [`Self::rank`], with all that text and pages say besides. `design` is `None` if the scenarios cannot
+    /// be loaded.
+    pub(crate) fn rank_for_reports(
+        &self,
+        journal: &mut Journal,
+        design: Option<&Design>,
+    ) -> Result<RankedStudy<'_>, StoreError> {
+        let mut study = self.rank(journal)?;
+        let plan = study.table.plan;
+        let mut context =
+            StudyContext { offered: self.stored.mean_offered(), ..StudyContext::default() };
+        context.files =
+            self.manifest.files().map(|(name, _)| (name.to_owned(), name.to_owned())).collect();
+        for policy in plan.policies() {
+            context
+                .policy_summaries
+                .extend(systems::summary_of(policy).map(|text| (policy.to_owned(), text)));
+        }
+        if let Some(design) = design {
+            let scenarios =
+                (0..plan.variations.len()).map(|variation| design.scenario(variation, 0));
+            context.lengths =
+                scenarios.map(|scenario| scenario.measured_window().length()).collect();
+        }
+        if let Some(ranking) = study.sole_ranking().filter(|_| study.x_axis.is_none()) {
+            let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
+            reader.read(&ranking.group.members, &mut context)?;
+        }
+        study.context = context;
+        Ok(study)
+    }
+
     pub(crate) fn to_json(&self, ranked: &RankedStudy<'_>) -> String {
         json::study::render_with_conclusion(
             self.revision,
@@ -81,16 +117,15 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn summary(&self, ranked: &RankedStudy<'_>) -> Summary {
+        let is_exact = !self.stored.findings.exact_variations.contains(&false);
+        let plan = ranked.table.plan;
+        let runs = format!("means of {}", manifest::format_replications(plan, &self.replications));
+        let mut facts = Vec::from_iter(ranked.describe_run_size());
+        facts.extend(plan.warm_up().map(|warm_up| format!("after a warm-up of {warm_up}")));
+        facts.extend((!is_exact).then_some(runs));
         let mut summary = ranked.summary(&self.manifest.file_changes);
-        summary.next_steps.push(if self.stored.findings.exact_variations.contains(&false) {
-            let runs = manifest::format_replications(ranked.table.plan, &self.replications);
-            match ranked.table.plan.warm_up() {
-                Some(warm_up) => format!("These are means of {runs} each, after a warm-up of {warm_up}, with 95 % confidence."),
-                None => format!("These are means over whole runs ({runs} each), with 95 % confidence."),
-            }
-        } else {
-            EXACT_RESULTS.to_owned()
-        });
+        summary.caption = format::capitalise(&facts.join(", "));
+        summary.next_steps.extend(is_exact.then(|| EXACT_RESULTS.to_owned()));
         summary
     }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::plan::parse_span;
-use crate::analysis::policies::resolve;
+use crate::analysis::policies::{expand_all, resolve};
 use crate::experiment::cases::Requirements;
 use crate::experiment::failover::{DEFAULT_REPLICATIONS, FailureQuery};
 use crate::record::synonyms::older_part;
@@ -125,7 +125,7 @@ impl CaseOptions {
             return Err(AnalysisError::vacuous(message));
         }
         let mut policies = Vec::new();
-        for name in &self.rules {
+        for name in &expand_all(&self.rules, scenario) {
             let hint = "define the strategy in a table [policies.NAME]";
             let policy = resolve("--policy", name, scenario, hint)?;
             if policies.contains(&policy) {

@@ -56,7 +56,7 @@ pub(in crate::cli) struct Compare {
     /// Override a scenario value in all runs, such as `server1.lines=6`; repeatable
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<String>,
-    /// The policies to compare, separated by commas [default: conventional, patent, hardened, ideal-pool, the file's
+    /// The policies to compare, separated by commas, or `all` built-in ones [default: conventional, patent, hardened, ideal-pool, the file's
     /// own and each --node]
     #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
@@ -234,13 +234,17 @@ impl Compare {
         }
         let results = study.run(&mut runs)?;
         scenario_notes::print_new(&results.stored.warnings());
-        let ranked = results.rank(&mut runs.journal)?;
+        let mut ranked = results.rank_for_reports(&mut runs.journal, Some(&study.design))?;
         let is_precise = study.stopping.is_met(&results.stored.findings, DEFAULT_CONFIDENCE);
         let status =
             if is_precise { Ok(()) } else { Err(imprecision_failure(study.stopping.most)) };
         let report =
             self.report.is_some().then_some(ReportRequest { design: Some(&study.design), figures });
         output::write_results(&mut runs, &results, &ranked, report, &status)?;
+        // A folder has copies of the files, but a command on the screen needs their paths.
+        for ((_, path), given) in ranked.context.files.iter_mut().zip(&self.files) {
+            *path = given.to_string_lossy().into_owned();
+        }
         if let Some(folder) = &self.report
             && self.open
         {

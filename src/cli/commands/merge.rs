@@ -2,7 +2,7 @@
 //! produce.
 
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
@@ -23,6 +23,7 @@ use crate::cli::study::console::Console;
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::{self, ReportRequest};
 use crate::experiment::design::WorkUnit;
+use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::report::{comparison, format};
 use crate::study_store::journal::Journal;
@@ -138,22 +139,17 @@ impl Merge {
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing = runs.missing(&units);
         if !missing.is_empty() && manifest.is_search() {
-            let message = format_args!("{} {HOLDS_SEARCH}", folder.display());
-            return Err(Failure::new(Exit::Undecided, message));
+            return Err(Failure::new(
+                Exit::Undecided,
+                format_args!("{} {HOLDS_SEARCH}", folder.display()),
+            ));
         }
         if !missing.is_empty() {
             return Err(missing_runs_failure(&missing, units.len()));
         }
         runs.count_as_used(&units);
         store.note_saved_runs();
-        // Earlier releases saved the metrics of the targets, but not their limits.
-        if manifest.focus.limits.is_empty()
-            && let Some(site) = manifest.load_copy(folder)
-        {
-            let mut limits = targets::of_site(&site);
-            limits.retain(|target| manifest.focus.targets.contains(&target.metric));
-            manifest.focus.limits = limits;
-        }
+        restore_limits(&mut manifest, folder);
         let mut stored = StoredFindings::new(&plan, &manifest.focus.limits, &runs.journal);
         for unit in units {
             stored.add(&mut runs.journal, unit)?;
@@ -161,19 +157,23 @@ impl Merge {
         let results = StudyResults::new(&manifest, stored, replications, runs.journal.revision());
         scenario_notes::print_new(&results.warnings);
         results.check_has_content()?;
-        let study = results.rank(&mut runs.journal)?;
+        let study = results.rank_for_reports(&mut runs.journal, design.as_ref())?;
         let report = self
             .report
             .then_some(ReportRequest { design: design.as_ref(), figures: chart_options });
         output::write_results(&mut runs, &results, &study, report, &Ok(()))?;
+        self.print(&results, &study)
+    }
+
+    fn print(&self, results: &StudyResults<'_>, study: &RankedStudy<'_>) -> Result<(), Failure> {
         let headline = match self.format {
-            OutputFormat::Table if !manifest.is_search() => {
-                comparison::headline(&study, &manifest.file_changes)
+            OutputFormat::Table if !results.manifest.is_search() => {
+                comparison::headline(study, &results.manifest.file_changes)
             }
             _ => String::new(),
         };
         screen::print(
-            &(headline + &self.format.render(results.revision, &study, &results.warnings)?),
+            &(headline + &self.format.render(results.revision, study, &results.warnings)?),
         )
     }
 
@@ -220,4 +220,15 @@ fn missing_runs_failure(missing: &[WorkUnit], total: usize) -> Failure {
         listed.join(", "),
     );
     Failure::new(Exit::Undecided, message)
+}
+
+/// Reads the limits of the targets from the scenario in `folder`. Earlier releases saved only their metrics.
+fn restore_limits(manifest: &mut StudyManifest, folder: &Path) {
+    if manifest.focus.limits.is_empty()
+        && let Some(site) = manifest.load_copy(folder)
+    {
+        let mut limits = targets::of_site(&site);
+        limits.retain(|target| manifest.focus.targets.contains(&target.metric));
+        manifest.focus.limits = limits;
+    }
 }

@@ -48,9 +48,11 @@ pub(in crate::cli) fn write_results(
     }
     let StudyResults { manifest, replications, warnings, revision, .. } = results;
     let first_runs = match report.and_then(|report| report.design) {
-        Some(design) if ranked.x_axis.is_none() => {
-            first_runs::repeat(runs, design, &shown_members(ranked, ranked.main(ranked.subject)))?
-        }
+        Some(design) if ranked.x_axis.is_none() => first_runs::repeat(
+            runs,
+            design,
+            &shown_members(ranked, ranked.detailed(ranked.subject)),
+        )?,
         _ => Vec::new(),
     };
     let _deferral = interrupts::defer_exit();

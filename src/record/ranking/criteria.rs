@@ -88,6 +88,10 @@ impl StudyCriterion {
         }
     }
 
+    pub(crate) fn is_same(self, other: Self) -> bool {
+        self.metric == other.metric && self.aspect == other.aspect
+    }
+
     /// Returns the limit, if this is a target.
     pub(crate) fn limit(self) -> Option<f64> {
         Some(self.harm(self.rule.limit?.harm))
@@ -99,7 +103,7 @@ impl StudyCriterion {
     }
 
     /// Returns whether one of two `values` is worse than the other by an amount that matters.
-    pub(super) fn separates(self, values: [f64; 2]) -> bool {
+    pub(crate) fn separates(self, values: [f64; 2]) -> bool {
         let [first, second] = values.map(|value| self.harm(value));
         self.rule.is_worse(first, second) || self.rule.is_worse(second, first)
     }

@@ -1,6 +1,8 @@
 //! Holds each alternative of a study against its baseline, for `compare --fail-if-worse`. Unlike in the
 //! ranking, every criterion counts, and no gain makes up for a setback.
 
+use std::f64::consts::SQRT_2;
+
 use super::contest::{Contrast, StudyContest};
 use super::criteria::{Aspect, StudyCriterion, tolerates_no_rise};
 use super::rule::{Contest as _, Pair, multiple_needed, narrowed};
@@ -32,6 +34,8 @@ pub(crate) struct Judgement {
     pub(crate) contrast: Option<Contrast>,
     /// If undecided, the multiple of the runs that may decide it.
     pub(crate) multiple_needed: Option<u32>,
+    /// Whether it is worse, and half as many runs with the same means would show that too.
+    pub(crate) is_firmly_worse: bool,
 }
 
 /// Judges `own` against the baseline `other`, in each criterion in which that has a value.
@@ -47,6 +51,7 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
             standing: Standing::NotWorse,
             contrast: contest.contrast(pair, index),
             multiple_needed: None,
+            is_firmly_worse: false,
         };
         if contest.estimate(pair.own, index).is_none() {
             judgement.standing = Standing::Incomparable;
@@ -54,6 +59,8 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
             && let Some(setback) = Setback::of(contest, pair, index)
         {
             judgement.standing = setback.standing(1);
+            judgement.is_firmly_worse = judgement.standing == Standing::Worse
+                && setback.own - setback.baseline > SQRT_2 * setback.significant_rise;
             if judgement.standing == Standing::Undecided {
                 judgement.multiple_needed =
                     multiple_needed(|multiple| setback.standing(multiple) != Standing::Undecided);

@@ -9,7 +9,7 @@ use super::series::AlternativeRuns;
 use crate::ordering::CompactMap;
 use crate::record::alternatives::{Alternative, Group};
 use crate::record::conclusion::FindingsTable;
-use crate::statistics::interval::MeanEstimate;
+use crate::statistics::interval::{Interval, MeanEstimate};
 
 /// Returns the runs of each of some alternatives, or `None` if they are not at hand.
 pub(crate) type ReadRuns<'r> = &'r mut dyn FnMut(&[Alternative]) -> Option<Vec<AlternativeRuns>>;
@@ -55,17 +55,26 @@ pub(crate) struct Place {
     pub(crate) step: Option<Win>,
 }
 
-/// The value of an alternative for one target: its worst mean over the whole run and the peak hours.
+/// The value of an alternative in a criterion that is no plain mean: a target, or the coverage of a time.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TargetValue {
+pub(crate) struct CriterionValue {
     pub(crate) criterion: StudyCriterion,
     pub(crate) mean: MeanEstimate,
     pub(crate) is_of_peak_hour: bool,
 }
 
-impl TargetValue {
+impl CriterionValue {
     pub(crate) fn is_met(&self) -> bool {
         self.criterion.is_met(self.mean.value)
+    }
+
+    /// Returns whether the confidence interval contains the limit. A value that could not be better is taken
+    /// at its word, although few calls or faxes leave it a wide interval.
+    pub(crate) fn is_borderline(&self) -> bool {
+        let straddles = |interval: Interval| {
+            self.criterion.is_met(interval.low.max(0.0)) != self.criterion.is_met(interval.high)
+        };
+        self.criterion.harm(self.mean.value) != 0.0 && self.mean.interval.is_some_and(straddles)
     }
 }
 
@@ -87,8 +96,8 @@ pub(crate) struct Ranking {
     /// The first leader against the best alternative in each criterion in which it is surely worse.
     pub(crate) trade_offs: Vec<Contrast>,
     pub(crate) shortfall: Option<Shortfall>,
-    /// By alternative, in the order of the targets.
-    pub(crate) targets: CompactMap<Alternative, Vec<TargetValue>>,
+    /// By alternative, in the order of the criteria.
+    pub(super) values: CompactMap<Alternative, Vec<CriterionValue>>,
     /// How each ranked alternative stands against the group's baseline.
     pub(crate) judgements: Vec<Judgement>,
     /// The differences from the group's baseline, by alternative and metric.
@@ -134,7 +143,7 @@ impl Ranking {
             shortfall: differences
                 .shortfall(&leaders, ranked_count)
                 .filter(|_| criteria.ranked_count > 0),
-            targets: target_values(&contest),
+            values: criterion_values(&contest),
             judgements,
             from_baseline: differences.gaps_from(baseline),
             group,
@@ -168,6 +177,12 @@ impl Ranking {
                 || self.open_contests.iter().any(|win| win.winner() == *member)
         });
         contenders
+    }
+
+    /// Returns the [contenders](Self::contenders), or none if no alternative is clearly behind them.
+    pub(crate) fn winners(&self) -> Vec<Alternative> {
+        let contenders = self.contenders();
+        if contenders.len() < self.places.len() { contenders } else { Vec::new() }
     }
 }
 
@@ -263,15 +278,15 @@ fn trade_offs(contest: &StudyContest<'_>, leader: usize) -> Vec<Contrast> {
     trade_offs
 }
 
-fn target_values(contest: &StudyContest<'_>) -> CompactMap<Alternative, Vec<TargetValue>> {
+fn criterion_values(contest: &StudyContest<'_>) -> CompactMap<Alternative, Vec<CriterionValue>> {
     let mut values = CompactMap::<_, Vec<_>>::new();
     for (position, &member) in contest.members.iter().enumerate() {
         for (index, &criterion) in contest.criteria.ranked().iter().enumerate() {
-            if let Aspect::Target(_) = criterion.aspect
+            if let Aspect::Target(_) | Aspect::Coverage = criterion.aspect
                 && let Some(mean) = contest.estimate(position, index)
             {
                 let is_of_peak_hour = contest.is_of_peak_hour(position, index);
-                values.entry(member).or_default().push(TargetValue {
+                values.entry(member).or_default().push(CriterionValue {
                     criterion,
                     mean,
                     is_of_peak_hour,

@@ -11,18 +11,17 @@ mod laws;
 pub(crate) mod rule;
 pub(crate) mod series;
 
-use std::cmp::Reverse;
-
 pub(crate) use self::contest::Contrast;
 use self::criteria::StudyCriteria;
 pub(crate) use self::criteria::{Aspect, StudyCriterion};
 pub(crate) use self::differences::{Gap, Shortfall};
 pub(crate) use self::gate::{Judgement, Standing};
 use self::group::ReadRuns;
-pub(crate) use self::group::{Place, Ranking, TargetValue, Win};
+pub(crate) use self::group::{CriterionValue, Place, Ranking, Win};
 use super::alternatives::{self, Alternative, Dimension, Focus, Grouping, Sweep};
 use super::conclusion::{Conclusion, FindingIndex, FindingsTable};
 use super::metrics::{Better, DELIVERED_SHARE};
+use super::study_context::StudyContext;
 use crate::ordering::CompactSet;
 
 /// The rankings of the alternatives that differ in one dimension.
@@ -68,7 +67,8 @@ pub(crate) struct RankedStudy<'a> {
     /// The policy under which variations are shown.
     pub(crate) main_policy: usize,
     /// The file's policy, if the user asks about variations and the other policies are only defaults.
-    only_policy: Option<usize>,
+    pub(super) only_policy: Option<usize>,
+    pub(crate) context: StudyContext,
     of_policies: RankedDimension,
     of_variations: RankedDimension,
 }
@@ -97,6 +97,7 @@ impl<'a> RankedStudy<'a> {
             subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
             main_policy: own_policy.unwrap_or(plan.baseline),
             only_policy: if is_about_variations { own_policy } else { None },
+            context: StudyContext::default(),
             of_policies,
             of_variations,
         }
@@ -136,6 +137,11 @@ impl<'a> RankedStudy<'a> {
         judgements.map(|judgement| judgement.standing).max()
     }
 
+    pub(crate) fn has_firm_regression(&self) -> bool {
+        let mut judgements = self.asked_rankings().flat_map(|ranking| &ranking.judgements);
+        judgements.any(|judgement| judgement.is_firmly_worse)
+    }
+
     /// Returns the [preferred direction](Gap::better) of a finding's difference from the baseline policy.
     pub(crate) fn better(&self, [variation, policy, metric]: FindingIndex) -> Option<Better> {
         let member = Alternative { variation, policy };
@@ -143,9 +149,36 @@ impl<'a> RankedStudy<'a> {
         gap.map_or(self.table.plan.metrics[metric].better, |gap| gap.better)
     }
 
-    /// Returns the criteria that can make one alternative of the subject better than another.
-    pub(crate) fn criteria(&self) -> &[StudyCriterion] {
-        self.of_dimension(self.subject).criteria.ranked()
+    /// Returns the criteria that can make one alternative better than another in `dimension`.
+    pub(crate) fn criteria_of(&self, dimension: Dimension) -> &[StudyCriterion] {
+        self.of_dimension(dimension).criteria.ranked()
+    }
+
+    /// Returns the ranking that answers the user's question, unless there is one for each of several conditions.
+    pub(crate) fn sole_ranking(&self) -> Option<&Ranking> {
+        let mut rankings = self.asked_rankings();
+        rankings.next().filter(|_| rankings.next().is_none())
+    }
+
+    fn criterion_values(&self, member: Alternative) -> impl Iterator<Item = &CriterionValue> {
+        self.of_policies.rankings[member.variation].values.get(&member).into_iter().flatten()
+    }
+
+    /// Returns the value of `member` in `criterion`, if that is a target or the coverage of a time.
+    pub(crate) fn judged_value(
+        &self,
+        member: Alternative,
+        criterion: StudyCriterion,
+    ) -> Option<&CriterionValue> {
+        self.criterion_values(member).find(|value| value.criterion.is_same(criterion))
+    }
+
+    /// Returns the value of `member` for each target that has one.
+    pub(crate) fn target_values(
+        &self,
+        member: Alternative,
+    ) -> impl Iterator<Item = &CriterionValue> {
+        self.criterion_values(member).filter(|value| value.criterion.limit().is_some())
     }
 
     /// Returns the dimension whose members are the rows and curves of tables and charts.
@@ -153,32 +186,13 @@ impl<'a> RankedStudy<'a> {
         if self.table.plan.rules.len() > 1 { Dimension::Policy } else { self.subject }
     }
 
-    /// Returns the ranking to lead with: that of the worst condition among those that differ in the most
-    /// severe metric.
-    pub(crate) fn main(&self, dimension: Dimension) -> &Ranking {
+    /// Returns the ranking for the charts and tables that can show only one: that of the worst variation.
+    pub(crate) fn detailed(&self, dimension: Dimension) -> &Ranking {
         let worst =
             Alternative { variation: self.conclusion.worst_variation, policy: self.main_policy };
-        let criteria = self.of_dimension(dimension).criteria.ranked();
-        let severity = |win: &Win| {
-            let mut metrics = criteria.iter().map(|criterion| criterion.metric);
-            // The bits of numbers that are not negative have the same order as the numbers.
-            let size = win.reason.difference.value.abs().to_bits();
-            (Reverse(metrics.position(|metric| metric == win.metric())), size)
-        };
-        let relevance = |ranking: &&Ranking| {
-            let group = &ranking.group;
-            let widest = ranking.behind.iter().map(severity).max();
-            (
-                group.baseline.policy == self.main_policy,
-                widest.map(|(criterion, _)| criterion),
-                group.members.len() > 1,
-                group.members.contains(&worst),
-                widest,
-            )
-        };
-        self.rankings(dimension)
-            .iter()
-            .max_by_key(relevance)
-            .expect("a study has a variation and a policy")
+        let mut rankings = self.rankings(dimension).iter();
+        rankings
+            .find(|ranking| ranking.group.members.contains(&worst))
+            .expect("every alternative has a group")
     }
 }

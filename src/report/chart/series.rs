@@ -15,6 +15,7 @@ pub(in crate::report) const REFERENCE_STYLE: usize = SERIES_COLOURS.len() - 1;
 pub(in crate::report) const BASELINE_STYLE: usize = 0;
 pub(in crate::report) const PEER_STYLE: usize = 1;
 pub(in crate::report) const OWN_STYLE: usize = 2;
+pub(in crate::report) const OTHER_STYLE: usize = 3;
 pub(in crate::report) const HARM_STYLE: usize = 4;
 pub(in crate::report) const NEUTRAL_STYLE: usize = 5;
 pub(in crate::report) const SUCCESS_STYLE: usize = 6;

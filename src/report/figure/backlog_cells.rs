@@ -17,7 +17,7 @@ pub(super) struct Backlog<'a> {
     pub(super) until: f64,
     pub(super) means: &'a [f64],
     /// The times to shade.
-    pub(super) outage: Option<[f64; 2]>,
+    pub(super) outages: Vec<[f64; 2]>,
 }
 
 impl Backlog<'_> {
@@ -81,8 +81,11 @@ impl Cells for BacklogCells<'_> {
             &text_style(12, PALE, HPos::Right, VPos::Center),
         );
         let plot = Bounds { top: panel.top + scaled(LINE_HEIGHT), ..panel };
-        if let Some(outage) = backlog.outage {
+        for outage in &backlog.outages {
             let [left, right] = outage.map(|time| self.x(plot, time));
+            // A short outage stays visible.
+            let right =
+                if outage[1] > self.period[0] { right.max(left + scaled(1)) } else { right };
             fill_rectangle(area, Bounds { left, right, ..panel }, PALE, 0.18);
         }
         draw_line(area, &[(plot.left, plot.bottom), (plot.right, plot.bottom)], PALE, 1.0);

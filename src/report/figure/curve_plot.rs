@@ -2,17 +2,19 @@
 //!
 //! Lengths are in the drawing units of [`Size`], unless they are said to be in canvas units.
 
+use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
 use super::curve_labels::{CurveLabel, EndLabels, Legend};
 use super::curves::Axes;
+use super::strips::{STRIP_HEIGHT, Strip};
 use crate::report::chart::axis::{ValueAxis, linear_ticks, logarithmic_ticks, tick_labels};
 use crate::report::chart::plotting::{
-    Bounds, Canvas, DRAWING_CANNOT_FAIL, GRID, LINE_HEIGHT, PALE, bold_style, draw_line, draw_text,
-    draw_text_lines, draw_x_axis, even_chunk_size, fill_style, lines_height, lines_width,
-    render_svg, scaled, text_style, text_width, wrap_bold, wrap_to_width,
+    Bounds, Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, bold_style, draw_line,
+    draw_text, draw_text_lines, draw_x_axis, even_chunk_size, fill_style, line_style, lines_height,
+    lines_width, render_svg, scaled, text_style, text_width, wrap_bold, wrap_to_width,
 };
 use crate::report::chart::series::{colour_of, draw_asterisk, draw_cross, draw_curve, draw_marker};
 
@@ -44,6 +46,8 @@ pub(super) struct CurvePanel {
     /// May be empty.
     pub(super) title: String,
     pub(super) series: Vec<Series>,
+    /// They stand above the curves. All panels have the same ones, in the same order.
+    pub(super) strips: Vec<Strip>,
 }
 
 /// The properties that all panels of a chart share.
@@ -54,6 +58,10 @@ pub(super) struct CurvePlot<'a> {
     pub(super) y_axis: ValueAxis,
     /// The source of any exact values.
     pub(super) formula: &'a str,
+    /// The label of each x value. If there are none, the axis gets round ticks.
+    pub(super) x_labels: &'a [String],
+    /// A limit to draw across all panels, with its label.
+    pub(super) target: Option<(f64, String)>,
 }
 
 /// The place of the curves' names.
@@ -71,6 +79,8 @@ struct Layout {
     panel_titles: Vec<Vec<String>>,
     /// The plot area of each panel.
     plots: Vec<Bounds>,
+    /// The height of the strips between the title of a panel and its plot area.
+    strips_height: i32,
     height: i32,
 }
 
@@ -102,11 +112,12 @@ impl CurvePlot<'_> {
     /// Returns the labels of the curves, which end in the last of `panels`.
     fn labels(&self, panels: &[CurvePanel]) -> Vec<CurveLabel> {
         let last_series = &panels[panels.len() - 1].series;
+        let shows_values = panels.len() == 1 && !self.do_ends_hide_gap(last_series);
         let mut labels = Vec::new();
         for curve in last_series {
             labels.push(CurveLabel {
                 name: curve.name.clone(),
-                value: if panels.len() == 1 { curve.last_value.clone() } else { String::new() },
+                value: if shows_values { curve.last_value.clone() } else { String::new() },
                 style: Some(curve.style),
                 end: curve.points.last().map(|&(x, [mean, ..])| (x, mean)),
             });
@@ -122,10 +133,27 @@ impl CurvePlot<'_> {
         labels
     }
 
+    /// Returns whether the curves end less than half as far apart as they are elsewhere. Their last values
+    /// would then suggest that they hardly differ.
+    fn do_ends_hide_gap(&self, series: &[Series]) -> bool {
+        let gap_at = |x: &f64| {
+            let points = series
+                .iter()
+                .flat_map(|curve| &curve.points)
+                .filter(|(own, _)| own.total_cmp(x).is_eq());
+            let heights = points.map(|&(_, [mean, ..])| self.y_axis.position(mean));
+            heights.clone().fold(0.0, f64::max) - heights.fold(1.0, f64::min)
+        };
+        let gaps: Vec<_> = self.axes.values.iter().map(gap_at).collect();
+        gaps.iter().any(|&gap| gap > 2.0 * gaps[gaps.len() - 1] + 0.05)
+    }
+
     /// Puts the names at the ends of the curves if they fit beside a single row of panels.
     fn layout(&self, panels: &[CurvePanel]) -> Layout {
         let labels = self.labels(panels);
-        if let Some(end_labels) = EndLabels::new(&labels, self.size) {
+        // The names of strips take the room on a phone.
+        let has_room = panels[0].strips.is_empty() || !self.size.is_narrow();
+        if let Some(end_labels) = EndLabels::new(&labels, self.size).filter(|_| has_room) {
             let needed_height = scaled(end_labels.height());
             let layout = self.layout_with(panels, Names::AtEnds(end_labels));
             let first = layout.plots[0];
@@ -146,7 +174,14 @@ impl CurvePlot<'_> {
             Names::Below(legend) => (0, legend.height()),
         };
         let y_ticks = self.y_axis.ticks(if self.size.is_narrow() { 4 } else { 6 });
-        let left = 16 + y_ticks.iter().map(|(_, label)| text_width(label, 12)).max().unwrap_or(0);
+        let strips = &panels[0].strips;
+        let widest_tick = y_ticks.iter().map(|(_, label)| text_width(label, 12)).max().unwrap_or(0);
+        let widest_name = strips.iter().map(|strip| text_width(&strip.name, 12)).max().unwrap_or(0);
+        let left = (16 + widest_tick).max((10 + widest_name).min(width * 2 / 7));
+        let strips_height = match strips.len() as i32 {
+            0 => 0,
+            count => count * STRIP_HEIGHT + 11 + lines_height(&y_title),
+        };
         let plots_width = width - left - names_width;
         let fitting_columns = (plots_width / MIN_PANEL_WIDTH).max(1) as usize;
         let columns = even_chunk_size(panels.len(), fitting_columns.min(MAX_COLUMNS));
@@ -155,9 +190,10 @@ impl CurvePlot<'_> {
 
         let panel_titles: Vec<_> =
             panels.iter().map(|panel| wrap_bold(&panel.title, column_width - 4)).collect();
-        let title_height =
-            6 + panel_titles.iter().map(|title| lines_height(title)).max().unwrap_or(0);
-        let top = 6 + lines_height(&y_title);
+        let title_height = 6
+            + strips_height
+            + panel_titles.iter().map(|title| lines_height(title)).max().unwrap_or(0);
+        let top = if strips.is_empty() { 6 + lines_height(&y_title) } else { 0 };
         let margins =
             top + rows * (title_height + X_AXIS_HEIGHT) + lines_height(&x_title) + 4 + names_height;
         let height = self.size.height().max(margins + rows * self.min_panel_height(panels));
@@ -170,11 +206,15 @@ impl CurvePlot<'_> {
             let y = top + (index / columns) as i32 * row_height + title_height;
             plots.push(Bounds::at([x, y], [column_width - PANEL_GAP, panel_height]));
         }
-        Layout { names, y_title, x_title, y_ticks, panel_titles, plots, height }
+        Layout { names, y_title, x_title, y_ticks, panel_titles, plots, strips_height, height }
     }
 
-    const fn min_panel_height(&self, panels: &[CurvePanel]) -> i32 {
+    fn min_panel_height(&self, panels: &[CurvePanel]) -> i32 {
         match panels {
+            // The strips of further rows should be on the first screen of a phone, too.
+            [first, _, _, ..] if self.size.is_narrow() && !first.strips.is_empty() => {
+                MIN_PANEL_HEIGHT
+            }
             _ if self.size.mm_per_unit.is_none() => MIN_PANEL_HEIGHT * 3 / 2,
             // A single curve cannot be split.
             [only] if only.series.len() == 1 => MIN_PANEL_HEIGHT / 3,
@@ -189,13 +229,18 @@ impl CurvePlot<'_> {
     fn to_canvas(&self, plot: Bounds, x: f64, y: f64) -> (i32, i32) {
         let [first, last] = self.x_range();
         let inset = scaled(INSET);
+        // The first and the last value need half a range of the strips beside them.
+        let side = match self.x_labels.len() as i32 {
+            0 => inset,
+            count => inset.max(plot.width() / (2 * count)),
+        };
         let fraction = if needs_logarithmic_axis(self.axes.values) {
             libm::log(x / first) / libm::log(last / first)
         } else {
             (x - first) / (last - first)
         };
         (
-            plot.left + inset + (fraction * f64::from(plot.width() - 2 * inset)) as i32,
+            plot.left + side + (fraction * f64::from(plot.width() - 2 * side)) as i32,
             plot.bottom
                 - inset
                 - (self.y_axis.position(y) * f64::from(plot.height() - inset)) as i32,
@@ -211,12 +256,21 @@ impl CurvePlot<'_> {
 
     fn draw_on(&self, area: &Canvas<'_>, layout: &Layout, panels: &[CurvePanel]) {
         let y_title_style = text_style(12, PALE, HPos::Left, VPos::Top);
-        draw_text_lines(area, &layout.y_title, (scaled(8), scaled(4)), &y_title_style);
+        let y_title_top = match layout.strips_height {
+            0 => scaled(4),
+            _ => layout.plots[0].top - scaled(lines_height(&layout.y_title) + 6),
+        };
+        draw_text_lines(area, &layout.y_title, (scaled(8), y_title_top), &y_title_style);
         for ((panel, &plot), title) in panels.iter().zip(&layout.plots).zip(&layout.panel_titles) {
-            let title_y = plot.top - scaled(lines_height(title) - 4);
+            let title_y = plot.top - scaled(layout.strips_height + lines_height(title) - 4);
             draw_text_lines(area, title, (plot.left, title_y), &bold_style(HPos::Left));
             self.draw_y_axis(area, layout, plot);
             self.draw_x_axis(area, plot);
+            self.draw_strips(area, layout, plot, &panel.strips);
+            self.draw_target(area, plot);
+            if plot.left == layout.plots[0].left {
+                self.label_target(area, plot, &panel.series);
+            }
             self.draw_series(area, plot, &panel.series);
         }
         let last = layout.plots[panels.len() - 1];
@@ -255,7 +309,87 @@ impl CurvePlot<'_> {
         }
     }
 
+    /// Returns the position of each x value in `plot`.
+    fn x_positions(&self, plot: Bounds) -> Vec<i32> {
+        self.axes.values.iter().map(|&x| self.to_canvas(plot, x, 0.0).0).collect()
+    }
+
+    /// Draws `strips` above `plot`. Only the first panel of a row has their names.
+    fn draw_strips(&self, area: &Canvas<'_>, layout: &Layout, plot: Bounds, strips: &[Strip]) {
+        for (index, strip) in (0..).zip(strips) {
+            let top = plot.top - scaled(layout.strips_height - index * STRIP_HEIGHT);
+            let bounds = Bounds { top, bottom: top + scaled(STRIP_HEIGHT - 2), ..plot };
+            strip.draw_ranges(area, bounds, &self.x_positions(plot));
+            if plot.left == layout.plots[0].left {
+                strip.draw_name(area, bounds);
+            }
+        }
+    }
+
+    fn draw_target(&self, area: &Canvas<'_>, plot: Bounds) {
+        let Some((limit, _)) = &self.target else { return };
+        let (_, y) = self.to_canvas(plot, self.axes.values[0], *limit);
+        let line = line_style(INK, 1.0);
+        area.draw(&DashedPathElement::new(
+            [(plot.left, y), (plot.right, y)],
+            scaled(2),
+            scaled(3),
+            line,
+        ))
+        .expect(DRAWING_CANNOT_FAIL);
+    }
+
+    /// Labels the target's line at the end and on the side where the fewest curves cross the label.
+    fn label_target(&self, area: &Canvas<'_>, plot: Bounds, series: &[Series]) {
+        let Some((limit, label)) = &self.target else { return };
+        let (_, y) = self.to_canvas(plot, self.axes.values[0], *limit);
+        let width = scaled(text_width(label, 12) + 2);
+        let height = scaled(LINE_HEIGHT + 3);
+        let mut places = Vec::new();
+        for left in [plot.left, plot.right - width] {
+            for top in [y, y - height] {
+                if width <= plot.width()
+                    && top >= plot.top - scaled(6)
+                    && top + height <= plot.bottom
+                {
+                    places.push(Bounds { left, top, right: left + width, bottom: top + height });
+                }
+            }
+        }
+        let crossings = |place: &Bounds| {
+            series.iter().filter(|curve| self.crosses(plot, curve, *place)).count()
+        };
+        // In a narrow panel, the label would hide too much of a curve.
+        places.retain(|place| crossings(place) == 0 || plot.width() > 2 * width);
+        if let Some(place) = places.into_iter().min_by_key(crossings) {
+            let style = text_style(12, INK, HPos::Left, VPos::Center);
+            draw_text(area, label, (place.left + scaled(2), place.middle()), &style);
+        }
+    }
+
+    /// Returns whether `curve` passes through `place`.
+    fn crosses(&self, plot: Bounds, curve: &Series, place: Bounds) -> bool {
+        const STEPS: i32 = 20;
+        for pair in curve.points.windows(2) {
+            let [from, to] =
+                [pair[0], pair[1]].map(|(x, [mean, ..])| self.to_canvas(plot, x, mean));
+            for step in 0..=STEPS {
+                let x = from.0 + (to.0 - from.0) * step / STEPS;
+                let y = from.1 + (to.1 - from.1) * step / STEPS;
+                if (place.left..place.right).contains(&x) && (place.top..place.bottom).contains(&y)
+                {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
     fn draw_x_axis(&self, area: &Canvas<'_>, plot: Bounds) {
+        if !self.x_labels.is_empty() {
+            let ticks = self.x_positions(plot).into_iter().zip(self.x_labels.iter().cloned());
+            return draw_x_axis(area, plot, PANEL_GAP / 2, ticks.collect());
+        }
         let [first, last] = self.x_range();
         let choose_ticks =
             if needs_logarithmic_axis(self.axes.values) { logarithmic_ticks } else { linear_ticks };
@@ -294,10 +428,16 @@ impl CurvePlot<'_> {
 
 /// Returns copies of `panels` with at most `count` series, starting at the index `first`.
 fn with_series(panels: &[CurvePanel], first: usize, count: usize) -> Vec<CurvePanel> {
+    let all_names: Vec<_> = panels[0].series.iter().map(|curve| curve.name.clone()).collect();
     let mut copies = panels.to_vec();
     for panel in &mut copies {
         panel.series.drain(..first);
         panel.series.truncate(count);
+        // A part keeps the strips of its own curves, and those that are about all.
+        panel.strips.retain(|strip| {
+            panel.series.iter().any(|curve| curve.name == strip.name)
+                || !all_names.contains(&strip.name)
+        });
     }
     copies
 }

@@ -76,8 +76,16 @@ pub fn draw_sized(
         });
     }
     let formula = exact.map_or("", |exact| exact.name);
-    CurvePlot { size, alt_text: title, axes, y_axis: ValueAxis::new(&points, true), formula }
-        .draw(&[CurvePanel { title: String::new(), series }])
+    CurvePlot {
+        size,
+        alt_text: title,
+        axes,
+        y_axis: ValueAxis::new(&points, true),
+        formula,
+        x_labels: &[],
+        target: None,
+    }
+    .draw(&[CurvePanel { title: String::new(), series, strips: Vec::new() }])
 }
 
 fn with_x_values<T: Copy>(values: &[f64], points: &[Option<T>]) -> Vec<(f64, T)> {

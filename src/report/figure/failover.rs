@@ -69,6 +69,7 @@ impl FailoverCharts<'_> {
             name: OUTCOMES_NAME.to_owned(),
             title: title.to_owned(),
             caption: "",
+            finding: None,
             data_file: csv::COMPARISON_FILE,
             parts: grid.draw_parts(),
         }
@@ -133,6 +134,7 @@ impl FailoverCharts<'_> {
             name: BACKLOG_NAME.to_owned(),
             title: TITLE.to_owned(),
             caption: "Means of all runs; the outage is shaded. Rejected and lost faxes do not wait, so a short backlog alone is not better.",
+            finding: None,
             data_file: csv::COMPARED_BACKLOG_FILE,
             parts: grid.draw_parts(),
         }
@@ -172,7 +174,7 @@ fn since_failure(impact: &Impact, measured: Window) -> Backlog<'_> {
         from: measured.from.as_secs_f64() - failure_time,
         until: measured.until.as_secs_f64() - failure_time,
         means: &impact.backlog,
-        outage: Some([0.0, impact.outage.length().as_secs_f64()]),
+        outages: vec![[0.0, impact.outage.length().as_secs_f64()]],
     }
 }
 

@@ -27,6 +27,10 @@ pub mod over_time;
 #[cfg(feature = "figures")]
 mod row_plot;
 #[cfg(feature = "figures")]
+pub(super) mod stacked_bars;
+#[cfg(feature = "figures")]
+mod strips;
+#[cfg(feature = "figures")]
 pub(crate) mod study;
 pub mod topology;
 

@@ -13,7 +13,7 @@ use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, Conclusion, FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::Better;
-use crate::record::ranking::{Aspect, Contrast, Gap, Place, RankedStudy, Ranking, TargetValue};
+use crate::record::ranking::{Aspect, Contrast, CriterionValue, Gap, Place, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -81,7 +81,7 @@ fn contrast_json(plan: &StudyPlan, contrast: &Contrast) -> Json {
     object
 }
 
-fn target_json(plan: &StudyPlan, value: &TargetValue) -> Json {
+fn target_json(plan: &StudyPlan, value: &CriterionValue) -> Json {
     json!({
         "metric": plan.metrics[value.criterion.metric].name,
         "mean": round_portably(value.mean.value),
@@ -90,17 +90,19 @@ fn target_json(plan: &StudyPlan, value: &TargetValue) -> Json {
     })
 }
 
-fn place_json(plan: &StudyPlan, ranking: &Ranking, place: &Place) -> Json {
+fn place_json(study: &RankedStudy<'_>, place: &Place) -> Json {
+    let plan = study.table.plan;
     let mut object = alternative_json(plan, place.member);
     object["place"] = json!(place.number);
     object["reason"] = json!(place.step.map(|win| contrast_json(plan, &win.reason)));
     object["sure"] = json!(place.step.is_some_and(|win| win.doubt.is_none()));
-    let targets = ranking.targets.get(&place.member).into_iter().flatten();
+    let targets = study.target_values(place.member);
     object["targets"] = targets.map(|value| target_json(plan, value)).collect();
     object
 }
 
-fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
+fn ranking_json(study: &RankedStudy<'_>, ranking: &Ranking) -> Json {
+    let plan = study.table.plan;
     let doubts = ranking.open_contests.iter().filter_map(|win| win.doubt);
     json!({
         "best": ranking.leaders.iter().map(|&member| alternative_json(plan, member)).collect::<Json>(),
@@ -112,7 +114,7 @@ fn ranking_json(plan: &StudyPlan, ranking: &Ranking) -> Json {
         })),
         "trade_offs": ranking.trade_offs.iter().map(|contrast| contrast_json(plan, contrast)).collect::<Json>(),
         "undecided": doubts.map(|doubt| contrast_json(plan, &doubt.contrast)).collect::<Json>(),
-        "places": ranking.places.iter().map(|place| place_json(plan, ranking, place)).collect::<Json>(),
+        "places": ranking.places.iter().map(|place| place_json(study, place)).collect::<Json>(),
         "replications": ranking.replications,
     })
 }
@@ -157,7 +159,7 @@ pub(crate) fn render_with_conclusion(
         "comparison": comparison,
     });
     object["rankings"] =
-        study.rankings(study.subject).iter().map(|ranking| ranking_json(plan, ranking)).collect();
+        study.rankings(study.subject).iter().map(|ranking| ranking_json(study, ranking)).collect();
     if let Some(warm_up) = plan.warm_up() {
         object["warm_up_s"] = json!(warm_up.as_secs_f64());
     }

@@ -27,7 +27,8 @@ pub(super) fn render_responsive(
     html! { @if let Some((large, small)) = draw(size).zip(draw(Size::PHONE)) {
         figure id=(large.name) class=(class) {
             h2 { (large.title) }
-            @if !large.caption.is_empty() { p { (large.caption) } }
+            @let caption = large.finding.as_deref().unwrap_or(large.caption);
+            @if !caption.is_empty() { p { (caption) } }
             div.large { (PreEscaped(large.parts.concat())) }
             div.small { (PreEscaped(small.parts.concat())) }
             (render_links(&large, figures))
@@ -51,12 +52,14 @@ pub(super) fn render_small(charts: &[Chart], figures: &[Figure]) -> Markup {
 fn render_links(chart: &Chart, figures: &[Figure]) -> Markup {
     let file = format!("{}.svg", chart.name);
     let prefix = format!("{}{PART_SUFFIX}", chart.name);
-    html! { div.get {
+    // A chart has no files if a user's file has one of their names.
+    let has_files = figures.is_empty() || figures.iter().any(|figure| figure.name == chart.name);
+    html! { @if has_files { div.get {
         a href=(chart.data_file) { "data" }
         a href=(file) { "SVG" }
         @for figure in figures {
             @if let Some(number) = figure.name.strip_prefix(&prefix) { a href={ (figure.name) ".svg" } { "part " (number) } }
         }
         a.png href=(file) { "PNG" }
-    } }
+    } } }
 }

@@ -71,6 +71,8 @@ pub(crate) struct Summary {
     pub(crate) tone: Tone,
     /// The sentences that complete the verdict.
     pub(crate) lead: Vec<String>,
+    /// A line above the tables, which says what their values are.
+    pub(crate) caption: String,
     pub(crate) tables: Vec<Table>,
     /// The findings on this site that could change a decision. They always show.
     pub(crate) findings: Vec<String>,
@@ -90,6 +92,7 @@ impl Summary {
             verdict: sentences.next().unwrap_or_default(),
             tone,
             lead: sentences.collect(),
+            caption: String::new(),
             tables: Vec::new(),
             findings: Vec::new(),
             details: Vec::new(),
@@ -117,7 +120,10 @@ impl Summary {
         let mut opening: Vec<_> = verdict.map(|line| format!("{style}{line}{style:#}")).collect();
         opening.extend(wrap(&self.lead.join(" "), width));
         let mut blocks = vec![opening];
-        blocks.extend(self.tables.iter().map(|table| table.render(width)));
+        let mut caption = wrap(&self.caption, width);
+        for table in &self.tables {
+            blocks.push([std::mem::take(&mut caption), table.render(width)].concat());
+        }
 
         let mut sentences = [&self.findings, &self.details[..shown]].concat();
         sentences.extend(self.warnings.iter().map(|sentence| warning(sentence)));

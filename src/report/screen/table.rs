@@ -46,11 +46,11 @@ pub(crate) struct Table {
     rows: Vec<Vec<Cell>>,
     /// The number of columns at the right that may be dropped, the last one first.
     pub(crate) optional_columns: usize,
+    /// A column of remarks, which is the first to be dropped.
+    pub(crate) remark_column: Option<usize>,
     /// Whether rows and columns may change places.
     pub(crate) may_turn: bool,
-    /// The row that the verdict names, counted from 0 below the headings.
-    pub(crate) verdict_row: Option<usize>,
-    /// A line below the table.
+    /// Lines below the table.
     pub(crate) note: String,
 }
 
@@ -66,21 +66,21 @@ impl Table {
         self.rows.push(row);
     }
 
-    /// Keeps about `count` rows, including the verdict's row, and says how many are missing.
+    /// Keeps about `count` rows, and says how many are missing.
     pub(crate) fn truncate(&mut self, count: usize) {
         // The note takes a line too.
         if let Some(hidden @ 2..) = self.rows.len().checked_sub(count + 1) {
-            if let Some(row) = self.verdict_row
-                && row >= count
-            {
-                self.rows.swap(count, row + 1);
-            }
             self.rows.truncate(count + 1);
-            self.note = format!("and {hidden} more rows");
+            self.note = format!("and {hidden} more rows\n{}", self.note);
         }
     }
 
-    pub(crate) fn turned(&self) -> Self {
+    /// Returns whether any cell below the headings contains `text`.
+    pub(crate) fn contains(&self, text: &str) -> bool {
+        self.rows[1..].iter().flatten().any(|cell| cell.text.contains(text))
+    }
+
+    fn turned(&self) -> Self {
         let mut rows = vec![Vec::new(); self.column_count()];
         for row in &self.rows {
             for (turned_row, cell) in rows.iter_mut().zip(row) {
@@ -95,6 +95,7 @@ impl Table {
     }
 
     fn remove_column(&mut self, column: usize) {
+        self.remark_column.take_if(|remarks| *remarks >= column);
         for row in &mut self.rows {
             row.remove(column);
         }
@@ -106,6 +107,9 @@ impl Table {
             return Vec::new();
         }
         let mut table = self.clone();
+        if let Some(column) = self.remark_column.filter(|_| !self.fits(width)) {
+            table.remove_column(column);
+        }
         if self.may_turn && !self.fits(width) && self.turned().fits(width) {
             table = self.turned();
         }
@@ -127,7 +131,14 @@ impl Table {
             hidden += 1;
         }
         let mut lines = table.lay_out(&table.column_widths(width));
-        lines.extend(wrap(&table.note, width));
+        for note in table.note.lines() {
+            // A note that fits keeps its spaces, which separate the entries of a legend.
+            lines.extend(if note.width() <= width {
+                vec![note.to_owned()]
+            } else {
+                wrap(note, width)
+            });
+        }
         if hidden > 0 {
             lines.push(format!("and {}", pluralise(hidden, "more column", "more columns")));
         }
@@ -210,7 +221,7 @@ impl Table {
                     });
                 }
             }
-            lines.extend(parts.iter().map(|line| line.join(GAP).trim_end().to_owned()));
+            lines.extend(parts.iter().map(|line| line.join(GAP).trim_end().replace('\u{a0}', " ")));
         }
         lines
     }
@@ -218,7 +229,9 @@ impl Table {
     /// Returns whether `column` holds numbers, which are aligned to the right.
     fn is_numeric(&self, column: usize) -> bool {
         let mut cells = self.rows[1..].iter().map(|row| &row[column].text);
-        column > 0 && cells.any(|text| text.contains(|letter: char| letter.is_ascii_digit()))
+        column > 0
+            && Some(column) != self.remark_column
+            && cells.any(|text| text.contains(|letter: char| letter.is_ascii_digit()))
     }
 }
 

@@ -1,4 +1,4 @@
-// Reports a page whose first screen lacks the headline or a whole chart.
+// Reports a page whose first screen lacks the headline, or its whole scoreboard, strips or first chart.
 const SCREEN_HEIGHT = 800;
 addEventListener('load', () => {
   const isOnScreen = element => {
@@ -9,6 +9,17 @@ addEventListener('load', () => {
   if (![...document.querySelectorAll('h1')].some(isOnScreen)) problems.push('no headline');
   // Two pages draw their chart as a table with bars or shaded cells.
   const charts = document.querySelectorAll('figure svg[role=img], figure table:has(.bar, .cell)');
-  if (![...charts].some(isOnScreen)) problems.push('no whole chart');
+  const board = document.querySelector('.board table');
+  const sweep = document.querySelector('figure:has(a[href="ranges.csv"])');
+  if (sweep) {
+    // Every strip has a mark or a name in it.
+    const texts = [...sweep.querySelectorAll('text')].filter(text => text.checkVisibility());
+    const strips = texts.filter(text => /^\s*(best$|[✓✗?])/.test(text.textContent.trim()));
+    if (strips.length === 0 || !strips.every(isOnScreen)) problems.push('no whole strips');
+  } else if (board) {
+    if (!isOnScreen(board)) problems.push('no whole scoreboard');
+  } else if (![...charts].some(isOnScreen)) {
+    problems.push('no whole chart');
+  }
   parent.postMessage([name, innerWidth, matchMedia('(prefers-color-scheme: dark)').matches, ...problems].join('\n'), '*');
 });

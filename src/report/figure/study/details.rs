@@ -2,11 +2,13 @@
 //! the delivery time, and the backlog of the first run.
 
 use super::{Chart, Placement, StudyCharts, with_bounds};
+use crate::ordering::StableSort as _;
 use crate::record::alternatives::Dimension;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::metrics::percentile_family;
-use crate::record::run_details::PERCENTILES;
+use crate::record::run_details::{FirstRun, PERCENTILES};
 use crate::report::chart::series::{BASELINE_STYLE, NEUTRAL_STYLE, OWN_STYLE, PEER_STYLE};
+use crate::report::failover::list;
 use crate::report::failover::tables::number;
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
 use crate::report::figure::grid::{ColumnHeading, Grid};
@@ -27,6 +29,14 @@ impl StudyCharts<'_> {
         let mut servers = loads.iter().flat_map(|load| &load.servers);
         let is_split = servers.any(|server| server.for_peers > Some(0.0));
         let mut rows = Vec::new();
+        let order = study
+            .sole_ranking()
+            .map(|ranking| ranking.order(study.table))
+            .filter(|order| order.len() > 2);
+        let mut loads: Vec<_> = loads.iter().collect();
+        loads.stable_sort_by_key(|load| {
+            order.iter().flatten().position(|member| *member == load.alternative)
+        });
         for AlternativeLoad { alternative, servers } in loads {
             let group = &study.rankings(Dimension::Policy)[alternative.variation].group;
             let mut heading = match study.series() {
@@ -59,6 +69,7 @@ impl StudyCharts<'_> {
             } else {
                 "Mean line utilisation."
             },
+            finding: None,
             data_file: LOAD_FILE,
             parts: plot.draw_parts(),
         })
@@ -70,7 +81,7 @@ impl StudyCharts<'_> {
         let metric = percentiles.metric;
         let name = self.metric_name(metric);
         let unit = study.display_unit(metric);
-        let group = &study.main(study.subject).group;
+        let group = &study.detailed(study.subject).group;
         let mut rows = Vec::new();
         for (member, means) in &percentiles.means {
             let mark = if study.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
@@ -103,19 +114,23 @@ impl StudyCharts<'_> {
             parts: plot.draw_parts(),
             title,
             caption: self.means_caption(metric),
+            finding: None,
             data_file: PERCENTILES_FILE,
         })
     }
 
     pub(in crate::report) fn first_run(&self) -> Option<Chart> {
         let study = self.study;
-        let runs = &self.details.first_runs;
-        let first = runs.first()?;
-        let group = &study.main(study.subject).group;
+        let ranking = study.detailed(study.subject);
+        let group = &ranking.group;
+        let order = ranking.order(study.table);
+        let mut runs: Vec<_> = self.details.first_runs.iter().collect();
+        runs.stable_sort_by_key(|run| order.iter().position(|member| *member == run.alternative));
+        let first = *runs.first()?;
         let mut axis = TimeAxis { from: f64::INFINITY, until: 0.0, start: Some(first.start) };
         let mut names = Vec::new();
         let mut backlogs = Vec::new();
-        for run in runs {
+        for run in &runs {
             let from = run.measured.from.as_secs_f64();
             let until = run.measured.until.as_secs_f64();
             axis.from = axis.from.min(from);
@@ -124,7 +139,12 @@ impl StudyCharts<'_> {
                 axis.start = None;
             }
             names.push(study.name(group, run.alternative));
-            backlogs.push(vec![Some(Backlog { from, until, means: &run.backlog, outage: None })]);
+            let outages = run
+                .outages
+                .iter()
+                .map(|outage| [outage.from, outage.until.unwrap_or(until)])
+                .collect();
+            backlogs.push(vec![Some(Backlog { from, until, means: &run.backlog, outages })]);
         }
         let cells = BacklogCells {
             backlogs,
@@ -139,7 +159,11 @@ impl StudyCharts<'_> {
             alt_text: &title,
             columns: &[ColumnHeading::default()],
             row_names: &names,
-            note: &format!("Waiting faxes (0 to {}), averaged over {interval}", cells.scale()),
+            note: &format!(
+                "Waiting faxes (0 to {}), averaged over {interval}{}",
+                cells.scale(),
+                describe_shading(&runs)
+            ),
             cells: &cells,
         };
         Some(Chart {
@@ -147,8 +171,38 @@ impl StudyCharts<'_> {
             parts: grid.draw_parts(),
             title,
             caption: "One example, with the same random numbers for each alternative. Rejected and lost faxes do not wait.",
+            finding: None,
             data_file: FIRST_RUN_FILE,
         })
+    }
+}
+
+/// Names the first parts whose outages are shaded in `runs`, after a semicolon.
+fn describe_shading(runs: &[&FirstRun]) -> String {
+    const MAX_NAMED: usize = 4;
+    let mut parts = Vec::new();
+    for run in runs {
+        let from = run.measured.from.as_secs_f64();
+        for outage in
+            run.outages.iter().filter(|outage| outage.until.is_none_or(|until| until > from))
+        {
+            let part = match outage.what {
+                "unit" => format!("{} modem", outage.of),
+                "storage" => format!("{} disk", outage.of),
+                "line" | "drain" | "imaging" | "slow imaging" => {
+                    format!("{} {}", outage.of, outage.what)
+                }
+                _ => outage.of.clone(),
+            };
+            if !parts.contains(&part) {
+                parts.push(part);
+            }
+        }
+    }
+    if parts.is_empty() {
+        String::new()
+    } else {
+        format!("; shaded: outages of {}", list(parts, MAX_NAMED))
     }
 }
 

@@ -1,10 +1,11 @@
 //! The charts of a study's metrics: their means, paired differences and single runs. The page and the
 //! files show the same charts in different sizes.
 
+mod causes;
 mod details;
 mod sweep;
 
-pub(in crate::report) use self::sweep::curve_dimension;
+use self::sweep::SweepCharts;
 use super::row_plot::{Marks, Row, RowPlot};
 use super::{Figure, Size};
 use crate::ordering::StableSort as _;
@@ -14,6 +15,7 @@ use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
 use crate::record::service::is_unrecovered;
+use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
 use crate::report::file_names::{
@@ -35,13 +37,15 @@ pub(crate) struct Chart {
     pub(in crate::report) name: String,
     pub(in crate::report) title: String,
     pub(in crate::report) caption: &'static str,
+    /// What the chart shows about this study. On a page, it takes the place of the caption.
+    pub(in crate::report) finding: Option<String>,
     pub(in crate::report) data_file: &'static str,
     pub(in crate::report) parts: Vec<String>,
 }
 
 impl Chart {
     pub(crate) fn into_figures(self) -> impl Iterator<Item = Figure> {
-        let Self { name, title, caption, data_file, parts } = self;
+        let Self { name, title, caption, data_file, parts, .. } = self;
         (1..).zip(parts).map(move |(number, svg)| Figure {
             name: if number == 1 { name.clone() } else { format!("{name}{PART_SUFFIX}{number}") },
             title: title.clone(),
@@ -52,14 +56,21 @@ impl Chart {
     }
 }
 
-/// Returns the alternatives to show, in the study's order: the baseline, the best and the worst.
-pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
+/// Returns the alternatives to show, from the best down: the baseline, the best and the worst.
+fn shown_in_order(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
     let mut members = ranking.order(study.table);
     if members.len() > MAX_SHOWN && ranking.group.dimension == Dimension::Variation {
-        members.retain(|member| *member != ranking.group.baseline);
-        members.drain(MAX_SHOWN / 2..members.len() + 1 - MAX_SHOWN / 2);
-        members.push(ranking.group.baseline);
+        let mut others = members.clone();
+        others.retain(|member| *member != ranking.group.baseline);
+        let hidden = &others[MAX_SHOWN / 2..others.len() + 1 - MAX_SHOWN / 2];
+        members.retain(|member| !hidden.contains(member));
     }
+    members
+}
+
+/// Returns the alternatives to show, in the study's order.
+pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
+    let mut members = shown_in_order(study, ranking);
     members.stable_sort();
     members
 }
@@ -90,6 +101,8 @@ impl StudyCharts<'_> {
         charts.extend(
             [self.load_balance(), self.percentiles(), self.first_run()].into_iter().flatten(),
         );
+        let ranges = self.details.has_ranges_file.then(|| self.ranges()).flatten();
+        charts.extend([ranges, self.losses(), self.times()].into_iter().flatten());
         charts.into_iter().chain(self.of_runs()).flat_map(Chart::into_figures).collect()
     }
 
@@ -174,9 +187,9 @@ impl StudyCharts<'_> {
         row
     }
 
-    /// Returns the rankings to show, which include the main one.
+    /// Returns the rankings to show, which include that of the worst variation.
     fn shown_rankings(&self, dimension: Dimension) -> Vec<&Ranking> {
-        let main = self.study.main(dimension);
+        let main = self.study.detailed(dimension);
         let mut shown: Vec<_> = self.study.rankings(dimension).iter().take(MAX_SHOWN).collect();
         if shown.iter().all(|ranking| ranking.group.baseline != main.group.baseline) {
             shown[MAX_SHOWN - 1] = main;
@@ -266,12 +279,18 @@ impl StudyCharts<'_> {
             name: chart_name(metric, name, "means"),
             title: metric_heading(name),
             caption: self.means_caption(metric),
+            finding: None,
             data_file: SUMMARY_FILE,
-            parts: match &self.study.x_axis {
-                Some(sweep) => self.draw_sweep(sweep, metric, &alt_text),
+            parts: match &SweepRanges::of(self.study) {
+                Some(ranges) => SweepCharts { charts: self, ranges }.means(metric, &alt_text),
                 None => self.draw_mean_rows(metric, &alt_text),
             },
         }
+    }
+
+    /// Returns the first chart of a sweep, with the ranges of its verdict.
+    pub(in crate::report) fn ranges(&self) -> Option<Chart> {
+        SweepCharts { charts: self, ranges: &SweepRanges::of(self.study)? }.verdict()
     }
 
     fn draw_mean_rows(&self, metric: usize, alt_text: &str) -> Vec<String> {
@@ -318,7 +337,7 @@ impl StudyCharts<'_> {
             kinds.push((Dimension::Variation, "variation-differences", DIFFERENCES_FILE));
         }
         for (dimension, kind, data_file) in kinds {
-            let (main, mut rows) = (&study.main(dimension).group, Vec::new());
+            let (main, mut rows) = (&study.detailed(dimension).group, Vec::new());
             let baseline = study.name(main, main.baseline);
             for ranking @ Ranking { group, from_baseline, .. } in self.shown_rankings(dimension) {
                 let own_baseline = study.name(group, group.baseline);
@@ -355,6 +374,7 @@ impl StudyCharts<'_> {
                 name: chart_name(metric, name, kind),
                 title,
                 caption,
+                finding: None,
                 data_file,
                 parts,
             });
@@ -371,7 +391,7 @@ impl StudyCharts<'_> {
             .metrics
             .iter()
             .position(|metric| metric.name.ends_with("delivery_time.p95"));
-        let mut metrics = study.main(study.series()).deciding_metrics();
+        let mut metrics = study.detailed(study.series()).deciding_metrics();
         metrics.extend(delivery_time);
         metrics.stable_sort();
         metrics.dedup();
@@ -380,7 +400,7 @@ impl StudyCharts<'_> {
 
     fn single_runs(&self, metric: usize) -> Option<Chart> {
         let (name, unit) = (self.metric_name(metric), self.study.display_unit(metric));
-        let (group, mut rows) = (&self.study.main(self.study.series()).group, Vec::new());
+        let (group, mut rows) = (&self.study.detailed(self.study.series()).group, Vec::new());
         for (member, runs) in &self.details.runs {
             let runs = runs.iter().filter_map(|run| Some(run[metric]? / unit.size)).collect();
             rows.push(Row { runs, ..self.marked_row(group, &[*member], metric) });
@@ -402,6 +422,7 @@ impl StudyCharts<'_> {
             name: chart_name(metric, name, "runs"),
             title,
             caption: "Each mark is one run.",
+            finding: None,
             data_file: RUNS_FILE,
             parts,
         })

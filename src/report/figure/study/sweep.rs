@@ -1,122 +1,254 @@
-//! The chart of a metric's means against the varied key of a study.
+//! The charts of a sweep: a metric's means against the varied key, and the ranges of its verdict.
 
-use super::{MAX_SHOWN, StudyCharts};
-use crate::ordering::StableSort as _;
-use crate::record::alternatives::{Dimension, LOAD_KEY, Sweep};
-use crate::record::ranking::RankedStudy;
+use super::{Chart, MAX_SHOWN, StudyCharts, with_bounds};
+use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY};
+use crate::record::ranking::{Aspect, StudyCriterion};
+use crate::record::sweep_ranges::{Attainment, Curve, Lead, Panel, SweepRanges};
+use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::nth_style;
-use crate::report::conclusion::without_file_key;
 use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, Series};
 use crate::report::figure::curves::Axes;
+use crate::report::figure::strips::{Shading, Strip, StripRange};
+use crate::report::file_names::{RANGES_FILE, RANGES_NAME};
+use crate::report::metric_labels::metric_heading;
+use crate::report::scoreboard::MISS_MARK;
+use crate::report::sweep_verdict::SweepWording;
 
-/// Returns what the curves of a panel compare. They are the policies, unless the user asks only about
-/// the values of another key.
-pub(in crate::report) fn curve_dimension(study: &RankedStudy<'_>, sweep: &Sweep) -> Dimension {
-    let plan = study.table.plan;
-    let compares_policies =
-        plan.rules.len() > 1 && (study.subject == Dimension::Policy || plan.compares_files());
-    if compares_policies || !sweep.has_other_keys() {
-        Dimension::Policy
-    } else {
-        Dimension::Variation
-    }
+/// Draws the charts of one sweep.
+pub(super) struct SweepCharts<'a> {
+    pub(super) charts: &'a StudyCharts<'a>,
+    pub(super) ranges: &'a SweepRanges<'a>,
 }
 
-impl StudyCharts<'_> {
-    pub(super) fn draw_sweep(&self, sweep: &Sweep, metric: usize, alt_text: &str) -> Vec<String> {
-        let mut values = sweep.axis.values.clone();
-        values.stable_sort_by(f64::total_cmp);
-        values.dedup();
-        let mut panels = self.panels(sweep, metric);
-        if curve_dimension(self.study, sweep) == Dimension::Variation {
-            panels = panel_for_each_policy(panels);
-            panels[..=self.study.main_policy].rotate_right(1);
-        }
-        let exact = self.study.table.plan.metrics[metric].exact.as_ref();
-        let plot = CurvePlot {
-            size: self.size,
-            alt_text,
-            axes: &Axes { across: x_title(sweep), values: &values, up: self.means_title(metric) },
-            y_axis: self.value_axis(metric),
-            formula: exact.map_or("", |exact| &exact.formula),
-        };
-        plot.draw_parts(&panels)
+impl SweepCharts<'_> {
+    const fn wording(&self) -> SweepWording<'_> {
+        SweepWording { study: self.charts.study, ranges: self.ranges }
     }
 
-    /// Returns a panel for each value of the other keys, with a curve for each policy.
-    fn panels(&self, sweep: &Sweep, metric: usize) -> Vec<CurvePanel> {
-        let mut remainders = Vec::new();
-        for remainder in &sweep.remainders {
-            if remainders.len() < MAX_SHOWN && !remainders.contains(&remainder) {
-                remainders.push(remainder);
-            }
-        }
+    pub(super) fn means(&self, metric: usize, alt_text: &str) -> Vec<String> {
         let mut panels = Vec::new();
-        for remainder in remainders {
-            let mut variations: Vec<_> = (0..sweep.remainders.len()).collect();
-            variations.retain(|&variation| sweep.remainders[variation] == *remainder);
-            variations.stable_sort_by(|&first, &second| {
-                sweep.axis.values[first].total_cmp(&sweep.axis.values[second])
-            });
-            panels.push(CurvePanel {
-                title: without_file_key(remainder).to_owned(),
-                series: self.policy_curves(sweep, &variations, metric),
-            });
+        for panel in self.ranges.panels.iter().take(MAX_SHOWN) {
+            panels.push(self.panel(panel, metric, None));
         }
-        panels
+        let axes = self.axes(metric);
+        self.plot(&axes, metric, alt_text, self.charts.value_axis(metric)).draw_parts(&panels)
     }
 
-    fn policy_curves(&self, sweep: &Sweep, variations: &[usize], metric: usize) -> Vec<Series> {
-        let unit = self.study.display_unit(metric);
-        let policies = &self.study.rankings(Dimension::Policy)[0].group;
-        let mut curves = Vec::new();
-        for &member in &policies.members {
-            let mut curve = Series {
-                name: self.study.policy_name(member),
-                style: self.style(policies, member),
+    /// Returns the chart of the value that was judged, below the strips. There is none without any strip.
+    pub(super) fn verdict(&self) -> Option<Chart> {
+        let study = self.charts.study;
+        let metric = self.ranges.main_metric()?;
+        let target = self
+            .ranges
+            .main_criterion()
+            .filter(|criterion| matches!(criterion.aspect, Aspect::Target(_)));
+        let mut panels = Vec::new();
+        for panel in self.ranges.asked_panels().iter().take(MAX_SHOWN) {
+            panels.push(CurvePanel {
+                strips: self.strips(panel),
+                ..self.panel(panel, metric, target)
+            });
+        }
+        panels.iter().find(|panel| !panel.strips.is_empty())?;
+        let unit = study.display_unit(metric);
+        let limit = target
+            .and_then(|target| Some((target.limit()? / unit.size, study.format_limit(target)?)));
+        let series = panels.iter().flat_map(|panel| &panel.series);
+        let mut points: Vec<_> =
+            series.flat_map(|series| &series.points).map(|&(_, point)| point).collect();
+        points.extend(limit.iter().map(|&(value, _)| [value; 3]));
+
+        let title = metric_heading(self.charts.metric_name(metric));
+        let alt_text = format!("{title}, with the best alternative and the targets in each range.");
+        let mut axes = self.axes(metric);
+        axes.across = self.x_title("");
+        let plot = CurvePlot {
+            x_labels: &self.ranges.labels,
+            target: limit.map(|(value, text)| (value, format!("target {text}"))),
+            ..self.plot(&axes, metric, &alt_text, ValueAxis::new(&points, true))
+        };
+        let has_peak_hour = target.is_some_and(|target| self.ranges.has_peak_hours(target));
+        Some(Chart {
+            name: RANGES_NAME.to_owned(),
+            parts: plot.draw_parts(&panels),
+            title: if has_peak_hour { title + ", in the worst hour" } else { title },
+            caption: self.charts.means_caption(metric),
+            finding: None,
+            data_file: RANGES_FILE,
+        })
+    }
+
+    fn x_title(&self, unit: &str) -> String {
+        match self.ranges.sweep.axis.path.as_str() {
+            LOAD_KEY => "Load (1 = the scenario\u{2019}s traffic)".to_owned(),
+            key if unit.is_empty() => key.to_owned(),
+            key => format!("{key} in {unit}"),
+        }
+    }
+
+    fn axes(&self, metric: usize) -> Axes<'_> {
+        let across = self.x_title(self.ranges.sweep.axis.unit.trim());
+        Axes { across, values: &self.ranges.values, up: self.charts.means_title(metric) }
+    }
+
+    fn plot<'p>(
+        &'p self,
+        axes: &'p Axes<'p>,
+        metric: usize,
+        alt_text: &'p str,
+        y_axis: ValueAxis,
+    ) -> CurvePlot<'p> {
+        let exact = self.charts.study.table.plan.metrics[metric].exact.as_ref();
+        let formula = exact.map_or("", |exact| &exact.formula);
+        CurvePlot {
+            size: self.charts.size,
+            alt_text,
+            axes,
+            y_axis,
+            formula,
+            x_labels: &[],
+            target: None,
+        }
+    }
+
+    /// Returns the style of the curve at `index`.
+    fn style(&self, index: usize) -> usize {
+        let policies = &self.charts.study.rankings(Dimension::Policy)[0].group;
+        match self.ranges.dimension {
+            Dimension::Policy => self.charts.style(policies, policies.members[index]),
+            Dimension::Variation => nth_style(index),
+        }
+    }
+
+    fn shown_curves<'p>(&self, panel: &'p Panel) -> &'p [Curve] {
+        match self.ranges.dimension {
+            Dimension::Policy => &panel.curves,
+            Dimension::Variation => &panel.curves[..panel.curves.len().min(MAX_SHOWN)],
+        }
+    }
+
+    /// Returns the curves of `metric`. With a `target`, they are of the values by which that is judged.
+    fn panel(&self, panel: &Panel, metric: usize, target: Option<StudyCriterion>) -> CurvePanel {
+        let mut series = Vec::new();
+        for (index, curve) in self.shown_curves(panel).iter().enumerate() {
+            let mut own = Series {
+                name: self.wording().curve_name(curve),
+                style: self.style(index),
                 ..Series::default()
             };
-            for &variation in variations {
-                let x = sweep.axis.values[variation];
-                let at = [variation, member.policy, metric];
-                curve.points.extend(self.point(at, unit).map(|point| (x, point)));
-                curve.partial.extend(self.study.table.left_out(at).and(Some(x)));
-                curve.exact.extend(self.exact(at, unit).map(|value| (x, value)));
+            for (&x, member) in self.ranges.values.iter().zip(&curve.members) {
+                if let Some(member) = *member {
+                    self.add_point(&mut own, x, member, metric, target);
+                }
             }
-            if let Some(&last) = variations.last() {
-                curve.last_value = self.study.format_mean([last, member.policy, metric]);
-            }
-            curves.push(curve);
+            series.push(own);
         }
-        curves
+        CurvePanel { title: self.wording().panel_title(panel), series, strips: Vec::new() }
     }
-}
 
-fn x_title(Sweep { axis, .. }: &Sweep) -> String {
-    match axis.unit.trim() {
-        "" if axis.path == LOAD_KEY => "Load (1 = the scenario\u{2019}s traffic)".to_owned(),
-        "" => axis.path.clone(),
-        unit => format!("{} in {unit}", axis.path),
+    fn add_point(
+        &self,
+        series: &mut Series,
+        x: f64,
+        member: Alternative,
+        metric: usize,
+        target: Option<StudyCriterion>,
+    ) {
+        let study = self.charts.study;
+        let unit = study.display_unit(metric);
+        let at = member.at(metric);
+        series.partial.extend(study.table.left_out(at).and(Some(x)));
+        if let Some(value) = target.and_then(|target| study.judged_value(member, target)) {
+            let bounds = with_bounds(value.mean.value, value.mean.interval, unit);
+            series.points.push((x, bounds.map(|bound| bound.max(0.0))));
+            series.last_value = study.format_score(metric, target, value.mean);
+        } else {
+            series.points.extend(self.charts.point(at, unit).map(|point| (x, point)));
+            series.exact.extend(self.charts.exact(at, unit).map(|value| (x, value)));
+            series.last_value = study.format_mean(at);
+        }
     }
-}
 
-/// Turns panels that have a curve for each policy into the curves of one panel for each policy.
-fn panel_for_each_policy(panels: Vec<CurvePanel>) -> Vec<CurvePanel> {
-    let policies = &panels[0].series;
-    let mut by_policy = Vec::new();
-    for policy in policies {
-        let title = if policies.len() > 1 { policy.name.clone() } else { String::new() };
-        by_policy.push(CurvePanel { title, series: Vec::new() });
+    /// Returns the strip of the leaders, and those of the targets. Curves that agree everywhere share one.
+    fn strips(&self, panel: &Panel) -> Vec<Strip> {
+        let mut of_targets = Vec::new();
+        for curve in self.shown_curves(panel).iter().filter(|curve| !curve.is_reference) {
+            let attainments = self.ranges.attainments(curve);
+            if attainments.iter().any(Option::is_some) {
+                let ranges = merge_ranges(
+                    attainments.into_iter().map(|own| Some(self.attainment_look(own?))),
+                );
+                of_targets.push(Strip { name: self.wording().curve_name(curve), ranges });
+            }
+        }
+        let is_alone = self.ranges.asked_panels().len() == 1;
+        if is_alone
+            && of_targets.len() > 2
+            && of_targets.iter().all(|strip| strip.ranges == of_targets[0].ranges)
+        {
+            of_targets.truncate(1);
+            "all".clone_into(&mut of_targets[0].name);
+        }
+        let mut strips = Vec::new();
+        if self.ranges.panels.iter().flat_map(|panel| &panel.leads).any(Option::is_some) {
+            let looks =
+                panel.leads.iter().map(|lead| lead.as_ref().map(|lead| self.lead_look(lead)));
+            strips.push(Strip { name: "best".to_owned(), ranges: merge_ranges(looks) });
+        }
+        strips.extend(of_targets);
+        strips
     }
-    for (index, CurvePanel { title, series }) in panels.into_iter().enumerate() {
-        // A routing method needs no key to be understood.
-        let name = match title.split_once(".routing=") {
-            Some((_, method)) if !title.contains(", ") => method,
-            _ => &title,
+
+    fn lead_look(&self, lead: &Lead) -> (Shading, Vec<String>) {
+        let names = self.wording().names(&lead.curves);
+        // A reason splits a range, and the parts would be too narrow even for the name.
+        let has_room = !self.charts.size.is_narrow() && self.ranges.asked_panels().len() == 1;
+        let texts = match (&lead.curves[..], lead.reason) {
+            ([], _) if lead.is_undecided => vec!["undecided".to_owned(), "?".to_owned()],
+            ([], _) => vec!["no clear difference".to_owned(), "level".to_owned(), "=".to_owned()],
+            _ if lead.is_undecided => {
+                vec![format!("undecided between {names}"), format!("{names}?")]
+            }
+            ([_], Some(reason)) if has_room => {
+                vec![format!("{names} {}", self.charts.study.describe_advantage(reason)), names]
+            }
+            _ => vec![names],
         };
-        for (panel, curve) in by_policy.iter_mut().zip(series) {
-            panel.series.push(Series { name: name.to_owned(), style: nth_style(index), ..curve });
+        (Shading::Leaders(lead.curves.iter().map(|&curve| self.style(curve)).collect()), texts)
+    }
+
+    fn attainment_look(&self, attainment: Attainment) -> (Shading, Vec<String>) {
+        let has_one_target = self.charts.study.table.limits.len() == 1;
+        let (shading, mark, long, short) = match attainment {
+            Attainment { is_borderline: true, .. } => {
+                (Shading::Borderline, "?", "borderline", "close")
+            }
+            Attainment { is_met: true, .. } if has_one_target => {
+                (Shading::Met, "✓", "meets the target", "met")
+            }
+            Attainment { is_met: true, .. } => (Shading::Met, "✓", "meets the targets", "met"),
+            _ if has_one_target => (Shading::Missed, MISS_MARK, "misses the target", "missed"),
+            _ => (Shading::Missed, MISS_MARK, "misses a target", "missed"),
+        };
+        (shading, vec![format!("{mark} {long}"), format!("{mark} {short}"), mark.to_owned()])
+    }
+}
+
+/// Merges the neighbours that have the same shading and texts.
+fn merge_ranges(looks: impl Iterator<Item = Option<(Shading, Vec<String>)>>) -> Vec<StripRange> {
+    let mut ranges: Vec<StripRange> = Vec::new();
+    for (position, look) in looks.enumerate() {
+        let Some((shading, texts)) = look else { continue };
+        match ranges.last_mut() {
+            Some(last)
+                if last.positions.end() + 1 == position
+                    && last.shading == shading
+                    && last.texts == texts =>
+            {
+                last.positions = *last.positions.start()..=position;
+            }
+            _ => ranges.push(StripRange { positions: position..=position, shading, texts }),
         }
     }
-    by_policy
+    ranges
 }

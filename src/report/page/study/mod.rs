@@ -1,12 +1,12 @@
 //! The report of a study. It opens with the result and a few charts; its tables are folded.
 
-mod best_ranges;
 mod opening;
 mod overview;
+mod scoreboard;
 
 use maud::{Markup, html};
 
-use self::opening::{Opening, Summary};
+use self::opening::{Duel, Summary};
 use self::overview::Topic;
 use super::charts::{Width, render_responsive, render_small};
 use super::{
@@ -20,13 +20,13 @@ use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
-use crate::report::conclusion::RANKING_HEADINGS;
 use crate::report::diagram::Diagram;
 use crate::report::figure::study::{MAX_SHOWN, Placement, StudyCharts, shown_members};
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE, SUMMARY_FILE};
 use crate::report::format::per_run_note;
 use crate::report::metric_labels::{direction_hint, metric_heading};
+use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 #[doc(hidden)]
@@ -98,11 +98,15 @@ impl StudyPage<'_> {
     pub(crate) fn render(&self) -> String {
         let study = self.study;
         let title = if self.provenance.title.is_empty() { "Study" } else { &self.provenance.title };
-        let opening = Opening::new(study);
-        let Summary { headline, lead, remarks } = opening.summary(self.changes);
-        let shown = overview::choose(&self.charts(Size::PHONE));
+        let Summary { headline, lead, remarks } = Summary::new(study, self.changes);
+        let boards = self.scoreboards();
+        let shown = overview::choose(&self.charts(Size::PHONE), &boards);
         let topics: Vec<_> = shown.iter().map(|(topic, _)| *topic).collect();
+        // A sweep opens with its chart, and any other study with its first scoreboard.
+        let (first_boards, further_boards) =
+            boards.split_at(boards.len().min(usize::from(study.x_axis.is_none())));
         let first_row_length = match shown[..] {
+            _ if !first_boards.is_empty() => 0,
             [(_, Width::Half), _, ..] => 2,
             _ => shown.len().min(1),
         };
@@ -113,23 +117,42 @@ impl StudyPage<'_> {
         }
         let body = html! {
             (page_header(&self.context_line(title, warnings.len()), &headline, &lead, &[]))
-            (opening.tiles())
+            @if let Some(duel) = Duel::of(study) { (duel.tiles()) }
             div.overview {
+                @for board in first_boards { (scoreboard::render(board, boards.len() > 1)) }
                 @for &(topic, width) in first_row { (self.chart(topic, width)) }
                 @if !remarks.is_empty() { p.lead.full-width { (prose(&remarks)) } }
+                @if let Some(collapse) = study.describe_collapse() { p.harm.full-width { (prose(&collapse)) } }
                 @if !warnings.is_empty() { div.full-width #warnings { @for warning in &warnings { (render_warning(warning)) } } }
-                (self.notes())
+                @for board in further_boards { (scoreboard::render(board, boards.len() > 1)) }
                 @for &(topic, width) in further_rows { (self.chart(topic, width)) }
-                @if let Some(sweep) = &study.x_axis { (best_ranges::render(study, sweep)) }
+                (self.notes())
             }
             section {
-                (self.ranking())
                 (collapsible("All metrics", "with differences and single runs", &self.all_metrics(&topics)))
                 (self.site(&topics))
                 (collapsible("Method", "and data files", &self.method()))
             }
         };
         render_page(title, &body)
+    }
+
+    /// Returns a scoreboard for each ranking. Two alternatives under one condition have tiles instead, and a sweep
+    /// has one only if it ranks its own values.
+    fn scoreboards(&self) -> Vec<Scoreboard> {
+        let study = self.study;
+        let has_boards = match study.sole_ranking() {
+            Some(ranking) if study.x_axis.is_some() => {
+                ranking.group.members.len() > 2 && !study.criteria_of(study.subject).is_empty()
+            }
+            Some(ranking) => ranking.group.members.len() > 2,
+            None => study.x_axis.is_none(),
+        };
+        let size = BoardSize { rows: MAX_SHOWN, named_columns: MAX_COLUMNS };
+        let rankings = study.asked_rankings().filter(|_| has_boards).take(MAX_SHOWN);
+        rankings
+            .map(|ranking| BoardBuilder { study, ranking, changes: self.changes }.build(size))
+            .collect()
     }
 
     /// Returns whether a metric leaves out many faxes, other than one that is only in the folded part.
@@ -141,12 +164,9 @@ impl StudyPage<'_> {
 
     fn context_line(&self, title: &str, warnings: usize) -> Markup {
         let plan = self.study.table.plan;
-        let files = self.changes.len() + 1;
         html! {
             b { (title) }
-            @if files > 1 { span { (files) " files" } }
-            @if plan.rules.len() > 1 { span { (plan.rules.len()) " policies" } }
-            @if plan.variations.len() > files { span { (plan.variations.len()) " variations" } }
+            @if let Some(size) = self.study.describe_run_size() { span { (size) } }
             span { (self.provenance.made) " each" }
             @if let Some(warm_up) = plan.warm_up() { span { "after a warm-up of " (warm_up) } }
             (warnings_link(warnings))
@@ -174,9 +194,12 @@ impl StudyPage<'_> {
             }
             differences.extend(charts.differences(metric));
         }
+        if !shown.contains(&Topic::Percentiles) {
+            means.extend(charts.percentiles());
+        }
         html! {
-            (self.means_table(study.main(study.subject), &metrics))
-            @if study.series() != study.subject { (self.means_table(study.main(Dimension::Policy), &metrics)) }
+            (self.means_table(study.detailed(study.subject), &metrics))
+            @if study.series() != study.subject { (self.means_table(study.detailed(Dimension::Policy), &metrics)) }
             p.pale.notes { (self.constant_metrics()) (prose(&partial_values_warning(study.table).unwrap_or_default())) }
             @for group in [means, differences, charts.of_runs()] { (render_small(&group, self.figures)) }
         }
@@ -198,21 +221,6 @@ impl StudyPage<'_> {
         let summary = if self.changes.is_empty() { "The site" } else { "How the files differ" };
         let hint = if has_load { "and the load of each server" } else { "" };
         html! { @if !body.0.is_empty() { (collapsible(summary, hint, &body)) } }
-    }
-
-    /// Renders the ranking, unless the headline has all of it.
-    fn ranking(&self) -> Markup {
-        let study = self.study;
-        let main = study.main(study.subject);
-        let rows = study.ranking_rows(main, MAX_SHOWN);
-        let body = html! { div #ranking {
-            p.pale { "The most severe difference that matters decides." }
-            div.wide { table {
-                thead { tr { @for heading in RANKING_HEADINGS { th { (heading) } } } }
-                tbody { @for row in &rows { tr { td { (row[0]) } th scope="row" { (row[1]) } td { (row[2]) } } } }
-            } }
-        } };
-        html! { @if rows.len() > 2 { (collapsible("Ranking", study.condition(&main.group).trim_start(), &body)) } }
     }
 
     fn means_table(&self, ranking: &Ranking, metrics: &[usize]) -> Markup {

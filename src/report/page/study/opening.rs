@@ -3,13 +3,13 @@
 use maud::{Markup, html};
 
 use super::overview::{main_metrics, sweep_metrics};
-use crate::record::alternatives::{Alternative, Dimension, Group, LOAD_KEY};
+use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics::{self, DELIVERED_SHARE, MAX_LEFT_OUT};
+use crate::record::metrics::{DELIVERED_SHARE, MAX_LEFT_OUT};
 use crate::record::ranking::{Aspect, RankedStudy, Ranking, Win};
+use crate::record::sweep_ranges::SweepRanges;
 use crate::report::conclusion::Figures;
-use crate::report::conclusion::name_or_count;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format::join_with_and;
 use crate::report::metric_labels::{metric_heading, metric_title};
@@ -26,32 +26,16 @@ pub(super) struct Summary {
     pub(super) remarks: String,
 }
 
-pub(super) struct Opening<'a> {
-    study: &'a RankedStudy<'a>,
-    ranking: &'a Ranking,
-    group: &'a Group,
-}
-
-impl<'a> Opening<'a> {
-    pub(super) fn new(study: &'a RankedStudy<'a>) -> Self {
-        let ranking = study.main(study.subject);
-        Self { study, ranking, group: &ranking.group }
-    }
-
-    /// Words the result. `changes` are those between the study's files.
-    pub(super) fn summary(&self, changes: &[FileChanges]) -> Summary {
-        let mut sentences = self.study.describe_result(Figures::InSentences);
-        let headline = match self.ranking.behind.first() {
-            _ if let Some(shortfall) = self.ranking.shortfall => {
-                format!("{} leads, but delivers fewer faxes.", self.name(shortfall.leader))
-            }
-            _ if !self.ranking.open_contests.is_empty() => sentences.remove(0),
-            Some(win) => {
-                sentences = self.reasons(win);
-                self.name_winner(win)
-            }
-            None => self.describe_range().unwrap_or_else(|| sentences.remove(0)),
-        };
+impl Summary {
+    /// Words the result of `study`. `changes` are those between its files.
+    pub(super) fn new(study: &RankedStudy<'_>, changes: &[FileChanges]) -> Self {
+        let mut sentences =
+            Duel::of(study).and_then(|duel| duel.sentences()).unwrap_or_else(|| {
+                let mut sentences = study.describe_result(Figures::InTable);
+                sentences.splice(0..0, describe_range(study));
+                sentences
+            });
+        let headline = sentences.remove(0);
         let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
         let mut lead = conditions_prefix(&conditions);
         while let Some(next) = sentences.first()
@@ -59,7 +43,59 @@ impl<'a> Opening<'a> {
         {
             lead = lead + &sentences.remove(0) + " ";
         }
-        Summary { headline, lead: lead.trim_end().to_owned(), remarks: sentences.join(" ") }
+        Self { headline, lead: lead.trim_end().to_owned(), remarks: sentences.join(" ") }
+    }
+}
+
+/// Gives the extremes of the main metric, in a study whose alternatives nothing ranks, and no target divides.
+fn describe_range(study: &RankedStudy<'_>) -> Option<String> {
+    let plan = study.table.plan;
+    let has_limit = SweepRanges::of(study).is_some_and(|ranges| ranges.limiting_target().is_some());
+    if plan.variations.len() * plan.rules.len() == 1
+        || !study.criteria_of(study.subject).is_empty()
+        || has_limit
+    {
+        return None;
+    }
+    let metric = *sweep_metrics(study).first()?;
+    let findings = study.table.for_metric(metric);
+    let means = findings.filter_map(|finding| Some((finding.mean?.value, finding.at)));
+    let (_, lowest) = means.clone().min_by(|first, second| first.0.total_cmp(&second.0))?;
+    let (_, highest) = means.max_by(|first, second| first.0.total_cmp(&second.0))?;
+    let [low, high] = [lowest, highest].map(|at| study.format_mean(at));
+    let cause = match &plan.varied()[..] {
+        [] => "policy".to_owned(),
+        keys => keys.join(" and "),
+    };
+    Some(format!("{}: {low} to {high}, by {cause}.", metric_heading(&plan.metrics[metric].name)))
+}
+
+/// A study of two alternatives under one condition.
+pub(super) struct Duel<'a> {
+    study: &'a RankedStudy<'a>,
+    ranking: &'a Ranking,
+    group: &'a Group,
+}
+
+impl<'a> Duel<'a> {
+    pub(super) fn of(study: &'a RankedStudy<'a>) -> Option<Self> {
+        let ranking = study.sole_ranking().filter(|_| study.x_axis.is_none())?;
+        (ranking.group.members.len() == 2).then_some(Self { study, ranking, group: &ranking.group })
+    }
+
+    /// Returns the headline and its details, if there is a winner.
+    fn sentences(&self) -> Option<Vec<String>> {
+        let win = self.ranking.behind.first().filter(|_| self.ranking.shortfall.is_none())?;
+        let missed = self.study.count_missed_targets(self.ranking);
+        let headline = format!(
+            "{} {} than {}{}{}.",
+            self.name(win.winner()),
+            self.study.describe_advantage(win.reason.criterion),
+            self.name(win.loser()),
+            self.study.condition(self.group),
+            missed.map(|targets| format!(", but misses {targets}")).unwrap_or_default()
+        );
+        Some([vec![headline], self.reasons(win)].concat())
     }
 
     fn name(&self, member: Alternative) -> String {
@@ -70,94 +106,26 @@ impl<'a> Opening<'a> {
         metric_title(&self.study.table.plan.metrics[metric].name)
     }
 
-    fn condition(&self) -> String {
-        self.study.condition(self.group).replace(&format!(" with {LOAD_KEY}="), " at load ")
-    }
-
-    fn name_winner(&self, win: &Win) -> String {
-        let leaders = &self.ranking.leaders;
-        let names =
-            name_or_count(&leaders.iter().map(|&leader| self.name(leader)).collect::<Vec<_>>());
-        let claim = match leaders.len() {
-            1 if self.group.members.len() == 2 => {
-                let advantage = match win.reason.criterion.aspect {
-                    Aspect::Coverage => describe_advantage(DELIVERED_SHARE),
-                    _ => describe_advantage(&self.study.table.plan.metrics[win.metric()].name),
-                };
-                format!("{names} {advantage} than {}", self.name(win.loser()))
-            }
-            1 => format!("{names} is best"),
-            _ => format!("{names} share the lead"),
-        };
-        format!("{claim}{}.", self.condition())
-    }
-
-    /// Gives the extremes of the main metric, in a study whose alternatives nothing ranks.
-    fn describe_range(&self) -> Option<String> {
-        if self.group.members.len() == 1 || !self.study.criteria().is_empty() {
-            return None;
-        }
-        let metric = *sweep_metrics(self.study).first()?;
-        let findings = self.study.table.for_metric(metric);
-        let means = findings.filter_map(|finding| Some((finding.mean?.value, finding.at)));
-        let (_, lowest) = means.clone().min_by(|first, second| first.0.total_cmp(&second.0))?;
-        let (_, highest) = means.max_by(|first, second| first.0.total_cmp(&second.0))?;
-        let [low, high] = [lowest, highest].map(|at| self.study.format_mean(at));
-        let plan = self.study.table.plan;
-        let cause = match &plan.varied()[..] {
-            [] => "policy".to_owned(),
-            keys => keys.join(" and "),
-        };
-        Some(format!(
-            "{}: {low} to {high}, by {cause}.",
-            metric_heading(&plan.metrics[metric].name)
-        ))
-    }
-
-    /// Returns what the tiles do not say about a result. `win` is that over the runner-up.
+    /// Returns what the tiles do not say about `win`.
     fn reasons(&self, win: &Win) -> Vec<String> {
-        let Ranking { leaders, over_baseline, trade_offs, .. } = self.ranking;
         let mut sentences = Vec::new();
-        if !trade_offs.is_empty() {
-            let titles: Vec<_> =
-                trade_offs.iter().map(|contrast| self.study.criterion_title(contrast)).collect();
+        if win.reason.criterion.aspect == Aspect::Coverage {
+            sentences.push(self.study.describe_win(self.group, win));
+        }
+        sentences.extend(self.study.describe_missed_target(self.ranking));
+        let trade_offs = self.ranking.trade_offs.iter();
+        let titles: Vec<_> =
+            trade_offs.map(|contrast| self.study.criterion_title(contrast)).collect();
+        if !titles.is_empty() {
             sentences.push(format!(
                 "But {} is not best in {}.",
-                self.name(leaders[0]),
+                self.name(win.winner()),
                 join_with_and(&titles)
             ));
         }
-        if leaders.len() > 2 {
-            sentences
-                .push(format!("{} do not clearly differ.", self.study.names(self.group, leaders)));
-        }
-        // The tiles compare the winner with the baseline, over the whole run.
-        let is_in_tiles = self.study.x_axis.is_none()
-            && [win.loser(), win.winner()].contains(&self.group.baseline)
-            && win.reason.criterion.aspect != Aspect::Coverage
-            && win.reason.values.iter().all(|value| !value.is_of_peak_hour);
-        if !is_in_tiles {
-            sentences.push(self.study.describe_win(self.group, win));
-        }
-        if let Some(other_win) = over_baseline
-            && other_win.loser() != win.loser()
-            && self.study.x_axis.is_some()
-        {
-            sentences.push(self.study.describe_win(self.group, other_win));
-        }
         sentences.extend(self.describe_remaining_harm());
-        match (self.study.describe_other_conditions(self.ranking), &self.study.x_axis) {
-            (Some(_), Some(_)) => {
-                sentences.push("The order is not the same everywhere.".to_owned());
-            }
-            (sentence, _) => sentences.extend(sentence),
-        }
-        let other_dimension = match self.study.subject {
-            Dimension::Policy => self.study.main(Dimension::Variation),
-            Dimension::Variation => self.study.main(Dimension::Policy),
-        };
-        if !other_dimension.behind.is_empty() {
-            sentences.push(self.study.describe_leaders(other_dimension) + ".");
+        if self.study.subject == Dimension::Variation {
+            sentences.extend(self.study.describe_common_winners(Dimension::Policy));
         }
         sentences
     }
@@ -194,12 +162,10 @@ impl<'a> Opening<'a> {
         is_harmless.then(|| "No run had an undelivered, late or duplicate fax.".to_owned())
     }
 
-    /// Renders the main metrics of the baseline and of the best other alternative. A sweep has no tiles.
+    /// Renders the main metrics of the baseline and of the other alternative.
     pub(super) fn tiles(&self) -> Markup {
         let baseline = self.group.baseline;
-        let rival =
-            self.ranking.order(self.study.table).into_iter().find(|member| *member != baseline);
-        let (Some(rival), None) = (rival, &self.study.x_axis) else { return html! {} };
+        let rival = self.group.members[usize::from(self.group.members[0] == baseline)];
         let mut metrics =
             main_metrics(self.study, &[DEFAULT_BALANCE, "takeovers", "undelivered", "late"]);
         metrics.retain(|&metric| {
@@ -210,9 +176,14 @@ impl<'a> Opening<'a> {
         html! { @if !metrics.is_empty() { div.tiles {
             p.pale { (self.name(baseline)) " → " b { (self.name(rival)) } }
             dl.key { @for metric in metrics { div {
-                dt { (self.tile_label(metric)) (self.describe_difference(rival, metric)) }
-                @let [before, after] = self.format_alike([baseline, rival], metric);
-                dd { span { (before) " → " } (after) }
+                @if let Some(worst) = self.study.format_worst_hours(&[baseline, rival], metric) {
+                    dt { (self.tile_label(metric)) ", in the worst hour" }
+                    dd { span { (worst[0]) " → " } (worst[1]) }
+                } @else {
+                    dt { (self.tile_label(metric)) (self.describe_difference(rival, metric)) }
+                    @let [before, after] = self.format_alike([baseline, rival], metric);
+                    dd { span { (before) " → " } (after) }
+                }
             } } }
         } } }
     }
@@ -243,21 +214,4 @@ impl<'a> Opening<'a> {
             } @else { " (" (RankedStudy::verdict(gap)) ")" }
         } }
     }
-}
-
-/// Says what an alternative does that is ahead in the metric `name`, in words that "than" can follow.
-fn describe_advantage(name: &str) -> String {
-    let phrase = match name {
-        DELIVERED_SHARE | "delivered" => "delivers more faxes",
-        DEFAULT_BALANCE => "balances the load better",
-        "late" => "has fewer late faxes",
-        "calls.incoming.answered" => "answers more calls",
-        _ if metrics::is_delivery_time(name) => "delivers faxes sooner",
-        _ if metrics::span(name).is_some() => "delivers more faxes on time",
-        _ if DEFAULT_HARMS.contains(&name) => {
-            return format!("has fewer {}", metric_title(name));
-        }
-        _ => "is better",
-    };
-    phrase.to_owned()
 }

@@ -1,10 +1,12 @@
 //! Chooses the charts that the page of a study shows unfolded, with their order and widths.
 
 use crate::record::conclusion::DEFAULT_BALANCE;
-use crate::record::ranking::RankedStudy;
+use crate::record::ranking::{RankedStudy, Ranking};
+use crate::record::sweep_ranges::SweepRanges;
 use crate::report::figure::study::{Chart, StudyCharts};
 use crate::report::page::charts::Width;
 use crate::report::page::load_balance;
+use crate::report::scoreboard::Scoreboard;
 
 /// The rows, with their headings, that fit the first screen in a chart of half the page's width.
 const MAX_ROWS_IN_HALF: usize = 13;
@@ -16,6 +18,9 @@ pub(super) enum Topic {
     Percentiles,
     Load,
     FirstRun,
+    Ranges,
+    Losses,
+    Times,
 }
 
 impl Topic {
@@ -25,6 +30,9 @@ impl Topic {
             Self::Percentiles => charts.percentiles(),
             Self::Load => charts.load_balance(),
             Self::FirstRun => charts.first_run(),
+            Self::Ranges => charts.ranges(),
+            Self::Losses => charts.losses(),
+            Self::Times => charts.times(),
         }
     }
 }
@@ -34,10 +42,11 @@ impl Topic {
 /// Constant metrics are left out.
 pub(super) fn main_metrics(study: &RankedStudy<'_>, further: &[&str]) -> Vec<usize> {
     let table = study.table;
-    let ranking = study.main(study.subject);
-    let mut candidates = ranking.deciding_metrics();
+    let mut candidates: Vec<_> =
+        study.asked_rankings().flat_map(Ranking::deciding_metrics).collect();
     if table.has_default_metrics() {
-        let clear_gaps = ranking.from_baseline.values().filter(|gap| gap.is_clear());
+        let gaps = study.asked_rankings().flat_map(|ranking| ranking.from_baseline.values());
+        let clear_gaps = gaps.filter(|gap| gap.is_clear());
         let differing = clear_gaps.map(|gap| gap.metric);
         candidates.extend(
             differing.filter(|&metric| table.targets.contains(&table.plan.metrics[metric].name)),
@@ -67,19 +76,57 @@ pub(super) fn sweep_metrics(study: &RankedStudy<'_>) -> Vec<usize> {
     metrics
 }
 
-pub(super) fn choose(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
-    let study = charts.study;
-    let Some(sweep) = &study.x_axis else { return choose_without_sweep(charts) };
-    let has_panels = sweep.has_other_keys() && study.table.plan.rules.len() > 1;
-    let mut chosen = Vec::new();
-    for metric in sweep_metrics(study).into_iter().chain(charts.constant_metric()) {
-        let width = if chosen.is_empty() || has_panels { Width::Full } else { Width::Half };
-        chosen.push((Topic::Means(metric), width));
+/// `boards` are the page's scoreboards.
+pub(super) fn choose(charts: &StudyCharts<'_>, boards: &[Scoreboard]) -> Vec<(Topic, Width)> {
+    match SweepRanges::of(charts.study) {
+        Some(ranges) => choose_for_sweep(charts, &ranges),
+        None if boards.is_empty() => choose_for_pair(charts),
+        None => choose_below_boards(charts, boards),
+    }
+}
+
+fn choose_for_sweep(charts: &StudyCharts<'_>, ranges: &SweepRanges<'_>) -> Vec<(Topic, Width)> {
+    let judged_metric = ranges.main_metric();
+    let mut chosen = Vec::from_iter(judged_metric.map(|_| (Topic::Ranges, Width::Full)));
+    for metric in sweep_metrics(charts.study).into_iter().chain(charts.constant_metric()) {
+        if Some(metric) != judged_metric {
+            let width = if chosen.is_empty() || ranges.panels.len() > 1 {
+                Width::Full
+            } else {
+                Width::Half
+            };
+            chosen.push((Topic::Means(metric), width));
+        }
     }
     chosen
 }
 
-fn choose_without_sweep(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
+/// Returns the charts that say why the alternatives differ.
+fn choose_causes(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
+    match (charts.details.has_losses, charts.details.has_times) {
+        (true, true) => vec![(Topic::Losses, Width::Half), (Topic::Times, Width::Half)],
+        (true, false) => vec![(Topic::Losses, Width::Full)],
+        (false, true) => vec![(Topic::Times, Width::Full)],
+        (false, false) => Vec::new(),
+    }
+}
+
+fn choose_below_boards(charts: &StudyCharts<'_>, boards: &[Scoreboard]) -> Vec<(Topic, Width)> {
+    let mut chosen = Vec::new();
+    if !charts.study.table.has_default_metrics() {
+        // The metrics that the user has named are always open.
+        let has_column =
+            |metric: usize| boards[0].columns.iter().any(|column| column.metric == metric);
+        let others = charts.varying_metrics().into_iter().filter(|&metric| !has_column(metric));
+        chosen.extend(others.map(|metric| (Topic::Means(metric), Width::Full)));
+    }
+    chosen.extend(choose_causes(charts));
+    chosen.extend([(Topic::FirstRun, Width::Full), (Topic::Load, Width::Full)]);
+    chosen
+}
+
+/// Chooses the charts of one or two alternatives.
+fn choose_for_pair(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
     let StudyCharts { study, details, .. } = charts;
     let metric_width =
         if study.rankings(study.series()).len() > 1 { Width::Full } else { Width::Half };
@@ -111,6 +158,7 @@ fn choose_without_sweep(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
     if halves % 2 == 1 {
         chosen[halves - 1].1 = Width::Full;
     }
+    chosen.extend(choose_causes(charts));
     chosen.push((Topic::FirstRun, Width::Full));
     chosen
 }

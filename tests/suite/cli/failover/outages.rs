@@ -414,7 +414,7 @@ fn plots_have_units_and_legends() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
-    assert_contains_all(text.lines().next().unwrap(), &[" with load=1.5"]);
+    assert_contains_all(text.lines().next().unwrap(), &["shared-queue", " best from load "]);
     assert!(!text.contains("nearly as well"), "{text}");
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
     let delivery_time_plot = read("01-outgoing.delivery_time.p95-means.svg");

@@ -5,9 +5,6 @@ use std::fs;
 use crate::browser;
 use crate::cli::TestDir;
 
-const EIGHT_POLICIES: &str =
-    "conventional,patent,hardened,shared-queue,static-proxy,ordered-list,ranked,ideal-pool";
-
 const THIRTY_SERVERS: &str = "length = '1 h'\nservers.regional-accounts-receivable = { count = 30, lines = 2 }\n\
     clients.pc = { count = 30, server = 'regional-accounts-receivable' }\n\
     traffic = [{ from = 'pc1', rate = '250 /h' }, { from = 'pc', rate = '200 /h' }]\n";
@@ -23,11 +20,13 @@ fn headline_and_a_whole_chart_fit_the_first_screen() {
     fs::write(dir.path("new.toml"), site.replacen("lines = 2", "lines = 1", 1)).unwrap();
     let commands = [
         "compare old.toml --policy conventional,patent",
-        &format!("compare old.toml --policy {EIGHT_POLICIES}"),
+        "compare old.toml --policy all",
         "compare office.toml",
         "compare old.toml new.toml",
         "compare old.toml same.toml",
-        &format!("compare old.toml --policy {EIGHT_POLICIES} --vary load=0.5,1,2"),
+        "compare old.toml --policy all --vary load=0.5,1,2",
+        "compare old.toml --policy conventional,patent,hardened --vary load=0.5,1,2 --vary sales.lines=1..3",
+        "compare old.toml new.toml same.toml",
         "compare old.toml new.toml --policy conventional,patent --vary load=0.5,1,2",
         "failover old.toml --policy conventional,patent,hardened,shared-queue",
         "failover old.toml new.toml",
@@ -44,9 +43,12 @@ fn headline_and_a_whole_chart_fit_the_first_screen() {
     assert_eq!(problems, [""; 0]);
     browser::assert_readable(&dir.path(""));
 
-    let page = fs::read_to_string(&pages[0]).unwrap();
-    fs::write(&pages[0], page.replace("</header>", "</header><div style='height:500px'></div>"))
-        .unwrap();
-    let problems = browser::first_screen_problems(&pages[..1]).unwrap();
-    assert_eq!(problems.len(), 2, "a chart that is cut off counts at both widths: {problems:?}");
+    // These pages open with a chart, a scoreboard and strips.
+    for path in [&pages[0], &pages[1], &pages[5]] {
+        let page = fs::read_to_string(path).unwrap();
+        fs::write(path, page.replace("</header>", "</header><div style='height:550px'></div>"))
+            .unwrap();
+        let problems = browser::first_screen_problems(std::slice::from_ref(path)).unwrap();
+        assert_eq!(problems.len(), 2, "what is cut off counts at both widths: {problems:?}");
+    }
 }

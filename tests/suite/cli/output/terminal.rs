@@ -131,24 +131,28 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
 }
 
 #[test]
-fn long_table_keeps_the_row_that_the_verdict_names() {
+fn long_table_keeps_the_values_that_the_verdict_names() {
     let dir = TestDir::new(
         "length = '4 h'\nservers.fax = { count = 2, lines = 1 }\n\
          clients.desk = { server = 'fax1' }\ntraffic = [{ rate = '30 /h' }]",
     );
-    for sweep in [
-        "--policy conventional,patent --vary load=0.2..2:0.1",
-        "--policy conventional --vary fax1.turnaround-before-dial=\
-         300s,280s,260s,240s,220s,200s,180s,160s,140s,120s,100s,80s,0s",
-    ] {
-        let command = "compare office.toml --replications 5 --metric outgoing.delivery_time.mean";
-        let text = show(&dir, &format!("{command} {sweep} 2> /dev/null"), "TERM=dumb");
-        let (verdict, table) = text.split_once('\n').unwrap();
-        let setting = verdict.split(' ').find(|word| word.contains('=')).expect(&text);
-        let row_start = format!("{} ", setting.trim_end_matches('.'));
-        assert!(table.contains(" more rows\n"), "{text}");
-        assert!(table.lines().any(|row| row.starts_with(&row_start)), "{text}");
-    }
+    let command = "compare office.toml --replications 5 --policy conventional";
+    let text =
+        show(&dir, &format!("{command},patent --vary load=0.2..8:0.1 2> /dev/null"), "TERM=dumb");
+    let (verdict, table) = text.split_once('\n').unwrap();
+    let headings = table.lines().find(|row| row.starts_with("load ")).expect(&text);
+    let words = verdict.split(' ').map(|word| word.trim_end_matches([',', '.']));
+    let loads: Vec<_> = words.filter(|word| word.parse::<f64>().is_ok()).collect();
+    assert_eq!(loads.len(), 2, "{text}");
+    assert!(loads.iter().all(|load| headings.split(' ').any(|heading| heading == *load)), "{text}");
+
+    let sweep = "--metric outgoing.delivery_time.mean --vary fax1.turnaround-before-dial=\
+                 300s,280s,260s,240s,220s,200s,180s,160s,140s,120s,100s,80s,0s";
+    let text = show(&dir, &format!("{command} {sweep} 2> /dev/null"), "TERM=dumb");
+    let (verdict, table) = text.split_once('\n').unwrap();
+    let setting = verdict.split(' ').find(|word| word.contains('=')).expect(&text);
+    assert!(table.contains("Not shown: "), "{text}");
+    assert!(table.lines().any(|row| row.starts_with('1') && row.contains(setting)), "{text}");
 }
 
 #[test]

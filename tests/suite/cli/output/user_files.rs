@@ -90,7 +90,7 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
             // Studies of earlier releases left these names to the user.
-            let is_optional = ["site.", "load-balance.", "first-run-backlog."]
+            let is_optional = ["site.", "load-balance.", "first-run-backlog.", "time-causes."]
                 .iter()
                 .any(|stem| name.starts_with(stem));
             for attempt in attempts {

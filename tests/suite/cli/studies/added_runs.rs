@@ -83,7 +83,10 @@ fn gate_does_not_pass_for_lack_of_runs() {
         assert_eq!(dir.faxsim(&format!("{STUDY} --fail-if-worse {options}")).code, 1);
     }
     let harmless = dir.faxsim("compare office.toml --policy conventional,patent --fail-if-worse");
-    assert!(harmless.code == 0 && harmless.stderr.contains("in 20 replications"), "{harmless:?}");
+    assert!(harmless.code == 0 && harmless.stderr.contains("in 160 replications"), "{harmless:?}");
+    // Each modem is expected to fail ten times in 150 runs. Without faults, the first runs suffice.
+    let command = "compare office.toml --policy conventional,patent --set fault1.active=false --fail-if-worse";
+    assert!(dir.faxsim(command).stderr.contains("in 20 replications"));
 }
 
 #[test]

@@ -60,7 +60,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
-            "seed is best with load=4.\n",
+            "seed is best at load 4.\n",
         ),
         (
             format!("--rules conventional,ideal-pool --replications 8 {metric}"),
@@ -68,7 +68,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--rules conventional,seed,hardened --replications 8 {metric}"),
-            " leads, but cannot be distinguished from ",
+            "seed and hardened share the lead.\n",
         ),
         (
             format!(
@@ -551,7 +551,7 @@ fn pilot_runs_determine_the_warm_up_period() {
 #[test]
 fn study_report_is_identical_with_and_without_shards() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --rules conventional,seed,hardened --vary load=1,2 --replications 4 \
+    let study = "compare office.toml --rules conventional,seed,hardened --vary load=2,3 --replications 6 \
                  --metric outgoing.delivery_time.mean,lost";
     dir.faxsim(&format!("{study} --report one")).expect_success();
     for shard in ["1/2", "0/2"] {

@@ -22,7 +22,7 @@ const POLICIES: [&str; 7] =
     ["conventional", "seed", "hardened", "ranked", "static-proxy", "ordered-list", "shared-queue"];
 
 /// Returns an office of two to four unevenly loaded servers. Odd seeds give parts that fail at random.
-fn generate_site(seed: u64, random: &mut ChaCha8Rng) -> String {
+pub(super) fn generate_site(seed: u64, random: &mut ChaCha8Rng) -> String {
     let mut text = "policy = 'conventional'\nlength = '8 h'\nlate-after = '20 min'\n".to_owned();
     if random.random_bool(0.25) {
         text += "targets = ['outgoing.within(5 min) >= 90 %', 'outgoing.delivery_time.mean <= 3 min']\n";
@@ -227,17 +227,19 @@ impl Tally {
         }
     }
 
-    fn add_gate(&mut self, dir: &TestDir, truth: &OracleGate) {
+    fn add_gate(&mut self, dir: &TestDir, truth: &OracleGate, seed: u64) {
         let codes = match truth.exit_code {
             1 if truth.largest_setback >= 3.0 => &mut self.clear_regressions,
             0 if truth.largest_setback < 0.5 => &mut self.harmless_changes,
             _ => return,
         };
         let OracleGate { own, baseline, .. } = truth;
-        codes.push(
-            dir.faxsim(&format!("compare office.toml --policy {baseline},{own} --fail-if-worse"))
-                .code,
-        );
+        let output =
+            dir.faxsim(&format!("compare office.toml --policy {baseline},{own} --fail-if-worse"));
+        if output.code != truth.exit_code {
+            println!("seed {seed}, {truth:?}: {}", output.stderr);
+        }
+        codes.push(output.code);
     }
 
     fn table(&self) -> String {
@@ -279,7 +281,7 @@ fn count(codes: &[i32], code: i32) -> usize {
 #[test]
 #[ignore = "an experiment"]
 fn further_runs_seldom_overturn_a_verdict() {
-    let seeds = experiment_seeds(5_000..5_040);
+    let seeds = experiment_seeds(6_000..6_040);
     let mut tally = Tally::default();
     for seed in seeds.clone() {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
@@ -299,7 +301,7 @@ fn further_runs_seldom_overturn_a_verdict() {
             }
         }
         for gate in &truth.gates {
-            tally.add_gate(&dir, gate);
+            tally.add_gate(&dir, gate, seed);
         }
     }
     check_experiment("docs/accuracy.md", "ranking", &tally.table(), Some(seeds));

@@ -13,7 +13,7 @@ use crate::cli::{TestDir, file_names};
 type Row = BTreeMap<String, String>;
 
 /// Returns a site of three servers, of which only the first has faxes of its own.
-fn one_busy_server(faxes_per_hour: u32) -> String {
+pub(super) fn one_busy_server(faxes_per_hour: u32) -> String {
     format!(
         "length = '3 h'\nservers.s = {{ count = 3, lines = 2, imaging-rate = '10 Gbit/s' }}\n\
          clients.pc.server = 's1'\ndocuments.letter = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
@@ -21,15 +21,15 @@ fn one_busy_server(faxes_per_hour: u32) -> String {
     )
 }
 
-fn rows(dir: &TestDir, file: &str) -> Vec<Row> {
+pub(super) fn rows(dir: &TestDir, file: &str) -> Vec<Row> {
     csv::Reader::from_path(dir.path(file)).unwrap().into_deserialize().map(Result::unwrap).collect()
 }
 
-fn number(row: &Row, column: &str) -> f64 {
+pub(super) fn number(row: &Row, column: &str) -> f64 {
     row[column].parse().unwrap()
 }
 
-fn page(dir: &TestDir) -> String {
+pub(super) fn page(dir: &TestDir) -> String {
     fs::read_to_string(dir.path("study/index.html")).unwrap().replace('\u{a0}', " ")
 }
 
@@ -136,30 +136,6 @@ fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     fs::remove_file(dir.path("study/office.toml")).unwrap();
     dir.faxsim("merge study --report").expect_success();
     assert!(!has_queue(&dir));
-}
-
-#[test]
-fn ranges_of_a_sweep_have_the_winners_of_its_single_loads() {
-    let dir = TestDir::new(&one_busy_server(100));
-    let study = "compare office.toml --policy conventional,patent --metric late --replications 8";
-    let loads = [2.0, 0.1, 2.5, 0.3];
-    let list = loads.map(|load| load.to_string()).join(",");
-    dir.faxsim(&format!("{study} --vary load={list} --report study")).expect_success();
-    let page = page(&dir);
-    let row = Regex::new(r"<tr><td>([\d.]+) to ([\d.]+)</td><td>(.*?)</td>").unwrap();
-    let ranges: Vec<_> = row.captures_iter(&page).collect();
-    assert_eq!(ranges.len(), 2, "{page}");
-    for load in loads {
-        let range = ranges
-            .iter()
-            .find(|range| (range[1].parse().unwrap()..=range[2].parse().unwrap()).contains(&load));
-        let alone = dir.faxsim(&format!("{study} --set load={load}")).stdout;
-        assert_eq!(
-            range.unwrap()[3].contains("patent"),
-            alone.starts_with("patent is best"),
-            "{load}"
-        );
-    }
 }
 
 #[test]

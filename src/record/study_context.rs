@@ -1,0 +1,75 @@
+//! What a study's reports say besides its ranking: the size of a run, and why the alternatives differ.
+
+use super::alternatives::Alternative;
+use super::causes::Cause;
+use super::events::Direction;
+use crate::ordering::CompactMap;
+use crate::units::Span;
+
+/// One part of a sum. It is known by its `name` in a table of data, and by its `label` in a chart.
+pub(crate) struct Segment<P: 'static> {
+    pub(crate) name: &'static str,
+    pub(crate) label: &'static str,
+    pub(crate) parts: &'static [P],
+}
+
+/// The reasons why a fax is undelivered, with the metrics that count them.
+pub(crate) const LOSS_SEGMENTS: [Segment<&str>; 4] = [
+    Segment { name: "caller_gave_up", label: "caller gave up", parts: &["incoming.refused"] },
+    Segment {
+        name: "client_rejected",
+        label: "client turned away",
+        parts: &["outgoing.refused", "internal.refused"],
+    },
+    Segment { name: "failed", label: "accepted, then failed", parts: &["abandoned"] },
+    Segment { name: "lost", label: "lost", parts: &["lost"] },
+];
+
+/// The uses of a fax's time until it is sent or stored.
+pub(crate) const TIME_SEGMENTS: [Segment<Cause>; 6] = [
+    Segment { name: "calls", label: "in calls", parts: &[Cause::Call] },
+    Segment {
+        name: "other",
+        label: "other",
+        parts: &[Cause::Transfer, Cause::Coding, Cause::Later, Cause::Peers, Cause::SecondCopy],
+    },
+    Segment { name: "line", label: "waiting for a line", parts: &[Cause::Line, Cause::Channel] },
+    Segment {
+        name: "retries",
+        label: "retries",
+        parts: &[Cause::Number, Cause::Pause, Cause::Caller],
+    },
+    Segment { name: "outages", label: "outages", parts: &[Cause::Down] },
+    Segment { name: "disk", label: "waiting for disk space", parts: &[Cause::Storage] },
+];
+
+/// A value for each segment, by alternative.
+pub(crate) type Breakdown = CompactMap<Alternative, Vec<f64>>;
+
+/// A run that is far worse than the other runs of its alternative.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Collapse {
+    pub(crate) member: Alternative,
+    pub(crate) replication: u32,
+    /// The faxes that this run does not deliver, and the median of all runs.
+    pub(crate) missing: f64,
+    pub(crate) usually_missing: f64,
+}
+
+/// Whatever is unknown is empty, as for an older folder.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct StudyContext {
+    /// The mean number of faxes in a run, by variation.
+    pub(crate) offered: Vec<f64>,
+    /// The measured time of a run, by variation.
+    pub(crate) lengths: Vec<Span>,
+    /// A few words on what each policy does, by its name.
+    pub(crate) policy_summaries: CompactMap<String, &'static str>,
+    /// The name of each scenario file in the study, with the path by which a command finds it.
+    pub(crate) files: Vec<(String, String)>,
+    /// The faxes per run in each of the [`LOSS_SEGMENTS`]. Only a study with one ranking has breakdowns.
+    pub(crate) losses: Breakdown,
+    /// The seconds per fax in each of the [`TIME_SEGMENTS`], for the faxes of this direction.
+    pub(crate) times: Option<(Direction, Breakdown)>,
+    pub(crate) collapse: Option<Collapse>,
+}

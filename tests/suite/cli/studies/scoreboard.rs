@@ -1,0 +1,145 @@
+//! Tests the scoreboard against the JSON of the same study, and the causes against a recount of its faxes.
+
+use std::fs;
+
+use rand::SeedableRng as _;
+use rand_chacha::ChaCha8Rng;
+use regex_lite::Regex;
+use serde_json::Value as Json;
+
+use super::oracle::generate_site;
+use super::page::{number, page, rows};
+use crate::cli::TestDir;
+use crate::support::seeds::first_seed;
+use crate::support::size::quick_or_full;
+
+/// A busy server whose modem fails in about one run of five.
+const FRAGILE_SITE: &str = "policy = 'conventional'\nlength = '1 d'\nservers.fax = { count = 3, lines = 2 }\n\
+    traffic = [{ from = 'clients1', rate = '75 /h' }, { from = 'remote', rate = '45 /h' }]\n\
+    faults = [{ part = 'fax1.modem', mean-time-to-failure = '5 d', mean-time-to-repair = '8 h' }]\n";
+
+fn policy_name(place: &Json) -> &str {
+    place["rules"].as_str().map(|name| if name == "seed" { "patent" } else { name }).unwrap()
+}
+
+fn misses_a_target(place: &Json) -> bool {
+    place["targets"].as_array().unwrap().iter().any(|target| target["met"] == false)
+}
+
+#[test]
+fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
+    let row_pattern = Regex::new(r"(?m)^(\d\??|=|-) +([a-z-]+)  .*$").unwrap();
+    let first = first_seed(0);
+    for seed in first..first + quick_or_full(4, 40) {
+        let dir = TestDir::new(&generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed)));
+        let command = "compare office.toml --policy all --replications 6 --out study";
+        let screen = dir.on_terminal(command);
+        let study = dir.faxsim(&format!("{command} --json")).json();
+        let places = study["rankings"][0]["places"].as_array().unwrap();
+        assert!(screen.lines().count() <= 24, "{screen}");
+        assert!(screen.lines().all(|line| line.chars().count() <= 80), "{screen}");
+
+        let board: Vec<_> = row_pattern.captures_iter(&screen).collect();
+        assert_eq!((places.len(), board.len()), (7, 8), "{screen}");
+        assert_eq!(&board[7][2], "ideal-pool");
+        for (index, (place, row)) in places.iter().zip(&board).enumerate() {
+            assert_eq!(&row[2], policy_name(place), "{screen}");
+            let is_level = index > 0 && place["reason"].is_null();
+            let is_unsure = !place["reason"].is_null() && place["sure"] == false;
+            assert_eq!([&row[1] == "=", row[1].ends_with('?')], [is_level, is_unsure], "{screen}");
+            let is_marked = row[0].contains('✗');
+            assert!(is_marked == misses_a_target(place) || screen.contains(" missed"), "{screen}");
+        }
+        let headline = screen.lines().next().unwrap();
+        if headline.contains(" is best") {
+            assert_eq!(headline.contains("misses"), misses_a_target(&places[0]), "{screen}");
+        }
+    }
+}
+
+#[test]
+fn headline_of_two_policies_says_that_the_winner_misses_a_target() {
+    let dir = TestDir::new(FRAGILE_SITE);
+    let command =
+        "compare office.toml --policy conventional,hardened --replications 20 --report study";
+    let text = dir.faxsim(command).expect_success();
+    assert!(text.starts_with("hardened is best, but it misses a target."), "{text}");
+    assert!(page(&dir).contains(" than conventional, but misses a target.</h1>"));
+}
+
+#[test]
+fn causes_add_up_to_a_recount_of_the_faxes() {
+    const RUNS: u32 = 10;
+    // The traffic stops early, so that every fax ends within its run.
+    let dir = TestDir::new(
+        "length = '12 h'\nservers.fax = { count = 2, lines = 1 }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'clients1', stages = [{ at = '0 s', rate = '40 /h' }, { at = '4 h', rate = '0 /h' }] },\n\
+           { from = 'remote', stages = [{ at = '0 s', rate = '30 /h' }, { at = '4 h', rate = '0 /h' }] }]\n\
+         faults = [{ part = 'fax1.modem', at = '1 h', repair-after = '2 h' }]\n",
+    );
+    dir.faxsim(&format!(
+        "compare office.toml --policy conventional,patent,hardened --replications {RUNS} --report study --fax-records faxes.csv"
+    ))
+    .expect_success();
+    let faxes = rows(&dir, "faxes.csv");
+    for policy in ["conventional", "seed", "hardened"] {
+        let sum = |file: &str, column: &str| -> f64 {
+            let causes = rows(&dir, file).into_iter().filter(|row| row["rules"] == policy);
+            causes.map(|row| number(&row, column)).sum()
+        };
+        let mut undelivered = 0;
+        let mut seconds = Vec::new();
+        for fax in faxes.iter().filter(|fax| fax["rules"] == policy) {
+            if fax["outcome"] != "delivered" {
+                undelivered += 1;
+            } else if fax["direction"] == "outgoing" {
+                seconds.push(number(fax, "ended_s") - number(fax, "arrived_s"));
+            }
+        }
+        assert!(undelivered > 0, "{policy}");
+        let per_run = f64::from(undelivered) / f64::from(RUNS);
+        assert!((sum("study/undelivered-causes.csv", "faxes") - per_run).abs() < 0.01, "{policy}");
+        let mean_time = seconds.iter().sum::<f64>() / seconds.len() as f64;
+        let charted = sum("study/time-causes.csv", "seconds");
+        assert!((charted - mean_time).abs() < 0.01 * mean_time, "{policy}: {charted}, {mean_time}");
+    }
+}
+
+#[test]
+fn command_on_the_page_repeats_the_collapsed_run() {
+    let dir = TestDir::new(FRAGILE_SITE);
+    let command = "compare office.toml --policy conventional,patent,hardened --replications 20 --report study";
+    dir.faxsim(&format!("{command} --set load=1.1")).expect_success();
+    let pattern =
+        Regex::new(r"some runs: (\d+) faxes do not arrive.*?<samp>faxsim (.*?)</samp>").unwrap();
+    let page = page(&dir);
+    let found = pattern.captures(&page).expect("a run collapses");
+    dir.faxsim(&format!("{} --report repeated", &found[2])).expect_success();
+    let jobs = rows(&dir, "repeated/jobs.csv");
+    assert_eq!(
+        jobs.iter().filter(|job| job["outcome"] != "delivered").count().to_string(),
+        found[1]
+    );
+
+    fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
+    dir.faxsim(&format!("{command} --force")).expect_success();
+    assert!(!super::page::page(&dir).contains("collapses"));
+}
+
+#[test]
+fn each_condition_without_an_axis_has_a_scoreboard() {
+    let dir = TestDir::new(FRAGILE_SITE);
+    let command = "compare office.toml --policy conventional,patent,hardened --replications 3 \
+                   --vary traffic1.from=clients1,clients2 --report study";
+    let screen = dir.on_terminal(command);
+    let page = page(&dir);
+    assert_eq!(page.matches("<figure class=\"board").count(), 2);
+    for source in ["clients1", "clients2"] {
+        let condition = format!("traffic1.from={source}");
+        assert!(
+            page.contains(&format!("<h2>With {condition}</h2>")) && screen.contains(&condition),
+            "{screen}"
+        );
+    }
+}

@@ -1,0 +1,75 @@
+//! Tests that the ranges of a sweep agree with studies of its single values.
+
+use rand::SeedableRng as _;
+use rand_chacha::ChaCha8Rng;
+
+use super::oracle::generate_site;
+use super::page::{one_busy_server, page, rows};
+use crate::cli::TestDir;
+use crate::support::seeds::first_seed;
+use crate::support::size::quick_or_full;
+
+const PAIR: &str = "compare office.toml --policy conventional,patent --replications 8";
+
+#[test]
+fn ranges_agree_with_studies_of_single_loads() {
+    let first = first_seed(0);
+    for seed in first..first + quick_or_full(2, 30) {
+        let site = generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed));
+        let dir = TestDir::new(&site);
+        dir.faxsim(&format!("{PAIR} --vary load=0.5,2,4 --report study")).expect_success();
+        let points = rows(&dir, "study/ranges.csv");
+        assert_eq!(points.len(), 6);
+        for point in points {
+            let single = dir.faxsim(&format!("{PAIR} --set {} --json", point["variation"])).json();
+            let ranking = &single["rankings"][0];
+            let places = ranking["places"].as_array().unwrap();
+            let place = places.iter().find(|place| place["rules"] == point["rules"]).unwrap();
+            let is_met =
+                place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
+            assert_ne!(
+                point["targets"],
+                if is_met { "missed" } else { "met" },
+                "{site}\n{point:?}"
+            );
+            let is_winner = ranking["best"].as_array().unwrap().len() == 1
+                && ranking["best"][0]["rules"] == point["rules"];
+            assert_eq!(point["best"] == "true", is_winner, "{site}\n{point:?}");
+        }
+    }
+}
+
+#[test]
+fn headline_says_up_to_which_load_each_policy_holds() {
+    // Two lines carry under 120 of these faxes an hour, and all six under 360.
+    let dir = TestDir::new(&one_busy_server(50));
+    let text =
+        dir.faxsim(&format!("{PAIR} --vary load=0.5,1,4,12 --report study")).expect_success();
+    let headline = "patent meets the target up to load 4, conventional up to 1.";
+    assert!(text.starts_with(headline), "{text}");
+    assert!(page(&dir).contains(&format!("<h1>{headline}</h1>")));
+}
+
+#[test]
+fn headline_of_two_keys_holds_in_every_panel() {
+    let dir = TestDir::new(&one_busy_server(50));
+    let text =
+        dir.faxsim(&format!("{PAIR} --vary load=0.5,3,20 --vary s1.lines=2,6")).expect_success();
+    let headline =
+        "With every s1.lines, patent meets the target up to load 3, conventional at 0.5.";
+    assert!(text.replace('\n', " ").starts_with(headline), "{text}");
+}
+
+#[test]
+fn values_in_mixed_units_make_one_curve() {
+    let dir = TestDir::new(&one_busy_server(50));
+    let rates = "2Mbit/s,512kbit/s,1Gbit/s";
+    dir.faxsim(&format!("{PAIR} --vary s1.imaging-rate={rates} --report study")).expect_success();
+    let points = rows(&dir, "study/ranges.csv");
+    let curve: Vec<_> =
+        points[..3].iter().map(|point| point["variation"].replace(' ', "")).collect();
+    assert_eq!(
+        curve,
+        ["512kbit/s", "2Mbit/s", "1Gbit/s"].map(|rate| format!("s1.imaging-rate={rate}"))
+    );
+}
