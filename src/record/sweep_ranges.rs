@@ -238,6 +238,29 @@ impl<'a> SweepRanges<'a> {
         most_frequent(&limits)
     }
 
+    /// Returns the targets besides that of the first chart that asked curves miss, each with those curves.
+    pub(crate) fn other_missed_targets(&self) -> Vec<(StudyCriterion, Vec<usize>)> {
+        let shown = self.main_criterion();
+        let mut missed: Vec<(StudyCriterion, Vec<usize>)> = Vec::new();
+        for curve in self.asked_curves() {
+            let members = self
+                .asked_panels()
+                .iter()
+                .flat_map(|panel| panel.curves[curve].members.iter().flatten());
+            for value in members.flat_map(|&member| self.study.target_values(member)) {
+                if value.is_met() || shown.is_some_and(|shown| shown.is_same(value.criterion)) {
+                    continue;
+                }
+                match missed.iter_mut().find(|(known, _)| known.is_same(value.criterion)) {
+                    Some((_, curves)) if curves.contains(&curve) => {}
+                    Some((_, curves)) => curves.push(curve),
+                    None => missed.push((value.criterion, vec![curve])),
+                }
+            }
+        }
+        missed
+    }
+
     /// Returns what the sweep's first chart shows: the limiting target, or else the most frequent reason.
     pub(crate) fn main_criterion(&self) -> Option<StudyCriterion> {
         let reasons: Vec<_> = self.asked_leads().filter_map(|lead| lead.reason).collect();

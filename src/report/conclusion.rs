@@ -759,7 +759,7 @@ pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
             )
         }
         None => format!(
-            "The result is not certain after {runs}, and a hundred times as many may not decide it"
+            "The result is not certain after {runs}, and is too close to say how many would decide it"
         ),
     }
 }

@@ -73,6 +73,8 @@ pub(super) struct Column {
     pub(super) target: Option<String>,
     /// Says how to read the values, such as "lower is better". May be empty.
     pub(super) hint: &'static str,
+    /// Whether any value is that of a peak hour.
+    pub(super) has_peak_hour: bool,
     /// Whether the values are amounts, which bars can show.
     pub(super) is_amount: bool,
 }
@@ -303,6 +305,7 @@ impl BoardBuilder<'_> {
             heading,
             target,
             hint,
+            has_peak_hour: has_peak_hour && !quantity.is_coverage(),
             is_amount: is_amount && !quantity.is_coverage(),
         }
     }
@@ -477,7 +480,8 @@ impl RankedStudy<'_> {
             let value =
                 self.target_values(member).find(|value| value.criterion.metric == metric)?;
             has_peak_hour |= value.is_of_peak_hour;
-            texts.push(self.format_score(metric, Some(value.criterion), value.mean));
+            let text = self.format_score(metric, Some(value.criterion), value.mean);
+            texts.push(if value.is_met() { text } else { format!("{MISS_MARK} {text}") });
         }
         has_peak_hour.then_some(texts)
     }

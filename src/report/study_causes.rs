@@ -69,17 +69,21 @@ impl RankedStudy<'_> {
         Some(self.describe_gap(ranking, &gap, LOSS_SEGMENTS[gap.segment].label, values))
     }
 
-    /// Returns a sentence such as "Outages: 230 s a fax under conventional, 39 s under patent."
+    /// Returns a sentence such as "Time per fax, outages: 230 s under conventional, 39 s under patent."
     pub(super) fn describe_times(&self) -> Option<String> {
         let ranking = self.sole_ranking()?;
         let (_, breakdown) = self.context.times.as_ref()?;
         let gap = LargestGap::of(ranking, breakdown)?;
-        let [larger, smaller] = gap.values.map(format_seconds);
         let label = match TIME_SEGMENTS[gap.segment].label {
             "other" => "LAN, rendering and other delays",
             label => label,
         };
-        Some(self.describe_gap(ranking, &gap, label, [larger + " a fax", smaller]))
+        Some(self.describe_gap(
+            ranking,
+            &gap,
+            &format!("time per fax, {label}"),
+            gap.values.map(format_seconds),
+        ))
     }
 
     /// Names the worst run that has collapsed, with the command that repeats it.

@@ -36,7 +36,11 @@ impl RankedStudy<'_> {
         let ranges = SweepRanges::of(self).filter(|ranges| ranges.asked_curves().len() > 1);
         let mut has_marks = summary.lead.concat().contains('*') || summary.verdict.contains('*');
         match (ranges, self.sole_ranking()) {
-            (Some(ranges), _) => summary.tables.push(self.sweep_table(&ranges)),
+            (Some(ranges), _) => {
+                summary.tables.push(self.sweep_table(&ranges));
+                let misses = SweepWording { study: self, ranges: &ranges }.describe_other_misses();
+                summary.findings.extend(misses.filter(|sentence| further.contains(sentence)));
+            }
             (None, Some(ranking)) if ranking.group.members.len() <= 2 => {
                 summary.tables.push(self.metric_table(ranking));
                 summary.findings.extend(further.iter().cloned());
@@ -46,9 +50,10 @@ impl RankedStudy<'_> {
         has_marks |= summary.tables.iter().any(|table| table.contains("*"));
         let causes: Vec<_> =
             self.describe_losses().into_iter().chain(self.describe_times()).collect();
-        // What would decide a study matters more than why its alternatives differ.
-        summary.details =
-            if self.is_undecided() { [further, causes] } else { [causes, further] }.concat();
+        // A doubt about the winner matters more than why the alternatives differ.
+        let has_doubt = self.is_undecided()
+            || self.asked_rankings().any(|ranking| !ranking.trade_offs.is_empty());
+        summary.details = if has_doubt { [further, causes] } else { [causes, further] }.concat();
         summary.details.retain(|sentence| !summary.findings.contains(sentence));
         summary.details.extend(self.describe_absent_harms());
         summary.details.extend(changes.iter().map(FileChanges::to_sentence));
@@ -93,13 +98,14 @@ impl RankedStudy<'_> {
                     name = format!("{name}, {}", wording.panel_title(panel));
                 }
                 let mut row = vec![Cell::from(name)];
+                let attainments = ranges.attainments(curve);
                 for &position in &positions {
                     let is_best = panel.leads[position]
                         .as_ref()
                         .is_some_and(|lead| lead.curves.contains(&index));
-                    let cell = curve.members[position]
-                        .map(|member| self.sweep_cell(member, metric, target, is_best));
-                    row.push(cell.unwrap_or_default());
+                    let value = curve.members[position]
+                        .map(|member| self.format_sweep_value(member, metric, target));
+                    row.push(sweep_cell(value.unwrap_or_default(), attainments[position], is_best));
                 }
                 table.push(row);
             }
@@ -110,7 +116,7 @@ impl RankedStudy<'_> {
             target.filter(|&target| ranges.has_peak_hours(target)).map(|_| " in the worst hour"),
         );
         note.extend((!unit.name.is_empty()).then(|| format!(", in {}", unit.name)));
-        let marks = [(MISS_MARK, "misses the target"), ("?", "borderline")];
+        let marks = [(MISS_MARK, "misses a target"), ("?", "borderline")];
         let used = marks.into_iter().filter(|(mark, _)| table.contains(mark));
         let legend: Vec<_> = used.map(|(mark, meaning)| format!("{mark} {meaning}")).collect();
         table.note = format!("{note}\n{}", legend.join("   "));
@@ -119,33 +125,21 @@ impl RankedStudy<'_> {
         table
     }
 
-    fn sweep_cell(
+    fn format_sweep_value(
         &self,
         member: Alternative,
         metric: usize,
         target: Option<StudyCriterion>,
-        is_best: bool,
-    ) -> Cell {
+    ) -> String {
         let judged = target.and_then(|target| self.judged_value(member, target));
         let Some(mean) = judged.map(|value| value.mean).or(self.table.get(member.at(metric)).mean)
         else {
-            return Cell::from("-");
+            return "-".to_owned();
         };
         let text = self.format_score(metric, target, mean);
         let number = text.trim_end_matches(&self.display_unit(metric).suffix());
         let partial = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
-        match judged.map(Attainment::of) {
-            Some(Attainment { is_borderline: true, .. }) => {
-                Cell::new(format!("? {number}{partial}"), Tone::Doubtful)
-            }
-            Some(Attainment { is_met: false, .. }) => {
-                Cell::new(format!("{MISS_MARK} {number}{partial}"), Tone::Bad)
-            }
-            _ => Cell::new(
-                format!("{number}{partial}"),
-                if is_best { Tone::Good } else { Tone::Neutral },
-            ),
-        }
+        format!("{number}{partial}")
     }
 
     /// Returns the metrics of one alternative, or of two with their difference.
@@ -167,6 +161,9 @@ impl RankedStudy<'_> {
             }
         }
         table.truncate(MAX_ROWS);
+        if table.contains(MISS_MARK) {
+            table.note = format!("{MISS_MARK} misses the target");
+        }
         table
     }
 
@@ -206,6 +203,11 @@ impl RankedStudy<'_> {
 
     fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Cell {
         let tone = ranking.from_baseline.get(&(member, metric)).map_or(Tone::Neutral, tone_of);
+        let target = self.target_values(member).find(|value| value.criterion.metric == metric);
+        if let Some(value) = target.filter(|value| !value.is_met() && !value.is_of_peak_hour) {
+            let text = self.format_score(metric, Some(value.criterion), value.mean);
+            return Cell::new(format!("{MISS_MARK} {text}"), Tone::Bad);
+        }
         // All means of a metric get the digits that the typical interval supports.
         let findings = self.table.for_metric(metric);
         let mut intervals: Vec<_> = findings.filter_map(|finding| finding.mean?.interval).collect();
@@ -240,6 +242,19 @@ impl RankedStudy<'_> {
             (only, []) => format!("No fax was {only}."),
             (last, others) => format!("No fax was {} or {last}.", others.join(", ")),
         })
+    }
+}
+
+/// Marks `value` by its `attainment` of all targets.
+fn sweep_cell(value: String, attainment: Option<Attainment>, is_best: bool) -> Cell {
+    match attainment {
+        Some(Attainment { is_borderline: true, .. }) => {
+            Cell::new(format!("? {value}"), Tone::Doubtful)
+        }
+        Some(Attainment { is_met: false, .. }) => {
+            Cell::new(format!("{MISS_MARK} {value}"), Tone::Bad)
+        }
+        _ => Cell::new(value, if is_best { Tone::Good } else { Tone::Neutral }),
     }
 }
 
@@ -280,7 +295,13 @@ fn shown_positions(ranges: &SweepRanges<'_>) -> Vec<usize> {
 /// `names_condition` is set if the study has several scoreboards.
 fn lay_out(board: Scoreboard, names_condition: bool) -> Table {
     let corner = if names_condition { board.condition } else { String::new() };
-    let headings = board.columns.iter().map(|column| column.heading.clone());
+    let headings = board.columns.iter().map(|column| {
+        if column.has_peak_hour {
+            format!("{} at peak", column.heading)
+        } else {
+            column.heading.clone()
+        }
+    });
     let mut table = Table::new([corner, String::new()].into_iter().chain(headings));
     table.remark_column = Some(1);
     // A cell keeps spaces that do not break.
@@ -291,8 +312,10 @@ fn lay_out(board: Scoreboard, names_condition: bool) -> Table {
     };
     for row in board.rows {
         let place = if row.is_reference { "-" } else { &row.place };
+        let remark =
+            if row.is_reference { "idealised, not ranked".to_owned() } else { row.summary };
         let tone = if row.is_winner { Tone::Good } else { Tone::Neutral };
-        let mut cells = vec![Cell::new(labelled(place, &row.name), tone), Cell::from(row.summary)];
+        let mut cells = vec![Cell::new(labelled(place, &row.name), tone), Cell::from(remark)];
         for score in row.scores {
             cells.push(if score.misses_target {
                 Cell::new(format!("{MISS_MARK} {}", score.text), Tone::Bad)

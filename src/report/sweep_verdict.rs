@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use super::conclusion::{join_truncated, name_or_count, without_file_key};
 use super::format::{capitalise, join_with_and};
+use super::scoreboard::short_title;
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Dimension, LOAD_KEY};
 use crate::record::ranking::RankedStudy;
@@ -99,10 +100,12 @@ impl SweepWording<'_> {
                 sentences.extend([winners?].into_iter().chain(self.describe_constant_attainment()));
             }
         }
+        sentences.extend(self.describe_borderline());
         if let Some(target) = self.ranges.limiting_target() {
             sentences
                 .push(format!("The limiting target is {}.", self.study.describe_target(target)));
         }
+        sentences.extend(self.describe_other_misses());
         sentences.extend(self.describe_reasons());
         sentences.extend(self.describe_undecided());
         Some(sentences)
@@ -224,6 +227,43 @@ impl SweepWording<'_> {
         }
         let predicate = format!("{} {}", clauses[0].verb("meets", "meet"), self.targets());
         Some(self.join_clauses(&clauses, &predicate))
+    }
+
+    /// Says where a curve is borderline, unless the word "about" at the end of its range covers that.
+    fn describe_borderline(self) -> Option<String> {
+        let mut clauses = Vec::new();
+        for curve in self.ranges.asked_curves() {
+            let attainments = self.ranges.common_attainments(curve);
+            let holds: Vec<_> =
+                attainments.iter().map(|own| own.is_some_and(|own| own.is_borderline)).collect();
+            let is_met = |position: usize| {
+                attainments.get(position).copied().flatten().map(|own| own.is_met)
+            };
+            let ends_range = |position: usize| {
+                let neighbours = [position.saturating_sub(1), position + 1].map(is_met);
+                neighbours
+                    .into_iter()
+                    .flatten()
+                    .any(|neighbour| Some(neighbour) != is_met(position))
+            };
+            if (0..holds.len()).any(|position| holds[position] && !ends_range(position)) {
+                clauses.push(Clause::new(vec![curve], holds));
+            }
+        }
+        clauses.truncate(MAX_CLAUSES);
+        (!clauses.is_empty()).then(|| self.join_clauses(&clauses, "is borderline"))
+    }
+
+    /// Names the missed targets that the first chart does not show.
+    pub(super) fn describe_other_misses(self) -> Option<String> {
+        let mut clauses = Vec::new();
+        for (target, curves) in self.ranges.other_missed_targets() {
+            let title = short_title(&self.study.table.plan.metrics[target.metric].name);
+            let limit = self.study.format_limit(target).unwrap_or_default();
+            clauses.push(format!("{title} ({limit}) by {}", self.names(&curves)));
+        }
+        let also = if self.ranges.limiting_target().is_some() { "Also missed" } else { "Missed" };
+        (!clauses.is_empty()).then(|| format!("{also}: {}.", clauses.join("; ")))
     }
 
     /// Says who misses a target at all values, or else that everybody meets them.

@@ -71,10 +71,12 @@ impl AddedRuns {
         let is_undecided = match self.question {
             Question::Ranking => study.is_undecided(),
             Question::Gate => match study.gate_standing() {
-                Some(Standing::NotWorse) => f64::from(completed) < self.enough_for_outages,
+                Some(Standing::NotWorse) => {
+                    study.is_gate_marginal() || f64::from(completed) < self.enough_for_outages
+                }
                 // Every look at the runs is another chance of a false alarm, so an early stop needs stronger
                 // evidence (Haybittle 1971; Peto et al. 1976).
-                Some(Standing::Worse) => !study.has_firm_regression(),
+                Some(Standing::Worse) => study.is_gate_marginal(),
                 Some(Standing::Undecided) => true,
                 Some(Standing::Incomparable) | None => false,
             },

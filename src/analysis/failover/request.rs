@@ -8,6 +8,7 @@ use crate::analysis::plan::parse_span;
 use crate::analysis::policies::{expand_all, resolve};
 use crate::experiment::cases::Requirements;
 use crate::experiment::failover::{DEFAULT_REPLICATIONS, FailureQuery};
+use crate::record::conclusion::IDEAL_POLICY;
 use crate::record::synonyms::older_part;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
@@ -125,7 +126,10 @@ impl CaseOptions {
             return Err(AnalysisError::vacuous(message));
         }
         let mut policies = Vec::new();
-        for name in &expand_all(&self.rules, scenario) {
+        let mut names = expand_all(&self.rules, scenario);
+        // A failure analysis ranks every policy that it gets, and nobody can buy the ideal pool.
+        names.retain(|name| name != IDEAL_POLICY || self.rules.contains(name));
+        for name in &names {
             let hint = "define the strategy in a table [policies.NAME]";
             let policy = resolve("--policy", name, scenario, hint)?;
             if policies.contains(&policy) {

@@ -34,8 +34,9 @@ pub(crate) struct Judgement {
     pub(crate) contrast: Option<Contrast>,
     /// If undecided, the multiple of the runs that may decide it.
     pub(crate) multiple_needed: Option<u32>,
-    /// Whether it is worse, and half as many runs with the same means would show that too.
-    pub(crate) is_firmly_worse: bool,
+    /// Whether further runs may well change the standing. Either a setback matters without being significant, or
+    /// half as many runs would not have shown it.
+    pub(crate) is_marginal: bool,
 }
 
 /// Judges `own` against the baseline `other`, in each criterion in which that has a value.
@@ -51,7 +52,7 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
             standing: Standing::NotWorse,
             contrast: contest.contrast(pair, index),
             multiple_needed: None,
-            is_firmly_worse: false,
+            is_marginal: false,
         };
         if contest.estimate(pair.own, index).is_none() {
             judgement.standing = Standing::Incomparable;
@@ -59,8 +60,7 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
             && let Some(setback) = Setback::of(contest, pair, index)
         {
             judgement.standing = setback.standing(1);
-            judgement.is_firmly_worse = judgement.standing == Standing::Worse
-                && setback.own - setback.baseline > SQRT_2 * setback.significant_rise;
+            judgement.is_marginal = setback.is_marginal();
             if judgement.standing == Standing::Undecided {
                 judgement.multiple_needed =
                     multiple_needed(|multiple| setback.standing(multiple) != Standing::Undecided);
@@ -95,6 +95,17 @@ impl Setback {
             significant_rise: contest.significant_setback(pair, index),
             margin: contest.margin(pair, index),
         })
+    }
+
+    fn is_marginal(&self) -> bool {
+        let StudyCriterion { rule, aspect, .. } = self.criterion;
+        match self.standing(1) {
+            Standing::Worse => self.own - self.baseline <= SQRT_2 * self.significant_rise,
+            Standing::NotWorse => {
+                aspect != Aspect::TieBreaker && rule.is_worse(self.own, self.baseline)
+            }
+            Standing::Undecided | Standing::Incomparable => false,
+        }
     }
 
     /// Returns the standing if `multiple` times as many runs gave the same means.

@@ -137,9 +137,15 @@ impl<'a> RankedStudy<'a> {
         judgements.map(|judgement| judgement.standing).max()
     }
 
-    pub(crate) fn has_firm_regression(&self) -> bool {
-        let mut judgements = self.asked_rankings().flat_map(|ranking| &ranking.judgements);
-        judgements.any(|judgement| judgement.is_firmly_worse)
+    /// Returns whether further runs may well change the gate's standing.
+    pub(crate) fn is_gate_marginal(&self) -> bool {
+        let standing = self.gate_standing();
+        let judgements = self.asked_rankings().flat_map(|ranking| &ranking.judgements);
+        let mut deciding = judgements.filter(|judgement| Some(judgement.standing) == standing);
+        match standing {
+            Some(Standing::Worse) => deciding.all(|judgement| judgement.is_marginal),
+            _ => deciding.any(|judgement| judgement.is_marginal),
+        }
     }
 
     /// Returns the [preferred direction](Gap::better) of a finding's difference from the baseline policy.
