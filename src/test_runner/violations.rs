@@ -83,14 +83,9 @@ pub(super) fn in_scenario(
 }
 
 /// Returns the jobs and steps of a search's counterexample, whose `story` is given.
-pub(super) fn search_events(
-    setting: &Setting,
-    violation: &Violation,
-    story: &[String],
-) -> Vec<String> {
+pub(super) fn search_events(setting: &Setting, story: &[String]) -> Vec<String> {
     let jobs = (1..).zip(&setting.jobs).map(|(number, job)| format!("       job {number}  {job}"));
-    let recovery = counterexample::recovery_line(&setting.rules, violation.law).map(str::to_owned);
-    jobs.chain(counterexample::shortened_events(story)).chain(recovery).collect()
+    jobs.chain(counterexample::shortened_events(story)).collect()
 }
 
 pub(super) fn in_search(
@@ -100,7 +95,7 @@ pub(super) fn in_search(
 ) -> Result<CaseResult, TestError> {
     let report = counterexample::of_search(trace, policy_name)?;
     let legend = "names     s0 is a server, t0 a client and f0 a remote fax machine".to_owned();
-    let events = search_events(&trace.setting, &trace.violation, &report.story);
+    let events = search_events(&trace.setting, &report.story);
     let hints = report.told[1..].iter().map(|hint| format!("note      {hint}"));
     let details = hints.chain([legend]).collect();
     Ok(failure(&trace.violation, details, events, save(host, &report, &trace.setting.rules)))

@@ -37,7 +37,19 @@ const TIMER_ORDER_HINT: &str = "Here a timer fires before one that is due earlie
 
 /// Returns the lines of a counterexample's story that a console shows.
 pub(crate) fn shortened_events(story: &[String]) -> Vec<String> {
-    story::without_middle(events(story).to_vec(), HEAD_AND_TAIL_LINES)
+    let (head, tail) = HEAD_AND_TAIL_LINES;
+    let events = events(story);
+    let last_lines = &events[events.len().saturating_sub(tail)..];
+    let round = if events.len() > head + tail { length_of_round(last_lines) } else { None };
+    story::without_middle(events.to_vec(), (head, round.unwrap_or(tail)))
+}
+
+/// Returns the number of sentences that `lines` keep repeating, if they do.
+fn length_of_round(lines: &[String]) -> Option<usize> {
+    // Two spaces separate a sentence from its time.
+    let sentences: Vec<_> =
+        lines.iter().map(|line| line.trim_start().split_once("  ").map(|(_, text)| text)).collect();
+    (1..=lines.len() / 2).find(|&length| sentences[length..] == sentences[..lines.len() - length])
 }
 
 /// Returns a counterexample's story without the closing sentence, which repeats the verdict.
@@ -45,11 +57,10 @@ pub(crate) fn events(story: &[String]) -> &[String] {
     &story[..story.len().saturating_sub(1)]
 }
 
-/// Returns the line that follows the steps of a search, if only the idle system shows the violation.
-pub(crate) fn recovery_line(policy: &Rules, invariant: &str) -> Option<&'static str> {
-    let own = policy.own_properties(PropertyKind::Eventually);
-    ([EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(&invariant) || own.contains(&invariant))
-        .then_some("        then  All faults are repaired, and the system runs until it is idle.")
+/// Returns whether only the idle system shows a violation of `invariant`.
+fn needs_recovery(policy: &Rules, invariant: &str) -> bool {
+    [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(&invariant)
+        || policy.own_properties(PropertyKind::Eventually).contains(&invariant)
 }
 
 /// A program's own invariant is about its state. That of a Rust node is too long to show unasked.
@@ -83,7 +94,10 @@ pub(crate) fn of_search(
     files.extend(chart.clone().map(|chart| (format!("{stem}.svg"), chart)));
     // The event log and a replay number every action, and one transition may have several.
     let steps = trace.steps.iter().flat_map(Step::actions).count() as u64;
-    let mut told = vec![format!("Shortest counterexample: {}", pluralise(steps, "step", "steps"))];
+    let recovery =
+        if needs_recovery(&trace.setting.rules, law) { ", and then the recovery" } else { "" };
+    let mut told =
+        vec![format!("Shortest counterexample: {}{recovery}", pluralise(steps, "step", "steps"))];
     told.extend(trace.breaks_order_of_timers().then(|| TIMER_ORDER_HINT.to_owned()));
     let mut actions: Vec<_> = trace.to_string().lines().map(str::to_owned).collect();
     actions.pop();

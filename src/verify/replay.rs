@@ -310,7 +310,7 @@ impl Replayer {
     }
 
     /// Runs the world to quiescence and appends the actions to `actions`. `observer` sees them only
-    /// if a safety invariant is violated along the way.
+    /// if they end in a violation, and sees only one round of those that repeat.
     pub(super) fn run_to_quiescence(
         &mut self,
         actions: &mut Vec<Action>,
@@ -326,9 +326,14 @@ impl Replayer {
             result.and_then(|()| invariants::check_quiescent_with(&world, &mut self.exemptions));
         let is_safety_violation =
             invariants::check_safety_with(&world, &mut self.exemptions).is_err();
-        if is_safety_violation {
+        if result.is_err() {
             self.world.set_budget(walk::SETTLE_BUDGET);
-            for &action in actions.iter() {
+            let count = if is_safety_violation {
+                actions.len()
+            } else {
+                count_until_repetition(&self.world, actions)
+            };
+            for &action in &actions[..count] {
                 self.apply_observed(&ChosenAction::plain(action), observer);
             }
         }
@@ -336,6 +341,28 @@ impl Replayer {
             if is_safety_violation { ViolationPoint::WayToRest } else { ViolationPoint::Rest };
         result.map_err(|violation| (point, violation))
     }
+}
+
+/// Returns the number of `actions` from `world` up to the last new state. If more follow, it includes the one that
+/// closes the cycle.
+fn count_until_repetition(world: &World, actions: &[Action]) -> usize {
+    /// A counter in a message makes every state new.
+    const MAX_ACTIONS: usize = 100;
+    let mut world = world.clone();
+    let mut states = vec![world.clone()];
+    let mut count = 0;
+    for (index, action) in actions.iter().enumerate() {
+        world.apply(action);
+        world.set_budget(walk::SETTLE_BUDGET);
+        if !states.contains(&world) {
+            if states.len() > MAX_ACTIONS {
+                return index;
+            }
+            states.push(world.clone());
+            count = index + 1;
+        }
+    }
+    actions.len().min(count + 1)
 }
 
 /// Replays the lines of a log, skipping those whose action is not enabled. Then adds a random walk

@@ -2,11 +2,14 @@
 //! a log, and then runs the model to quiescence. The invariants are checked after every action. A
 //! walk that violates one can be shrunk.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use super::invariants::{self, EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, ChosenAction, LogStart};
-use super::world::{Action, ActionKind, Budget, JobSpec, PAUSE, RunState, Setting, WAIT, World};
+use super::world::{
+    Action, ActionKind, Budget, Envelope, JobSpec, PAUSE, Payload, RunState, Setting, WAIT, World,
+};
 use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
 use crate::units::Span;
@@ -308,8 +311,20 @@ pub(super) fn run_until_idle(world: &mut World, log: &mut Vec<Action>) -> Result
             apply_and_check(world, log, action)?;
         }
         if log.len() > max_len {
-            let description = "messages are exchanged endlessly".to_owned();
-            return Err(Violation { law: EVERY_JOB_COMPLETES, what: description });
+            let what = describe_endless_exchange(&log[log.len() - MAX_ACTIONS_PER_ROUND / 2..]);
+            return Err(Violation { law: EVERY_JOB_COMPLETES, what });
         }
     }
+}
+
+/// Names the protocol's own messages among the `last_actions`.
+fn describe_endless_exchange(last_actions: &[Action]) -> String {
+    let mut names = BTreeSet::new();
+    for action in last_actions {
+        if let Action::Deliver(Envelope { parcel: Payload::Message(message), .. }) = action {
+            names.extend(message.custom_name());
+        }
+    }
+    let separator = if names.is_empty() { "" } else { ": " };
+    format!("messages are exchanged endlessly{separator}{}", Vec::from_iter(names).join(", "))
 }

@@ -1,7 +1,7 @@
 //! Dispatches events to stations, and implements the environment that a station sees. A station is
 //! a server's protocol node plus its resources.
 
-use super::loop_guard::LoopGuard;
+use super::loop_guard::{ChainGuard, LoopGuard};
 use super::site::Site;
 use crate::engine::{EventKey, RandomStream, RandomStreams};
 use crate::ids::{FacsimileId, JobId, ServerId};
@@ -24,7 +24,7 @@ use crate::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
     find_wrong_address,
 };
-use crate::systems::{Rules, step_log};
+use crate::systems::{Rules, crash, step_log};
 use crate::units::{Octets, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -37,6 +37,8 @@ pub(crate) struct StepState {
     /// Whether the protocol is a custom one, whose steps are guarded and logged.
     is_custom: bool,
     loop_guard: LoopGuard,
+    /// Only if a checker can report the loop.
+    chain_guard: Option<ChainGuard>,
     /// The longest delay for which a custom protocol has set a timer of its own.
     pub(in crate::simulation) longest_own_timer: Span,
     /// The actions being executed. Like `effects`, they form a stack.
@@ -63,6 +65,7 @@ impl StepState {
             recorded_choices: record_choices.then(Vec::new),
             is_custom: rules.is_custom(),
             loop_guard: LoopGuard::default(),
+            chain_guard: crash::is_caught().then(ChainGuard::default),
             longest_own_timer: Span::ZERO,
             actions,
             effects,
@@ -218,7 +221,14 @@ impl Core<'_, '_> {
         self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
         step_log::end_step(self.servers.node(server));
         self.check_addresses(first_action);
-        let StepState { actions, longest_own_timer, .. } = &mut self.step_state;
+        let StepState { actions, longest_own_timer, chain_guard, .. } = &mut self.step_state;
+        if let Some(guard) = chain_guard {
+            let outputs = actions[first_action..].iter().filter_map(|action| match action {
+                DispatcherAction::At(_, output) => Some(output),
+                DispatcherAction::Move { .. } => None,
+            });
+            guard.follow(server, input, outputs);
+        }
         for action in &actions[first_action..] {
             if let DispatcherAction::At(_, output @ Output::Arm { span, .. }) = action
                 && output.is_custom()

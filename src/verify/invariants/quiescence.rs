@@ -104,7 +104,8 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
             ));
         }
         if view.promised > 0 {
-            return Some(format!("s{index} still holds a reservation"));
+            let faxes = world.calls().describe_faxes_of(index.into());
+            return Some(format!("s{index} still holds a reservation; {faxes}"));
         }
         if let Some(job) = site
             .station

@@ -124,8 +124,7 @@ impl<'s> Findings<'s> {
             for (number, job) in (1..).zip(&self.report.broken[index].setting.jobs) {
                 let _ = writeln!(text, "job {number}: {job}");
             }
-            let events = counterexample::events(story).iter().map(String::as_str);
-            for line in events.chain(counterexample::recovery_line(&self.space.system.rules, law)) {
+            for line in counterexample::events(story) {
                 let _ = writeln!(text, "{line}");
             }
         }

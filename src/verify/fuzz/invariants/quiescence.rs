@@ -114,7 +114,8 @@ pub(super) fn find_leftovers(run: &ObservedRun<'_>, uses: &mut ExemptionUses) ->
             continue;
         }
         if view.promised > 0 || server.sets_aside {
-            return Some(format!("{name} still holds a reservation"));
+            let faxes = describe_faxes_of(run, id);
+            return Some(format!("{name} still holds a reservation; {faxes}"));
         }
         if let stored @ 1.. = server.stored.get() {
             let faxes = describe_faxes_of(run, id);

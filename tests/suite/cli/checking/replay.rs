@@ -83,8 +83,8 @@ fn shared_queue_counterexample_chart_includes_the_queue() {
     let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert!(stderr.contains("every job completes. "), "{stderr}");
     let (chart, _) = dir.faxsim(&format!("replay {log} --format mermaid")).expect_exit(1);
-    assert!(chart.contains("participant p1 as s1\n"), "{chart}");
-    assert!(chart.contains("p0-xp1: step 1 l work wanted\n"), "{chart}");
+    assert!(chart.contains("participant p2 as s1\n"), "{chart}");
+    assert!(chart.contains("p1-xp2: step 1 l work wanted\n"), "{chart}");
 }
 
 #[test]
