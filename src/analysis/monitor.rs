@@ -47,7 +47,7 @@ pub(crate) trait Monitor: Send + Sync {
         for warning in scenario::warnings(variations) {
             self.message("warning: ", &warning.to_string());
         }
-        for note in variations.iter().filter_map(|scenario| scenario.availability_warning()) {
+        for note in variations.iter().filter_map(|scenario| scenario.heartbeat_warning()) {
             self.note(&note);
         }
     }
@@ -56,7 +56,7 @@ pub(crate) trait Monitor: Send + Sync {
     /// overrides. Those may answer a note, for example by choosing the policy.
     fn notes_for_choices(&self, loaded: &LoadedScenario, choices: &[Vec<String>]) {
         let base = &loaded.scenario;
-        if let Some(note) = base.unused_seed_note() {
+        for note in base.unused_seed_note().into_iter().chain(base.availability_warning()) {
             self.note(&note);
         }
         if scenario::notes(&[base]).is_empty() && scenario::warnings(&[base]).is_empty() {

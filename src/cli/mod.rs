@@ -136,8 +136,10 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
     }
     let result = match parse(arguments) {
         Ok((cli, matches)) => {
+            let prepared =
+                if let Command::Test(test) = &cli.command { test.prepare() } else { Ok(()) };
             let command = || policy_option::run(cli.command, &matches);
-            nodes::run_with(&matches, || interrupts::supervise(command))
+            prepared.and_then(|()| nodes::run_with(&matches, || interrupts::supervise(command)))
         }
         Err(error) if error.use_stderr() => {
             print_usage_error(&error);

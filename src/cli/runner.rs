@@ -113,16 +113,6 @@ pub(super) fn run_parallel<T: Sync, A, R: Send>(
     label: &str,
     work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
 ) -> Result<Vec<R>, Failure> {
-    Ok(try_run_parallel(items, threads, label, work)?)
-}
-
-/// Like [`run_parallel`], but returns the library's error type.
-pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
-    items: &[T],
-    threads: Option<NonZeroUsize>,
-    label: &str,
-    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
-) -> Result<Vec<R>, RunError> {
     install_interrupt_handler()?;
     let bar = CountProgress::new(items.len(), label);
     let results = in_order::map(items, thread_count(threads), |item| {
@@ -136,7 +126,7 @@ pub(super) fn try_run_parallel<T: Sync, A, R: Send>(
         if is_interrupted() { None } else { result }
     });
     bar.clear();
-    results.into_iter().collect::<Option<_>>().ok_or(RunError::Interrupted)
+    results.into_iter().collect::<Option<_>>().ok_or_else(Failure::interrupted)
 }
 
 /// Silences the panics that a checker reports as violations, and blames a node's program for those
@@ -216,6 +206,11 @@ impl CountProgress {
         self.show_if_due();
     }
 
+    /// Hides the bar during `task`, which may print. Threads that count an item wait meanwhile.
+    pub(super) fn suspend<R>(&self, task: impl FnOnce() -> R) -> R {
+        self.bar.suspend(task)
+    }
+
     /// Removes the bar from the terminal.
     pub(super) fn clear(&self) {
         self.bar.finish_and_clear();
@@ -229,7 +224,7 @@ pub(super) fn listen_for_interrupts() -> Result<(), Failure> {
 
 /// Like [`listen_for_interrupts`], but returns the library's error type. Only the first call has an
 /// effect.
-fn install_interrupt_handler() -> Result<(), RunError> {
+pub(super) fn install_interrupt_handler() -> Result<(), RunError> {
     let result = interrupts::install_handler();
     result.map_err(|error| RunError::Setup(format!("cannot install the Ctrl-C handler: {error}")))
 }

@@ -7,6 +7,7 @@ use super::backlog::BacklogSeries;
 use super::cases;
 use super::error::StudyError;
 use super::peak_hours::PeakHours;
+use super::saved_version::{SavedVersion, pair_with_saved};
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
@@ -20,7 +21,7 @@ use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPla
 use crate::record::study_targets::StudyTarget;
 use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
-use crate::scenario::content_hash::{SimulatedSite, hash_of};
+use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation;
 use crate::units::{Span, Time};
@@ -46,6 +47,8 @@ pub struct Design {
     cases: Vec<(usize, Option<cases::Outage>)>,
     /// After [`Self::measure_peak_hours`], those of each variation.
     peak_hours: Vec<PeakHours>,
+    /// After [`Self::against`], the runs of the first policy in each variation.
+    saved: Vec<SavedVersion>,
 }
 
 /// A variation in which one server fails.
@@ -140,6 +143,7 @@ impl Design {
             scenarios,
             cases: Vec::new(),
             peak_hours: Vec::new(),
+            saved: Vec::new(),
         })
     }
 
@@ -180,6 +184,29 @@ impl Design {
                 }
             }
         }
+    }
+
+    /// Compares each policy with a version that is not simulated. `saved` has its runs for each variation and
+    /// policy, in the order of [`Self::all_scenarios`].
+    pub(crate) fn against(self, saved: Vec<SavedVersion>) -> Self {
+        let policy_count = self.plan.rules.len();
+        let peak_hours =
+            self.peak_hours.iter().flat_map(|hours| vec![hours.clone(); policy_count]).collect();
+        let scenarios =
+            self.all_scenarios().into_iter().map(|scenario| vec![scenario.clone(); 2]).collect();
+        Self { plan: pair_with_saved(&self.plan), scenarios, peak_hours, saved, ..self }
+    }
+
+    /// Returns the number of runs of the saved baseline, if there is one.
+    pub(crate) fn saved_replications(&self) -> Option<u32> {
+        self.saved.iter().map(|version| version.runs.len() as u32).min()
+    }
+
+    /// Returns the scenarios that one replication of all variations simulates.
+    pub(crate) fn scenarios_to_simulate(&self) -> impl Iterator<Item = &Scenario> {
+        self.scenarios
+            .iter()
+            .flat_map(|by_policy| &by_policy[usize::from(!self.saved.is_empty())..])
     }
 
     /// Adds a metric to the plan for each probe (a metric with an optional time window) that has a
@@ -280,7 +307,16 @@ impl Design {
                 site_hashes.push(hash_of(&[&SimulatedSite(&scenario)]));
             }
         }
+        site_hashes.extend(self.saved.iter().map(|version| hash_of(&[version])));
         hash_of(&[&site_hashes, &self.plan.rules.len(), &self.plan.batches])
+    }
+
+    /// Returns a hash for each of [`Self::all_scenarios`], which every version of its protocol shares.
+    pub(crate) fn site_hashes(&self) -> Vec<String> {
+        let scenarios = self.all_scenarios().into_iter();
+        scenarios
+            .map(|scenario| hash_of(&[&SiteWithoutProtocol(scenario), &self.plan.batches]))
+            .collect()
     }
 
     /// Runs `unit` and returns the values of the plan's metrics, or `None` if `should_continue`
@@ -304,8 +340,10 @@ impl Design {
         let variation = unit.variation as usize;
         let peak_hours = self.peak_hours.get(variation).cloned().unwrap_or_default();
         let (peak_columns, probes) = peak_hours.into_probes(self.scenario(variation, 0), metrics);
-        let mut by_policy = Vec::new();
-        for mut scenario in self.simulated_scenarios(variation) {
+        let mut by_policy = Vec::from_iter(
+            self.saved.get(variation).map(|saved| saved.rows(unit.replication, metrics)),
+        );
+        for mut scenario in self.simulated_scenarios(variation).split_off(by_policy.len()) {
             scenario.seed = unit.replication.into();
             scenario.measure_also(metrics);
             let mut rows = Vec::new();

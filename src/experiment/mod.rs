@@ -21,6 +21,7 @@ pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;
 mod peak_hours;
+pub(crate) mod saved_version;
 pub mod sizing;
 mod source;
 pub(crate) mod steady_state;

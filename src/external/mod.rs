@@ -30,6 +30,7 @@ use self::node::{ExternalNode, Settings};
 use self::program::Program;
 pub(crate) use self::program::{CommandLine, blame_last_reply};
 pub(crate) use self::supervision::FailureHandler;
+use self::wire::UnansweredOutput;
 use crate::systems::{self, Entry, PolicyInfo, RegisteredProtocol, Rules};
 
 /// The JSON Schema of the requests and replies.
@@ -73,6 +74,20 @@ pub(crate) fn only_policy() -> Option<&'static str> {
 /// Returns the names of the policies on which no result depends.
 pub(crate) fn unused_policies() -> impl Iterator<Item = &'static str> {
     programs().filter(|program| !program.identity().is_used()).map(Program::name)
+}
+
+/// Returns a sentence for each type of output that a program has emitted without asking for its answer.
+pub(crate) fn describe_unanswered_outputs() -> Vec<String> {
+    let mut sentences = Vec::new();
+    for program in programs() {
+        for UnansweredOutput { output, input } in program.unanswered_outputs() {
+            sentences.push(format!(
+                "the node `{}` emits `{output}`, but never gets the answer; add \"{input}\" to its `inputs`",
+                program.name()
+            ));
+        }
+    }
+    sentences
 }
 
 /// Completes the search for hidden state in the requests so far. A verdict is worthless before that.

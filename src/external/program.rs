@@ -2,7 +2,7 @@
 //! because a search repeats most requests.
 
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
@@ -13,7 +13,7 @@ use super::error::{Exception, NodeError, Problem};
 use super::fingerprint::fingerprint;
 use super::process::{Process, ProcessStatus, StderrCapture, with_id};
 use super::supervision::{fail, lock};
-use super::wire::{Declaration, InvalidReply, Reply, Request, VERSION};
+use super::wire::{Declaration, InvalidReply, Reply, Request, UnansweredOutput, VERSION};
 use crate::systems::{ProgramIdentity, crash};
 
 /// The cache is emptied when its requests and replies exceed this size.
@@ -97,6 +97,7 @@ pub(super) struct Program {
     echo_process: Mutex<Option<Process>>,
     cache: RwLock<Cache>,
     audit: Mutex<Audit>,
+    unanswered: Mutex<BTreeSet<UnansweredOutput>>,
 }
 
 #[derive(Default)]
@@ -158,6 +159,7 @@ impl Program {
             idle_processes: Mutex::new(vec![first.process]),
             cache: RwLock::default(),
             audit: Mutex::default(),
+            unanswered: Mutex::default(),
         })))
     }
 
@@ -214,6 +216,7 @@ impl Program {
         };
         let (reply_text, status) = (json.to_string(), Arc::clone(process.status()));
         lock(&self.idle_processes).push(process);
+        lock(&self.unanswered).extend(self.declaration.unanswered_outputs(&json));
         match Reply::parse(request, json, &self.declaration) {
             Ok(reply) => {
                 Ok(Arc::new(Exchange { request: text, reply_text, reply, process: status }))
@@ -260,6 +263,11 @@ impl Program {
             },
         };
         Err(launched.error(problem))
+    }
+
+    /// Returns the outputs so far whose answers are missing from the program's `inputs`.
+    pub(super) fn unanswered_outputs(&self) -> BTreeSet<UnansweredOutput> {
+        lock(&self.unanswered).clone()
     }
 
     /// Completes the search for hidden state in the requests so far.

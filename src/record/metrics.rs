@@ -283,6 +283,11 @@ pub fn is_about_jobs(name: &str) -> bool {
     MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
 }
 
+/// Returns whether the metric says when the service is up, which depends on the peers that a protocol tries.
+pub(crate) fn is_about_availability(name: &str) -> bool {
+    service_accessor(name).is_some() && (name.contains("availability") || name.contains("downtime"))
+}
+
 /// Returns the function that reads the metric `name` from a [`ServiceRecord`], if it is one of the
 /// service metrics.
 pub(crate) fn service_accessor(name: &str) -> Option<fn(&ServiceRecord) -> Option<f64>> {

@@ -15,6 +15,9 @@ pub use crate::compat::record_study::*;
 /// Starts the name and the first override of each variation in a study of several files.
 pub(crate) const FILE_PREFIX: &str = "file=";
 
+/// Ends the name of a policy whose runs another version has saved.
+pub(crate) const SAVED_SUFFIX: &str = " (saved)";
+
 /// A set of overrides that some runs apply to the scenario file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variation {

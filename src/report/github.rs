@@ -1,4 +1,4 @@
-//! Formats the check results of `faxsim test` for GitHub Actions: annotations (workflow commands
+//! Formats the results of `faxsim test` and `faxsim compare` for GitHub Actions: annotations (workflow commands
 //! that mark a line in a file) and a Markdown job summary.
 
 use std::fmt::Write as _;
@@ -64,6 +64,19 @@ pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
             .expect("writing to a String cannot fail");
     }
     text
+}
+
+/// Returns the job summary of a comparison, with the message of its `failure`, which may be empty.
+#[cfg(feature = "cli")]
+pub(crate) fn study_summary(summary: &super::screen::Summary, failure: &str) -> String {
+    const WIDTH: usize = 110;
+    let body = super::screen::Summary { verdict: String::new(), ..summary.clone() }.render(WIDTH);
+    let body = anstream::adapter::strip_str(&body).to_string() + failure;
+    format!(
+        "<h3>faxsim compare: {}</h3>\n\n<pre>{}</pre>\n\n",
+        escape_xml(&summary.verdict),
+        escape_xml(body.trim())
+    )
 }
 
 /// Escapes the message of a workflow command, which must fit on one line.

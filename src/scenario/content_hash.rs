@@ -80,7 +80,18 @@ pub(crate) use has_content;
 /// A scenario without its seed, and without what only describes or tests it.
 pub(crate) struct SimulatedSite<'s>(pub(crate) &'s Scenario);
 
+/// A [`SimulatedSite`] with the name of its policy, but without that policy's settings and program.
+pub(crate) struct SiteWithoutProtocol<'s>(pub(crate) &'s Scenario);
+
 impl HasContent for SimulatedSite<'_> {
+    fn write_to(&self, out: &mut Content) {
+        SiteWithoutProtocol(self.0).write_to(out);
+        let policy = self.0.policy();
+        (policy, policy.program().map(|program| &program.fingerprint)).hash(out);
+    }
+}
+
+impl HasContent for SiteWithoutProtocol<'_> {
     fn write_to(&self, out: &mut Content) {
         #[rustfmt::skip]
         let Scenario {
@@ -97,8 +108,6 @@ impl HasContent for SimulatedSite<'_> {
             terminals, facsimiles, documents, traffic, faults, drains, disturbances,
         ];
         values.write_to(out);
-        let policy = self.0.policy();
-        (policy, policy.program().map(|program| &program.fingerprint)).hash(out);
     }
 }
 

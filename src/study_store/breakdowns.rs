@@ -11,7 +11,7 @@ use crate::record::alternatives::Alternative;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::metrics::{self, DELIVERED_SHARE};
-use crate::record::study::{ReplicationValues, StudyPlan};
+use crate::record::study::{ReplicationValues, SAVED_SUFFIX, StudyPlan};
 use crate::record::study_context::{
     Breakdown, Collapse, LOSS_SEGMENTS, Segment, StudyContext, TIME_SEGMENTS,
 };
@@ -125,8 +125,10 @@ impl BreakdownReader<'_> {
             for (direction, breakdown) in &mut times {
                 breakdown.extend(runs.times(*direction).map(|seconds| (member, seconds)));
             }
-            // No command repeats a single batch.
-            if let Some(collapse) = runs.collapse(member).filter(|_| self.plan.batches == 1)
+            // No command repeats a single batch, or the run of another version.
+            if self.plan.batches == 1
+                && !self.plan.rules[member.policy].ends_with(SAVED_SUFFIX)
+                && let Some(collapse) = runs.collapse(member)
                 && context.collapse.is_none_or(|worst| collapse.missing > worst.missing)
             {
                 context.collapse = Some(collapse);

@@ -380,7 +380,7 @@ impl Journal {
     }
 
     /// Reads the values called `names` of a finished unit. Those that its file lacks are `None`.
-    pub(super) fn named_values(
+    pub(crate) fn named_values(
         &mut self,
         unit: WorkUnit,
         names: &[Option<String>],

@@ -56,6 +56,9 @@ pub(crate) struct StudyManifest {
     /// The hash of all that the runs simulate, which identifies the study. Earlier releases have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     content: Option<String>,
+    /// For `--against`: the hash of each variation under each policy, apart from the protocol and its settings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) sites: Vec<String>,
     /// The names of the policies that the study compares.
     rules: Vec<String>,
     /// The name of the policy that the others are compared with.
@@ -181,6 +184,7 @@ impl StudyManifest {
             title: loaded.scenario.title.clone(),
             blake3: fingerprint(loaded, ""),
             content: None,
+            sites: Vec::new(),
             rules: plan.rules.clone(),
             baseline: plan.baseline().to_owned(),
             metrics: plan.metrics.iter().map(metric_entry).collect(),
@@ -337,6 +341,7 @@ impl StudyManifest {
                 (self.log_hashes, self.request) =
                     (existing.log_hashes.clone(), existing.request.clone());
                 self.content.clone_from(&existing.content);
+                self.sites.clone_from(&existing.sites);
                 self.focus.limits.clone_from(&existing.focus.limits);
                 self.originals.retain(|_| !existing.originals.is_empty());
             }
@@ -493,6 +498,15 @@ impl StudyManifest {
 
     fn node_fingerprints(&self) -> impl Iterator<Item = (&str, &str)> {
         self.nodes.iter().map(|node| (&*node.name, &*node.fingerprint))
+    }
+
+    /// Returns whether each of `policies` has the same program as in the study, or none in both.
+    pub(crate) fn has_current_nodes(&self, policies: &[&str]) -> bool {
+        policies.iter().all(|&policy| {
+            let saved = self.nodes.iter().find(|node| node.name == policy);
+            saved.map(|node| node.fingerprint.clone())
+                == NodeEntry::current(policy).map(|node| node.fingerprint)
+        })
     }
 
     /// Returns the value of a `--node` that the study was made with, and that is now missing.

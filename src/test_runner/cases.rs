@@ -272,14 +272,21 @@ impl TestSuite {
         runs.map(|(variant, _)| self.scenario(variant)).collect()
     }
 
-    /// Returns the notes on seeds that checks with replications do not use.
-    pub(crate) fn unused_seed_notes(&self) -> Vec<String> {
+    /// Returns the notes on seeds that checks with replications do not use, and on availability if it is checked.
+    pub(crate) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         for case in &self.cases {
             if let CaseKind::Claim(spec) | CaseKind::Messages(spec) = &case.kind
                 && spec.replications.is_some()
             {
                 notes.extend(self.scenario(spec.variant).unused_seed_note());
+            }
+            if let CaseKind::Claim(spec) = &case.kind
+                && metrics::is_about_availability(
+                    &self.scenario(None).expect[spec.expectation].that[spec.claim].measure,
+                )
+            {
+                notes.extend(self.scenario(spec.variant).availability_warning());
             }
         }
         notes

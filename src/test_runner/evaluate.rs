@@ -1,9 +1,7 @@
-//! Executes the checks: performs the simulation runs they need and evaluates the results. Each
+//! Evaluates the checks from the outputs of their runs. Each
 //! report says what was expected, what was observed, and how to reproduce it.
 
-use std::time::{Duration, Instant};
-
-use super::cases::{CaseKind, CheckSpec, TestCase, TestSuite};
+use super::cases::{CaseKind, CheckSpec, TestSuite};
 use super::culprit::FailedRun;
 use super::followed::FaxAccount;
 use super::protocol_checks::ProtocolChecker;
@@ -12,7 +10,7 @@ use super::{Host, TestError};
 use super::{golden, violations};
 use crate::ids::JobId;
 use crate::record::metrics::with_preferred_names;
-use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
+use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format::{self, shell_quote};
 use crate::scenario::{Comparison, MetricClaim, Scenario, ScenarioError};
@@ -36,9 +34,6 @@ pub(super) struct CaseResult {
 /// Identifies the fax that explains a failure: the index of the scenario variant (`None` for the
 /// unmodified scenario), the seed (`None` for the scenario's own) and the job.
 pub(crate) type CulpritFax = (Option<usize>, Option<u64>, JobId);
-
-/// For each check, the fax that explains its failure, if there is one.
-pub(crate) type CulpritFaxes = Vec<Option<CulpritFax>>;
 
 impl CaseResult {
     /// Creates a result without an exact-value comparison or a culprit.
@@ -64,71 +59,52 @@ impl CaseResult {
     }
 }
 
-/// Executes all checks in order. Returns three parallel lists: each check's result, its duration,
-/// and the fax that explains its failure. With `bless`, golden records are written instead of
-/// compared.
-pub(crate) fn run_checks(
-    host: &dyn Host,
-    suites: &[TestSuite],
+/// Evaluates checks whose runs have ended.
+pub(super) struct Evaluator<'h> {
+    host: &'h dyn Host,
+    /// Whether golden records are written instead of compared.
     bless: bool,
-) -> Result<(Vec<CheckRecord>, Vec<Duration>, CulpritFaxes), TestError> {
-    let mut runs = RunOutputs::execute(host, suites)?;
-    let (mut checks, mut durations, mut culprits) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut agreements, mut protocol_checker) = (Vec::new(), ProtocolChecker::new(host));
-    for (suite_index, suite) in suites.iter().enumerate() {
-        for TestCase { name, line, kind } in &suite.cases {
-            let run_time = runs.take_wall_time(suite_index, kind);
-            let start = Instant::now();
-            let (variant, seeds) = runs_of(kind).unwrap_or_default();
-            let own_runs: Vec<_> = seeds
-                .into_iter()
-                .map(|seed| (seed, runs.get(suite_index, variant, seed)))
-                .collect();
-            let result = match *kind {
-                CaseKind::Protocol(ref case) => {
-                    match protocol_checker.check(suite, case, &own_runs) {
-                        Err(TestError::Input(problem)) => {
-                            CaseResult::invalid_file(problem.to_string())
-                        }
-                        result => result?,
-                    }
-                }
-                _ if let Some(failure) = find_crash(suite, variant, &own_runs)? => failure,
-                CaseKind::Invalid(ref problem) => invalid_scenario_result(suite, problem),
-                CaseKind::NoChecks => no_checks_result(suite),
-                CaseKind::Claim(spec) => check_claim(host, suite, spec, &|seed| {
-                    runs.get(suite_index, spec.variant, seed)
-                })?,
-                CaseKind::Messages(spec) => check_messages(host, suite, spec, &|seed| {
-                    runs.get(suite_index, spec.variant, seed)
-                })?,
-                CaseKind::Golden => golden::check_golden_file(
-                    host,
-                    suite,
-                    runs.get(suite_index, None, None),
-                    bless,
-                )?,
-                CaseKind::Letters => {
-                    golden::check_letters(suite, runs.get(suite_index, None, None), bless)?
-                }
-                CaseKind::Story => {
-                    golden::check_story(host, suite, runs.get(suite_index, None, None), bless)?
-                }
-            };
-            let CaseResult { verdict, mut summary, report, agreement, culprit } = result;
-            for warning in runs.fault_warnings((suite_index, suite), kind) {
-                summary = format!("{summary} (warning: {warning})");
+    protocol_checker: ProtocolChecker<'h>,
+}
+
+impl<'h> Evaluator<'h> {
+    pub(super) fn new(host: &'h dyn Host, bless: bool) -> Self {
+        Self { host, bless, protocol_checker: ProtocolChecker::new(host) }
+    }
+
+    /// Evaluates a check of `suite`, which has this index in `runs`.
+    pub(super) fn evaluate(
+        &mut self,
+        suite: &TestSuite,
+        suite_index: usize,
+        kind: &CaseKind,
+        runs: &RunOutputs,
+    ) -> Result<CaseResult, TestError> {
+        let Self { host, bless, .. } = *self;
+        let (variant, seeds) = runs_of(kind).unwrap_or_default();
+        let output_for_seed = |seed| runs.get(suite_index, variant, seed);
+        let own_runs: Vec<_> =
+            seeds.into_iter().map(|seed| (seed, output_for_seed(seed))).collect();
+        match *kind {
+            CaseKind::Protocol(ref case) => match self
+                .protocol_checker
+                .check(suite, case, &own_runs)
+            {
+                Err(TestError::Input(problem)) => Ok(CaseResult::invalid_file(problem.to_string())),
+                result => result,
+            },
+            _ if let Some(failure) = find_crash(suite, variant, &own_runs)? => Ok(failure),
+            CaseKind::Invalid(ref problem) => Ok(invalid_scenario_result(suite, problem)),
+            CaseKind::NoChecks => Ok(no_checks_result(suite)),
+            CaseKind::Claim(spec) => check_claim(host, suite, spec, &output_for_seed),
+            CaseKind::Messages(spec) => check_messages(host, suite, spec, &output_for_seed),
+            CaseKind::Golden => {
+                golden::check_golden_file(host, suite, output_for_seed(None), bless)
             }
-            let (agreement, exact) = agreement.unzip();
-            let (file, line, name) = (suite.file.clone(), *line, name.clone());
-            checks.push(CheckRecord { file, line, name, verdict, seen: summary, report, exact });
-            agreements.push(agreement);
-            culprits.push(culprit);
-            durations.push(run_time + start.elapsed());
+            CaseKind::Letters => golden::check_letters(suite, output_for_seed(None), bless),
+            CaseKind::Story => golden::check_story(host, suite, output_for_seed(None), bless),
         }
     }
-    tolerate_expected_misses(&mut checks, &agreements);
-    Ok((checks, durations, culprits))
 }
 
 /// Returns the failure for the first of `runs` in which the protocol has crashed.
@@ -142,27 +118,6 @@ fn find_crash(
             violations::in_scenario(suite, variant, *seed, &checked.trial.result)
         }
         _ => Ok(None),
-    }
-}
-
-/// Corrects for multiple comparisons. By chance, an exact value from theory falls outside the 99 %
-/// confidence interval of the simulated mean about 1 % of the time. This is a *miss*. If there are
-/// no more misses than sampling error explains, their checks are changed to passed.
-fn tolerate_expected_misses(checks: &mut [CheckRecord], agreements: &[Option<Agreement>]) {
-    let comparisons = agreements.iter().flatten().count();
-    let missed = agreements.iter().filter(|it| **it == Some(Agreement::Missed)).count();
-    let allowed = expect::misses_allowed(comparisons);
-    for (check, _) in
-        checks.iter_mut().zip(agreements).filter(|(_, it)| **it == Some(Agreement::Missed))
-    {
-        let note = format!(
-            "outside the interval; misses: {missed} of {comparisons}, sampling error allows {allowed}"
-        );
-        check.seen = format!("{} ({note})", check.seen);
-        check.report.insert_str(0, &format!("sampling  {note}\n"));
-        if missed <= allowed {
-            check.verdict = CheckVerdict::Passed;
-        }
     }
 }
 

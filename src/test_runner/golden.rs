@@ -332,7 +332,9 @@ fn format_commands(suite: &TestSuite) -> String {
 }
 
 fn read(path: &Path) -> Result<String, String> {
-    fs::read_to_string(path).map_err(|error| format!("cannot be read: {error}"))
+    crate::scenario::decode_record(
+        fs::read(path).map_err(|error| format!("cannot be read: {error}"))?,
+    )
 }
 
 fn is_golden_line(line: &str) -> bool {

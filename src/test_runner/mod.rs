@@ -17,37 +17,45 @@ mod protocol_cases;
 mod protocol_checks;
 mod runs;
 mod saved_logs;
+mod schedule;
 mod violations;
 
 use std::io;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use crate::record::verdict::CheckRecord;
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::Progress;
 use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
-pub(crate) use evaluate::{CulpritFax, run_checks};
+pub(crate) use evaluate::CulpritFax;
 pub(crate) use find::{
     GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, find_scenarios,
     unchecked_logs,
 };
 pub(crate) use protocol_cases::add_situations;
 pub(crate) use runs::RunOutput;
+pub(crate) use schedule::run_checks;
 
 /// The services that the test runner needs from its caller.
 pub(crate) trait Host: RunDriver {
     /// Loads a scenario file.
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError>;
 
-    /// Calls `run` for each index below `count`, possibly in parallel, and returns the results in
-    /// order. `run` returns `None` if its progress callback cancelled it.
+    /// Calls `run` for each index below `count`, possibly in parallel, and passes the outputs to `consumer` on this
+    /// thread. `run` returns `None` if its progress callback cancelled it.
     fn run_all(
         &self,
         count: usize,
         run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
-    ) -> Result<Vec<RunOutput>, RunError>;
+        consumer: &mut dyn RunConsumer,
+    ) -> Result<(), TestError>;
+
+    /// Takes the final result of the next check, with the time that it took.
+    fn report(&self, check: CheckRecord, duration: Duration);
 
     /// Returns the number of threads for a search or a fuzzing campaign.
     fn threads(&self) -> NonZeroUsize;
@@ -57,6 +65,15 @@ pub(crate) trait Host: RunDriver {
 
     /// Saves a counterexample, given its name and text. Returns its path, unless that has failed.
     fn save_log(&self, log: &(String, String)) -> Option<PathBuf>;
+}
+
+/// Uses the outputs of runs, which may end in any order.
+pub(crate) trait RunConsumer {
+    /// Takes the output of the run at `index`. Returns whether there is now something to evaluate.
+    fn accept(&mut self, index: usize, output: RunOutput) -> bool;
+
+    /// Does what the outputs so far allow. This may print, and take long.
+    fn evaluate(&mut self) -> Result<(), TestError>;
 }
 
 /// An error that prevents the checks from running. A check that fails is not an error.

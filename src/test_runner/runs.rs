@@ -121,33 +121,73 @@ impl RunOutput {
     }
 }
 
-/// The outputs of all runs.
-pub(super) struct RunOutputs(CompactMap<RunKey, RunOutput>);
+/// The runs that the checks need, in the order of their first use.
+#[derive(Default)]
+pub(super) struct RunPlan {
+    runs: Vec<(RunKey, RequiredOutputs)>,
+    /// For each check, the number of runs that it and the checks before it need.
+    pub(super) needed_counts: Vec<usize>,
+}
 
-impl RunOutputs {
-    /// Executes every run that the checks need.
-    pub(super) fn execute(host: &dyn Host, suites: &[TestSuite]) -> Result<Self, TestError> {
-        let mut required: CompactMap<RunKey, RequiredOutputs> = CompactMap::new();
-        for (index, suite) in suites.iter().enumerate() {
+impl RunPlan {
+    pub(super) fn new(suites: &[TestSuite]) -> Self {
+        let mut plan = Self::default();
+        let mut indices = CompactMap::new();
+        for (suite_index, suite) in suites.iter().enumerate() {
             for case in &suite.cases {
-                let Some((variant, seeds)) = runs_of(&case.kind) else { continue };
+                let (variant, seeds) = runs_of(&case.kind).unwrap_or_default();
                 for seed in seeds {
-                    required.entry((index, variant, seed)).or_default().add(&case.kind);
+                    let key = (suite_index, variant, seed);
+                    let index = *indices.entry(key).or_insert(plan.runs.len());
+                    if index == plan.runs.len() {
+                        plan.runs.push((key, RequiredOutputs::default()));
+                    }
+                    plan.runs[index].1.add(&case.kind);
                 }
+                plan.needed_counts.push(plan.runs.len());
             }
         }
-        let runs: Vec<_> = required.into_iter().collect();
-        let outputs = host.run_all(runs.len(), &|index, progress| {
-            let ((suite_index, variant, seed), required) = &runs[index];
-            let scenario = suites[*suite_index].scenario(*variant);
-            match *seed {
-                Some(seed) => {
-                    execute_run(&Scenario { seed, ..scenario.clone() }, required, progress)
-                }
-                None => execute_run(scenario, required, progress),
-            }
-        })?;
-        Ok(Self(runs.into_iter().map(|(key, _)| key).zip(outputs).collect()))
+        plan
+    }
+
+    pub(super) const fn len(&self) -> usize {
+        self.runs.len()
+    }
+
+    pub(super) fn execute(
+        &self,
+        suites: &[TestSuite],
+        index: usize,
+        progress: Progress,
+    ) -> Option<RunOutput> {
+        let ((suite_index, variant, seed), required) = &self.runs[index];
+        let scenario = suites[*suite_index].scenario(*variant);
+        match *seed {
+            Some(seed) => execute_run(&Scenario { seed, ..scenario.clone() }, required, progress),
+            None => execute_run(scenario, required, progress),
+        }
+    }
+}
+
+/// The outputs of the runs that have ended.
+#[derive(Default)]
+pub(super) struct RunOutputs {
+    by_key: CompactMap<RunKey, RunOutput>,
+    /// The number of runs before the first that has not ended.
+    pub(super) complete_count: usize,
+}
+
+impl RunOutputs {
+    /// Adds the `output` of the run at `index` in `plan`.
+    pub(super) fn add(&mut self, plan: &RunPlan, index: usize, output: RunOutput) {
+        self.by_key.insert(plan.runs[index].0, output);
+        while plan
+            .runs
+            .get(self.complete_count)
+            .is_some_and(|(key, _)| self.by_key.contains_key(key))
+        {
+            self.complete_count += 1;
+        }
     }
 
     /// Returns the output of a run. See [`RunKey`] for the parameters.
@@ -157,7 +197,7 @@ impl RunOutputs {
         variant: Option<usize>,
         seed: Option<u64>,
     ) -> &RunOutput {
-        &self.0[&(suite_index, variant, seed)]
+        &self.by_key[&(suite_index, variant, seed)]
     }
 
     /// Returns the wall time of the runs that a check needs, and resets it to zero. A shared run is
@@ -165,7 +205,7 @@ impl RunOutputs {
     pub(super) fn take_wall_time(&mut self, suite_index: usize, kind: &CaseKind) -> Duration {
         let Some((variant, seeds)) = runs_of(kind) else { return Duration::ZERO };
         let mut take_time = |seed| {
-            let output = self.0.get_mut(&(suite_index, variant, seed));
+            let output = self.by_key.get_mut(&(suite_index, variant, seed));
             output.map_or(Duration::ZERO, |output| std::mem::take(&mut output.wall_time))
         };
         seeds.into_iter().map(&mut take_time).sum()
@@ -212,8 +252,11 @@ pub(super) fn record_story(
     scenario: &Scenario,
 ) -> Result<Vec<(Time, String)>, TestError> {
     let required = RequiredOutputs { story: true, ..RequiredOutputs::default() };
-    let outputs = host.run_all(1, &|_, progress| execute_run(scenario, &required, progress))?;
-    Ok(outputs.into_iter().filter_map(|output| output.story).flatten().collect())
+    let mut story = None;
+    host.drive(scenario, &mut |progress| {
+        story = execute_run(scenario, &required, progress).and_then(|output| output.story);
+    })?;
+    Ok(story.unwrap_or_default())
 }
 
 fn execute_run(

@@ -125,9 +125,10 @@ impl ExemptionCounts {
             };
             used.push(format!("{name} {count}{why}"));
         }
-        let mut text = format!("; excused {unit}: {}", used.join(", "));
+        let mut text =
+            format!("; allowed effects of faults, which are no bugs ({unit}): {}", used.join(", "));
         text.extend(
-            (self.duplicates > 0).then(|| format!("; excused duplicates: {}", self.duplicates)),
+            (self.duplicates > 0).then(|| format!("; allowed duplicates: {}", self.duplicates)),
         );
         Some(text)
     }

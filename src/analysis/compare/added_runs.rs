@@ -43,7 +43,7 @@ impl AddedRuns {
     pub(super) fn new(design: &Design, question: Question, first: u32) -> Option<Self> {
         let mut faxes_per_replication = 0.0;
         let mut enough_for_outages: f64 = 0.0;
-        for scenario in design.all_scenarios() {
+        for scenario in design.scenarios_to_simulate() {
             for fault in scenario.active_faults() {
                 if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
                     let outages_per_run =
@@ -63,6 +63,7 @@ impl AddedRuns {
         {
             most = doubled(most);
         }
+        let most = most.min(design.saved_replications().unwrap_or(most));
         (most > first).then_some(Self { question, most, enough_for_outages })
     }
 
@@ -81,7 +82,7 @@ impl AddedRuns {
                 Some(Standing::Incomparable) | None => false,
             },
         };
-        (is_undecided && completed < self.most).then(|| doubled(completed))
+        (is_undecided && completed < self.most).then(|| doubled(completed).min(self.most))
     }
 }
 

@@ -25,7 +25,8 @@ pub(crate) fn repeat(
 ) -> Result<Vec<FirstRun>, AnalysisError> {
     let mut scenarios =
         members.iter().map(|member| design.scenario(member.variation, member.policy));
-    if runs.journal.revision() != REVISION || runs.plan.batches > 1 || scenarios.any(is_too_long) {
+    let can_repeat = runs.journal.revision() == REVISION && design.saved_replications().is_none();
+    if !can_repeat || runs.plan.batches > 1 || scenarios.any(is_too_long) {
         return Ok(Vec::new());
     }
     let repeated = runs.store.map(

@@ -6,14 +6,18 @@ mod default_metrics;
 mod definition;
 pub(crate) mod first_runs;
 pub(crate) mod results;
+mod saved_baseline;
 mod steady_state;
 pub(crate) mod targets;
 
+use std::path::PathBuf;
+
 use self::added_runs::{AddedRuns, Question};
 use self::results::StudyResults;
+use self::saved_baseline::SavedBaseline;
 use super::Analysis;
 use super::busy_signals::BusySignalMetrics;
-use super::error::AnalysisError;
+use super::error::{AnalysisError, invalid};
 use super::files::ComparedFile;
 use super::policies::queue_warning;
 use super::store::folder::StudyDir;
@@ -22,7 +26,7 @@ use super::store::study::{Simulator, StudyRuns, check_replications, units_betwee
 use crate::experiment::design::{Design, WorkUnit};
 use crate::experiment::evaluation::ShouldContinue;
 use crate::experiment::stopping::StoppingRule;
-use crate::record::metrics::canonical_name;
+use crate::record::metrics::{canonical_name, is_about_availability};
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::report::format::with_patent_name;
 use crate::report::origin::{Command, option_args};
@@ -43,6 +47,8 @@ const MSER_5: &str = "mser-5";
 pub struct CompareRequest {
     pub(crate) rules: Vec<String>,
     pub(crate) baseline: Option<String>,
+    /// The folder of the study whose runs are the baseline.
+    pub(crate) against: Option<PathBuf>,
     pub(crate) vary: Vec<String>,
     pub(crate) x: Option<String>,
     pub(crate) lockstep: bool,
@@ -102,6 +108,7 @@ impl CompareRequest {
             .chain(option_args("--set", set))
             .chain(comma_list_args("--rules", &self.rules))
             .chain(option_args("--baseline", &self.baseline))
+            .chain(option_args("--against", self.against.as_ref().map(|folder| folder.display())))
             .chain(option_args("--vary", &self.vary))
             .chain(option_args("--x", &self.x))
             .chain(self.lockstep.then(|| "--lockstep".to_owned()))
@@ -166,8 +173,30 @@ impl Analysis {
     }
 
     pub(crate) fn define_study(&self, request: &CompareRequest) -> Result<Study, AnalysisError> {
-        let (first, scenario, monitor) =
-            (&self.files[0], &self.site().scenario, &self.store.monitor);
+        let command = request.command_line(&self.files);
+        let Some(folder) = &request.against else { return self.define(request, &command, None) };
+        if self.files.len() > 1 {
+            return Err(invalid(
+                "--against takes one scenario file, because its baseline is the saved study",
+            ));
+        }
+        let saved = SavedBaseline::open(folder, self.storage.folder.as_deref())?;
+        let mut request = request.clone();
+        if request.rules.is_empty() {
+            request.rules = saved.policies();
+        }
+        self.define(&request, &command, Some(saved))
+    }
+
+    fn define(
+        &self,
+        request: &CompareRequest,
+        command: &Command,
+        saved: Option<SavedBaseline>,
+    ) -> Result<Study, AnalysisError> {
+        let first = &self.files[0];
+        let scenario = &first.loaded.scenario;
+        let monitor = &self.store.monitor;
         let mut design = request.design(self, None)?;
         monitor.scenario_notes(&design.all_scenarios());
         let mut focus = request.focus(&first.loaded, &design.plan)?;
@@ -175,19 +204,9 @@ impl Analysis {
             let warm_up = steady_state::estimate_warm_up(&design, &self.store)?;
             design = request.design(self, Some(warm_up))?;
         }
-        let seed_notes =
-            self.files.iter().filter_map(|file| file.loaded.scenario.unused_seed_note());
-        for note in Scenario::caveats_of(&design.all_scenarios()).into_iter().chain(seed_notes) {
-            monitor.note(&note);
-        }
-        let batches_warning = steady_state::uneven_batches_warning(&design);
-        if let Some(warning) = &batches_warning {
-            monitor.message("warning: ", warning);
-        }
         let queue_warning =
             queue_warning(scenario, design.plan.policies()).map(|warning| warning + ".");
-        let mut warnings = Scenario::warnings_of(&design.all_scenarios());
-        warnings.extend(queue_warning.iter().cloned().chain(batches_warning));
+        let mut warnings = self.warn_about(&design, queue_warning.clone());
         let is_outdated = self.storage.outdated_study().is_some();
         let mut limits = targets::of_site(&first.loaded);
         if !is_outdated {
@@ -202,29 +221,42 @@ impl Analysis {
         design.request_extra_metrics(busy_signals.metrics());
         design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan, &focus.limits));
         design.request_extra_metrics(&breakdowns::metric_names());
-        let (plan, command) = (&design.plan, request.command_line(&self.files));
-        let stopping = request.stopping_rule(&scenario.study, plan)?;
-        let is_sweep = plan.variations.len() > self.files.len();
+        let mut stopping = request.stopping_rule(&scenario.study, &design.plan)?;
+        let is_sweep = design.plan.variations.len() > self.files.len();
         let keeps_its_runs = request.states_runs(&scenario.study)
-            || plan.batches > 1
+            || design.plan.batches > 1
             || is_sweep
             || is_outdated
             || self.storage.shard.is_some();
+        if let Some(mut saved) = saved {
+            let versions = saved.versions(&design, &focus.limits)?;
+            if let Some(warning) = saved.sameness_warning(&design) {
+                monitor.message("warning: ", &warning);
+                warnings.push(warning);
+            }
+            design = design.against(versions);
+        }
+        if let Some(count) = design.saved_replications().filter(|&count| count < stopping.most) {
+            monitor
+                .note(&format!("the baseline has only {count} replications, so no more are made"));
+            stopping.most = count;
+        }
         let added_runs = if keeps_its_runs {
             None
         } else {
             AddedRuns::new(&design, request.question, stopping.most)
         };
+        let plan = &design.plan;
         let mut manifest = StudyManifest::new(
             first.name.as_ref(),
             &first.loaded,
             plan,
             stopping.most,
             request.precision.clone(),
-            &command,
+            command,
         );
         (manifest.warnings, manifest.focus) = (warnings, focus);
-        manifest.request = Some(self.request_key(&command));
+        manifest.request = Some(self.request_key(command));
         let varied = plan.variations[0].varied().skip(1);
         let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
         set.extend((!request.rules.is_empty()).then(|| format!("rules={}", plan.rules[0])));
@@ -232,6 +264,33 @@ impl Analysis {
             manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }
         Ok(Study { design, stopping, added_runs, manifest, busy_signals, queue_warning })
+    }
+
+    /// Shows the notes about `design`, and returns the warnings that accompany its results.
+    fn warn_about(&self, design: &Design, queue_warning: Option<String>) -> Vec<String> {
+        let monitor = &self.store.monitor;
+        let scenarios = design.all_scenarios();
+        let seed_notes =
+            self.files.iter().filter_map(|file| file.loaded.scenario.unused_seed_note());
+        for note in Scenario::caveats_of(&scenarios).into_iter().chain(seed_notes) {
+            monitor.note(&note);
+        }
+        let batches_warning = steady_state::uneven_batches_warning(design);
+        if let Some(warning) = &batches_warning {
+            monitor.message("warning: ", warning);
+        }
+        let mut warnings = Scenario::warnings_of(&scenarios);
+        let reports_availability =
+            design.plan.metrics.iter().any(|metric| is_about_availability(&metric.name));
+        for note in scenarios.into_iter().filter_map(Scenario::availability_warning) {
+            if reports_availability {
+                monitor.note(&note);
+            } else {
+                warnings.retain(|warning| *warning != note);
+            }
+        }
+        warnings.extend(queue_warning.into_iter().chain(batches_warning));
+        warnings
     }
 
     /// Reads the runs that `study` has so far.
@@ -244,6 +303,9 @@ impl Analysis {
         let mut manifest = manifest.clone();
         if self.storage.folder.is_some() {
             manifest.identify(design.content_hash(), &design.plan.policies());
+            if design.saved_replications().is_none() {
+                manifest.sites = design.site_hashes();
+            }
         }
         let dir = StudyDir::new(&self.storage, manifest, &scenarios, &self.store)?;
         let metrics = recorded_metrics(design, &dir);

@@ -2,6 +2,7 @@
 //! of a varied key, or a file.
 
 use std::fmt::Write as _;
+use std::io::{self, Write as _};
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, value_parser};
@@ -9,10 +10,11 @@ use clap::{Args, ValueEnum, value_parser};
 use crate::analysis::CompareRequest;
 use crate::analysis::compare::Study;
 use crate::analysis::compare::added_runs::Question;
+use crate::analysis::compare::results::StudyResults;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::output::output_file::OutputFile;
-use crate::cli::output::{scenario_notes, screen};
+use crate::cli::output::{github, scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::ReportRequest;
@@ -21,6 +23,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{RankedStudy, Standing};
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
+use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::FILE;
 use crate::report::{self, comparison, format, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -30,6 +33,7 @@ use crate::systems;
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml
   faxsim compare old.toml new.toml --fail-if-worse
+  faxsim compare office.toml --against saved --fail-if-worse    # saved by --out, before a change
   faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
   faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
       --only \"server1.lines <= server2.lines\" --list
@@ -63,6 +67,10 @@ pub(in crate::cli) struct Compare {
     /// The policy that the others are compared with [default: the first]
     #[arg(long, value_name = "POLICY")]
     baseline: Option<String>,
+    /// Compare each policy with its version in this folder, which another build or node has saved with --out. The
+    /// folder is only read
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["baseline", "precision", "shard", "fax_records"])]
+    against: Option<PathBuf>,
     /// Vary a scenario value over a list such as load=0.5,1,2, or a range such as server1.lines=1..8
     /// or answers.rate="10..60:10 /h". If repeated, all combinations are run
     #[arg(long, value_name = "PATH=VALUES")]
@@ -278,13 +286,53 @@ impl Compare {
         if let Some(file) = fax_file {
             fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
         }
-        if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status }
+        let status =
+            if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status };
+        if self.against.is_some()
+            && status.as_ref().is_err_and(|failure| failure.exit() == Exit::Undecided)
+        {
+            scenario_notes::print_new(&[
+                "further replications must first be saved for the baseline",
+            ]);
+        }
+        self.report_to_github(&results, &ranked, &status);
+        status
+    }
+
+    /// Writes the job summary, and an annotation for a failure. Standard output may be for a program.
+    fn report_to_github(
+        &self,
+        results: &StudyResults<'_>,
+        ranked: &RankedStudy<'_>,
+        status: &Result<(), Failure>,
+    ) {
+        let mut message = "";
+        if let Err(failure) = status {
+            message = &failure.message;
+            let is_undecided = failure.exit() == Exit::Undecided;
+            let check = CheckRecord {
+                file: self.files[0].display().to_string(),
+                line: None,
+                name: "compare".to_owned(),
+                verdict: if is_undecided { CheckVerdict::Undecided } else { CheckVerdict::Failed },
+                seen: String::new(),
+                report: message.trim_start_matches("error: ").to_owned(),
+                exact: None,
+            };
+            let _ = write!(io::stderr(), "{}", github::annotations(&[check]));
+        }
+        github::append_summary(&|| {
+            report::github::study_summary(&results.summary(ranked), message)
+        });
     }
 
     /// Refuses to hold two nodes against a default baseline, which a slower version would still beat.
     fn check_baseline_is_named(&self) -> Result<(), Failure> {
         let nodes = systems::entries().filter(|entry| entry.default_rules().program().is_some());
-        let is_named = !self.rules.is_empty() || self.baseline.is_some() || self.files.len() > 1;
+        let is_named = !self.rules.is_empty()
+            || self.baseline.is_some()
+            || self.against.is_some()
+            || self.files.len() > 1;
         if self.fail_if_worse && !is_named && nodes.count() > 1 {
             let message =
                 "--fail-if-worse needs to know which node is the baseline; add --policy OLD,NEW";
@@ -297,6 +345,7 @@ impl Compare {
         CompareRequest {
             rules: self.rules.clone(),
             baseline: self.baseline.clone(),
+            against: self.against.clone(),
             vary: self.vary.clone(),
             x: self.x.clone(),
             only: self.only.clone(),

@@ -9,6 +9,7 @@ use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use super::{policy_names, policy_option};
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::interrupts;
+use crate::cli::output::{check_results, scenario_notes};
 use crate::external::{self, CommandLine, NodeError};
 use crate::report::format;
 use crate::units::Span;
@@ -68,10 +69,14 @@ pub(in crate::cli) fn run_with(
     format::set_node_options(words.collect());
     let timeout = options.get_one::<Span>(TIMEOUT).expect("the option has a default");
     let timeout = Duration::from_nanos(timeout.as_nanos());
-    external::register(programs, timeout, |error| interrupts::exit_with(error.into()))?;
+    external::register(programs, timeout, |error| {
+        interrupts::exit_with(check_results::end_with_error(error.into()))
+    })
+    .map_err(|error| check_results::end_with_error(error.into()))?;
     let result = command();
     // Hidden state casts doubt on any other finding.
     external::finish()?;
+    scenario_notes::print_labelled("warning: ", &external::describe_unanswered_outputs());
     let only_describes = DESCRIBING_COMMANDS.contains(&subcommand)
         || matches!(options.try_get_one("list"), Ok(Some(&true)));
     let was_cut_short =

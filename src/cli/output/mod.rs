@@ -1,9 +1,11 @@
 //! The output that commands share: text on the terminal, notes, files and folders.
 
 pub(super) mod call_file;
+pub(super) mod check_results;
 pub(super) mod checker_findings;
 pub(super) mod counterexample_files;
 pub(super) mod folder;
+pub(super) mod github;
 pub(super) mod job_file;
 pub(super) mod output_file;
 pub(super) mod progress_lines;

@@ -12,6 +12,32 @@ use super::requests::Status;
 use super::{InvalidReply, VERSION};
 use crate::protocol::{self, Assumptions, Guarantees, PeersTried, RenderedBy};
 
+/// The types of output, each with a type of input that follows it here or at a peer.
+const ANSWERS: [(&str, &str); 15] = [
+    ("send", "message"),
+    ("set-timer", "timer"),
+    ("diagnose", "diagnosed"),
+    ("reserve", "diagnosed"),
+    ("probe", "probe-ended"),
+    ("hand-over", "transfer-ended"),
+    ("transfer", "transfer-ended"),
+    ("render", "rendered"),
+    ("dial", "call-ended"),
+    ("answer", "page-received"),
+    ("answer", "call-ended"),
+    ("relay-page", "page-relayed"),
+    ("report-result", "notification-acknowledged"),
+    ("notify-received", "notification-acknowledged"),
+    ("deliver-image", "image-delivered"),
+];
+
+/// A type of output that a node has emitted, with the type of input that answers it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::external) struct UnansweredOutput {
+    pub(in crate::external) output: &'static str,
+    pub(in crate::external) input: &'static str,
+}
+
 /// Describes the protocol.
 #[derive(PartialEq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -191,6 +217,18 @@ impl Declaration {
     /// Returns whether the node gets inputs of this type.
     pub(in crate::external) fn wants(&self, input_type: &str) -> bool {
         self.inputs.as_ref().is_none_or(|types| types.iter().any(|it| it == input_type))
+    }
+
+    /// Returns the type of each output in `reply` whose answer the node does not get, with the type of that input.
+    pub(in crate::external) fn unanswered_outputs(&self, reply: &Json) -> Vec<UnansweredOutput> {
+        let mut unanswered = Vec::new();
+        for output in reply["outputs"].as_array().into_iter().flatten() {
+            let answers = ANSWERS.iter().filter(|(name, _)| output["type"] == *name);
+            for &(output, input) in answers.filter(|(_, input)| !self.wants(input)) {
+                unanswered.push(UnansweredOutput { output, input });
+            }
+        }
+        unanswered
     }
 
     pub(in crate::external) fn assumptions(&self) -> Assumptions {

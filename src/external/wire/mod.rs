@@ -11,7 +11,7 @@ mod requests;
 mod tests;
 mod values;
 
-pub(super) use declaration::Declaration;
+pub(super) use declaration::{Declaration, UnansweredOutput};
 pub(super) use inputs::NodeInput;
 pub(super) use outputs::Action;
 pub(super) use replies::{Holdings, InvalidReply, Reply, StepReply};

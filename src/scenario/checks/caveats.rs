@@ -61,6 +61,7 @@ impl Scenario {
         let (mut warnings, located) = (Vec::new(), super::notes::warnings(variations));
         add_new(&mut warnings, located.iter().map(|warning| warning.message().to_owned()));
         add_new(&mut warnings, variations.iter().copied().filter_map(Self::availability_warning));
+        add_new(&mut warnings, variations.iter().copied().filter_map(Self::heartbeat_warning));
         warnings
     }
 

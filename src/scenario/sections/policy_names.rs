@@ -65,7 +65,7 @@ pub(crate) fn canonical_policy_name(name: &str) -> Cow<'_, str> {
 /// Returns a policy name as shown in messages, with `patent` for `seed`.
 pub(crate) fn display_policy_name(name: &str) -> Cow<'_, str> {
     match name.strip_prefix("seed") {
-        Some(suffix) if suffix.is_empty() || suffix.starts_with('/') => {
+        Some(suffix) if suffix.is_empty() || suffix.starts_with(['/', ' ']) => {
             format!("{PATENT}{suffix}").into()
         }
         _ => name.into(),

@@ -100,6 +100,14 @@ fn read_limited(path: &Path, max_octets: u64) -> io::Result<Vec<u8>> {
     Err(ErrorKind::FileTooLarge.into())
 }
 
+/// Decodes a record of a run, such as a `.story` file, as a scenario would be.
+pub(crate) fn decode_record(octets: Vec<u8>) -> Result<String, String> {
+    match decode_text(octets) {
+        Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
+        Err((valid, message)) => Err(format!("line {}: {message}", valid.split('\n').count())),
+    }
+}
+
 /// Decodes UTF-8 or UTF-16. On error, returns the text before the first invalid sequence and an
 /// error message.
 fn decode_text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {

@@ -80,7 +80,10 @@ impl Shell {
         let mut shell = Command::new("sh");
         shell.args(["-c", &script, programs::faxsim_path()]).current_dir(&self.working_folder);
         // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
-        let output = shell.env_remove("CI").output().expect("the shell starts");
+        for variable in ["CI", "GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"] {
+            shell.env_remove(variable);
+        }
+        let output = shell.output().expect("the shell starts");
         // Some examples show a failing check (exit code 1), or run only one shard of a distributed
         // study, which leaves the study incomplete (exit code 5).
         let stderr = String::from_utf8_lossy(&output.stderr);

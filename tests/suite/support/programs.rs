@@ -11,7 +11,10 @@ use super::repository;
 /// Returns a command that runs `faxsim` in the root of the repository.
 pub(crate) fn faxsim() -> Command {
     let mut command = Command::new(faxsim_path());
-    command.current_dir(repository());
+    command
+        .current_dir(repository())
+        .env_remove("GITHUB_ACTIONS")
+        .env_remove("GITHUB_STEP_SUMMARY");
     command
 }
 

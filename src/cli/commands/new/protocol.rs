@@ -18,6 +18,9 @@ const PYTHON_EXAMPLE: &str = include_str!("../../../../examples/node.py");
 const EXAMPLE_POLICY: &str = "ring";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
+/// The options with which two versions of a protocol are compared: in time, load balance and messages.
+const STUDY_OPTIONS: &str = "--policy {name} --set restart.active=true --metric outgoing.delivery_time.p95,jain.line_utilisation,messages.lan";
+
 /// Default sources of faxsim, in order of preference. The first is the repository, named by
 /// `FAXSIM_REPOSITORY` at build time or else by the package manifest. The second is the folder that
 /// this program was built from.
@@ -67,7 +70,7 @@ struct Project {
     setup_steps: String,
     ignored_folder: &'static str,
     guide: &'static str,
-    /// The part of the README on comparing two versions, which only nodes can do.
+    /// The lines of the workflow that define the commands `old_version` and `new_version`.
     versions: &'static str,
     /// The instruction for completing the workflow, if the repository is unknown.
     unfinished: Option<&'static str>,
@@ -112,7 +115,7 @@ impl ProtocolArguments {
             setup_steps: include_str!("templates/setup-rust.yml").to_owned(),
             ignored_folder: "/target",
             guide: "writing-protocols.md",
-            versions: "",
+            versions: include_str!("templates/versions-rust.yml"),
             unfinished: dependency.starts_with("{ path").then_some(
                 "\nBefore you push it, replace `path` in Cargo.toml with `git = \"URL\"`.\n",
             ),
@@ -141,7 +144,7 @@ impl ProtocolArguments {
             setup_steps,
             ignored_folder: "__pycache__/",
             guide: "node-format.md",
-            versions: include_str!("templates/versions-python.md"),
+            versions: include_str!("templates/versions-python.yml"),
             unfinished: (repository == REPOSITORY_PLACEHOLDER).then_some(
                 "\nBefore you push it, put faxsim's Git URL into .github/workflows/protocol.yml.\n",
             ),
@@ -182,8 +185,9 @@ impl Project {
             (".github/workflows/protocol.yml", include_str!("templates/workflow.yml")),
         ];
         let values = [
-            // This comes first, because its text has other placeholders.
+            // These come first, because their texts have other placeholders.
             ("{versions}", self.versions),
+            ("{study}", STUDY_OPTIONS),
             ("{python}", PYTHON),
             ("{name}", name),
             ("{faxsim}", self.program),
@@ -194,7 +198,10 @@ impl Project {
         ];
         let mut files = self.files.clone();
         files.extend(templates.map(|(path, template)| (path, replace_all(template, &values))));
-        files.push((".gitignore", format!("{}\n/found\n/.faxsim-failed\n", self.ignored_folder)));
+        files.push((
+            ".gitignore",
+            format!("{}\n/found\n/saved\n/.faxsim-failed\n", self.ignored_folder),
+        ));
         files
     }
 }

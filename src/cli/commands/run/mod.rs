@@ -98,6 +98,11 @@ impl Run {
             self.with_causes(&loaded, runner::run(scenario)?)?
         };
         check_not_vacuous(&results.record)?;
+        if self.reports_availability(&results) {
+            crate::cli::output::scenario_notes::print_new(
+                scenario.availability_warning().as_slice(),
+            );
+        }
         let text = if self.json {
             crate::cli::output::scenario_notes::print_new(&results.run.findings.caveats);
             results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
@@ -140,6 +145,15 @@ impl Run {
             error => error.into(),
         })?;
         Ok(results)
+    }
+
+    /// Files and JSON have every metric. The tables show the availability if an outage has lowered it.
+    fn reports_availability(&self, results: &Results) -> bool {
+        let has_all_metrics = self.json || self.out.is_some() || self.report.is_some();
+        let mut availability = results.values_of(&["availability.weighted"]).into_iter();
+        has_all_metrics
+            || !screen::is_brief(self.all)
+                && availability.any(|metric| metric.value.is_some_and(|value| value < 1.0))
     }
 
     /// Runs the scenario and writes its output files to the folder `path`.

@@ -1,18 +1,24 @@
 //! Gives the test runner its files, threads and progress bars.
 
 use std::num::NonZeroUsize;
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
 
 use indicatif::ProgressBar;
 
 use crate::cli::exit::Failure;
 use crate::cli::load;
-use crate::cli::output::counterexample_files;
-use crate::cli::output::progress_lines;
-use crate::cli::runner::{self, ConsoleDriver};
+use crate::cli::output::{check_results, counterexample_files, progress_lines};
+use crate::cli::runner::{self, ConsoleDriver, CountProgress};
+use crate::experiment::workers::run_parallel;
+use crate::record::verdict::CheckRecord;
 use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::Progress;
-use crate::test_runner::{Host, RunOutput};
+use crate::test_runner::{Host, RunConsumer, RunOutput, TestError};
 use crate::trace::{RunDriver, RunError};
 
 pub(super) struct TestHost<'p> {
@@ -35,11 +41,44 @@ impl Host for TestHost<'_> {
         &self,
         count: usize,
         run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
-    ) -> Result<Vec<RunOutput>, RunError> {
+        consumer: &mut dyn RunConsumer,
+    ) -> Result<(), TestError> {
+        runner::install_interrupt_handler()?;
+        let bar = CountProgress::new(count, "runs");
+        let is_abandoned = AtomicBool::new(false);
+        let work = |&index: &usize| {
+            let mut progress = |_| {
+                bar.show_if_due();
+                !runner::is_interrupted() && !is_abandoned.load(Ordering::Relaxed)
+            };
+            let output = run(index, &mut progress);
+            bar.increment();
+            // This is called even without an output, so that an exceeded limit stops the other threads.
+            if runner::is_interrupted() { None } else { output }
+        };
         let indices: Vec<_> = (0..count).collect();
-        runner::try_run_parallel(&indices, self.threads, "runs", |&index, progress| {
-            run(index, progress)
-        })
+        let (sender, outputs) = mpsc::channel();
+        let result = thread::scope(|scope| {
+            let send = move |&index: &usize, output| sender.send((index, output)).is_ok();
+            let workers = scope.spawn(|| run_parallel(&indices, self.threads(), work, send));
+            let evaluated = outputs.into_iter().try_for_each(|(index, output)| {
+                if consumer.accept(index, output) {
+                    bar.suspend(|| consumer.evaluate())
+                } else {
+                    Ok(())
+                }
+            });
+            is_abandoned.store(true, Ordering::Relaxed);
+            let is_complete = workers.join().unwrap_or_else(|panic| resume_unwind(panic));
+            evaluated?;
+            if is_complete { Ok(()) } else { Err(RunError::Interrupted.into()) }
+        });
+        bar.clear();
+        result
+    }
+
+    fn report(&self, check: CheckRecord, duration: Duration) {
+        check_results::add(check, duration);
     }
 
     fn threads(&self) -> NonZeroUsize {

@@ -1,40 +1,35 @@
 //! `faxsim test`: checks scenarios against their expectations and golden records.
 
 mod failed;
-mod github;
 mod host;
 
 use std::fs;
 use std::io::ErrorKind;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use clap::Args;
 
 use self::host::TestHost;
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::check_results::{self, format_totals};
 use crate::cli::output::checker_findings;
-use crate::cli::output::output_file::OutputFile;
+use crate::cli::output::github::is_env_set;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args};
 use crate::external;
 use crate::ordering::CompactSet;
-use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
+use crate::report::format;
 use crate::report::origin::Command;
 use crate::report::page::checks as page;
-use crate::report::{format, junit};
 use crate::scenario::Scenario;
 use crate::test_runner::{
     self, CulpritFax, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile,
     TestError, TestSuite,
 };
-use crate::user_files::{Signature, hashes};
-
-const JUNIT_KIND: &str = "JUnit report";
 
 const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test scenarios --junit results.xml
@@ -113,14 +108,22 @@ fn note_missing_records(scenarios: &[ScenarioFile]) {
 }
 
 impl Test {
+    /// Starts the results. This comes before any node starts, because its failure is one of them.
+    pub(in crate::cli) fn prepare(&self) -> Result<(), Failure> {
+        if self.list {
+            return Ok(());
+        }
+        check_results::start(
+            self.junit.as_deref(),
+            self.paths.first().map_or(Path::new("."), PathBuf::as_path),
+        )
+    }
+
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         if self.bless && is_env_set("CI") {
             let message = "--bless is not allowed when the CI environment variable is set; run it locally, \
                            review the changes, and commit them";
             return Err(Failure::new(Exit::Usage, message));
-        }
-        if let Some(path) = &self.junit {
-            OutputFile::check(path, JUNIT_KIND, Signature::JUNIT)?;
         }
         let (suites, all_check_names) = self.select_suites()?;
         if suites.is_empty() {
@@ -131,25 +134,17 @@ impl Test {
         }
         let command = self.command_line(&suites);
         let report = self.report.start(&command)?;
-        if let Some(path) = self.junit.as_ref().filter(|path| path.is_file() && !path.is_symlink())
-        {
-            // If this command ends early, the results of an earlier one must not pass for its own.
-            let _ = fs::write(path, "");
-        }
-        let (mut checks, durations, culprit_faxes) =
-            test_runner::run_checks(&self.host(), &suites, self.bless)?;
-        external::audit()?;
-        for check in &mut checks {
-            check.report = screen::with_program_name(&check.report).into_owned();
-        }
-        let annotations =
-            if is_env_set("GITHUB_ACTIONS") { github::annotations(&checks) } else { String::new() };
-        screen::print(&(format_results(&checks) + &annotations))?;
-        // Report an error in writing the job summary, but let the checks decide the exit code.
-        let _ = github::append_summary(&checks, &format_totals(&checks)).map_err(Failure::report);
-        if let Some(path) = &self.junit {
-            write_junit(path, &checks, &durations)?;
-        }
+        check_results::expect(
+            suites.iter().flat_map(|suite| suite.names().map(|_| suite.path.clone())).collect(),
+        );
+        let culprit_faxes = test_runner::run_checks(&self.host(), &suites, self.bless).map_err(
+            |error| match error {
+                TestError::HiddenState(_) => check_results::end_with_error(error.into()),
+                _ => error.into(),
+            },
+        )?;
+        external::audit().map_err(|error| check_results::end_with_error(error.into()))?;
+        let checks = check_results::finish()?;
         if !is_env_set("CI") {
             // Report an error in saving the failed names, but let the checks decide the exit code.
             let _ = failed::update(&checks, &all_check_names).map_err(Failure::report);
@@ -219,7 +214,7 @@ impl Test {
             let scenarios = suite.scenarios_to_run();
             scenario_notes::print(&scenarios);
             scenario_notes::print_new(&Scenario::caveats_of(&scenarios));
-            scenario_notes::print_new(&suite.unused_seed_notes());
+            scenario_notes::print_new(&suite.notes());
         }
         Ok((suites, names))
     }
@@ -284,63 +279,9 @@ impl From<TestError> for Failure {
     }
 }
 
-/// Returns whether the environment `variable` is set and not empty.
-fn is_env_set(variable: &str) -> bool {
-    std::env::var_os(variable).is_some_and(|value| !value.is_empty())
-}
-
 /// Formats the names of all checks, one on each line.
 fn format_names(suites: &[TestSuite]) -> String {
     suites.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
-}
-
-/// Formats one line for each check, then the details of those that did not pass, then the totals.
-fn format_results(checks: &[CheckRecord]) -> String {
-    let summary_line = |check: &CheckRecord| {
-        format!(
-            "{:<4}  {}: {}: {}",
-            check.verdict.word(),
-            check.file,
-            with_preferred_names(&check.name),
-            check.seen
-        )
-    };
-    let mut lines: Vec<_> = checks.iter().map(summary_line).collect();
-    let mut previous_report = "";
-    for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
-        let CheckRecord { file, line, name, verdict, report, .. } = check;
-        let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
-        lines.push(format!(
-            "\n{} {file}{line_suffix}: {}",
-            verdict.word(),
-            with_preferred_names(name)
-        ));
-        // A crash fails every check of its run.
-        if std::mem::replace(&mut previous_report, report) == report
-            && *verdict == CheckVerdict::Failed
-        {
-            lines.push("  as above".to_owned());
-        } else {
-            lines.extend(report.lines().map(|line| format!("  {line}")));
-        }
-    }
-    lines.push(format!("\n{}\n", format_totals(checks)));
-    lines.join("\n")
-}
-
-/// Formats the number of checks with each verdict, such as "7 passed, 1 failed".
-fn format_totals(checks: &[CheckRecord]) -> String {
-    let verdicts = [
-        (CheckVerdict::Passed, "passed"),
-        (CheckVerdict::Failed, "failed"),
-        (CheckVerdict::Undecided, "not decided"),
-        (CheckVerdict::Vacuous, "vacuous"),
-        (CheckVerdict::Wrong, "invalid"),
-    ];
-    let count = |verdict| checks.iter().filter(|check| check.verdict == verdict).count();
-    let counts = verdicts.map(|(verdict, word)| (count(verdict), word)).into_iter();
-    let counts = counts.filter(|(count, _)| *count > 0);
-    counts.map(|(count, word)| format!("{count} {word}")).collect::<Vec<_>>().join(", ")
 }
 
 /// Writes the HTML report. `culprit_faxes` holds, for each check, the fax that explains its
@@ -362,17 +303,6 @@ fn write_report(
     report.finish(&figures, |command_and_files| {
         page::html(checks, &format_totals(checks), (&charts, &figures), command_and_files)
     })
-}
-
-fn write_junit(path: &Path, checks: &[CheckRecord], durations: &[Duration]) -> Result<(), Failure> {
-    let xml =
-        junit::xml_with_times(checks, durations).map_err(|error| Failure::writing(path, error))?;
-    path.parent()
-        .map_or(Ok(()), fs::create_dir_all)
-        .map_err(|error| Failure::writing(path, error))?;
-    let mut file = OutputFile::after_check(path, JUNIT_KIND, Signature::JUNIT)?;
-    file.append(hashes::xml_with_checksum(&xml).as_bytes())?;
-    file.publish()
 }
 
 /// Returns the exit status for the most severe verdict, in the order of `CheckVerdict`. Invalid

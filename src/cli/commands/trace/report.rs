@@ -99,9 +99,11 @@ impl Trace {
         let invalid = |reason: &dyn std::fmt::Display| {
             Failure::new(Exit::Usage, format!("{}: {reason}", path.display()))
         };
-        let text = match fs::read_to_string(&path) {
+        let text = match fs::read(&path) {
             _ if self.job.is_some() => return Ok(None),
-            Ok(text) => text,
+            Ok(octets) => {
+                crate::scenario::decode_record(octets).map_err(|message| invalid(&message))?
+            }
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(invalid(&error)),
         };

@@ -225,3 +225,23 @@ fn bless_is_rejected_under_ci() {
     assert!(stderr.contains("not allowed when the CI environment variable is set"), "{stderr}");
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
+
+#[test]
+fn records_are_read_in_the_encodings_of_powershell() {
+    let dir = TestDir::new("");
+    dir.faxsim("new site.toml --example patent/embodiment-4").expect_success();
+    for format in ["letters", "story"] {
+        let text = "\u{feff}".to_owned()
+            + &dir
+                .faxsim(&format!("trace site.toml --format {format}"))
+                .stdout
+                .replace('\n', "\r\n");
+        let utf16 = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [text.into_bytes(), utf16] {
+            fs::write(dir.path(&format!("site.{format}")), bytes).unwrap();
+            let output = dir.faxsim(&format!("test site.toml --filter {format}"));
+            assert!(output.code == 0 && output.stdout.contains("1 passed"), "{output:?}");
+        }
+    }
+    dir.faxsim("trace site.toml --report chart").expect_success();
+}

@@ -59,7 +59,7 @@ fn gate_passes_the_example_and_fails_each_bug() {
     let text = run(&dir, "test office.toml --jobs 2", "").expect_success();
     let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
     assert!(
-        text.contains(&format!("excused duplicates: {};", counted["faxes"]["duplicates"])),
+        text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
         "{text}"
     );
     assert_eq!(counted["causes"]["status"], "external_nodes");

@@ -10,8 +10,11 @@ mod live;
 mod load_sharing;
 mod mutants;
 mod node_changes;
+mod node_mistakes;
 mod nodes;
 mod protocol_gate;
+#[cfg(unix)]
+mod pull_requests;
 mod random_starts;
 mod replay;
 mod test;

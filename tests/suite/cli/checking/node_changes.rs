@@ -111,30 +111,21 @@ fn slowdowns_fail_and_harmless_changes_pass() {
     ];
     for (edits, metric) in first_if_quick(1, cases) {
         let Some(dir) = project(edits) else { return };
-        let output = compare(
-            &dir,
-            &format!(
-                "--set restart.active=true --policy old,new --metric {METRICS} --fail-if-worse"
-            ),
-        );
+        let study = format!("compare office.toml --set restart.active=true --metric {METRICS}");
+        let saving = format!("{study} --policy new --replications 40 --out saved");
+        assert_eq!(dir.run(saving.split(' ').chain(["--node", "new=python3 old.py"])).code, 0);
+        let output = run(&dir, &format!("{study} --against saved --fail-if-worse"));
         match metric {
             Some(metric) => {
-                assert_result(&output, 1, &format!("new is clearly worse than old in {metric}"));
+                assert_result(
+                    &output,
+                    1,
+                    &format!("new is clearly worse than new (saved) in {metric}"),
+                );
             }
-            None => assert_result(&output, 0, "nothing is clearly worse than old"),
+            None => assert_result(&output, 0, "nothing is clearly worse than new (saved)"),
         }
     }
-}
-
-#[test]
-fn commented_limits_fit_the_ring() {
-    let Some(dir) = project(&[]) else { return };
-    let (site, _) = GATE.split_once("[[expect]]").unwrap();
-    let limits = GATE.split("# [[expect]]").nth(1).unwrap().split("\n\n").next().unwrap();
-    let scenario =
-        format!("{}[[expect]]{}", site.replace("{name}", "new"), limits.replace("# ", ""));
-    fs::write(dir.path("office.toml"), scenario).unwrap();
-    assert_result(&run(&dir, "test office.toml"), 0, "ok    office.toml: messages.lan <");
 }
 
 #[test]

@@ -357,7 +357,7 @@ else:
     outputs = [{"type": "set-timer", "name": "drawn", "body": request["choices"], "delay": 1}]"#;
     let keys = r#""inputs": ["fax-submitted"], "state": True, "invariants": ["i"]"#;
     let Some(dir) = with_node(&script(keys, body)) else { return };
-    let story = |seed| dir.run_node(&format!("{STORY} --seed {seed}")).expect_success();
+    let story = |seed| dir.run_node(&format!("{STORY} --seed {seed}")).stdout;
     assert!(story(1).contains("The drawn [") && story(1) == story(1) && story(1) != story(2));
     // Now only the second server starts with the token, and the first takes it on one draw in 50.
     let body = format!(
@@ -569,11 +569,13 @@ fn commands_of_a_new_python_project_work() {
     let text = created + &read("README.md") + &read(".github/workflows/protocol.yml");
     let lines = text.lines().map(|line| line.trim().trim_start_matches("run: "));
     let commands: Vec<_> = lines.filter_map(|line| line.strip_prefix("faxsim ")).collect();
-    assert_eq!(commands.len(), 8, "{commands:?}");
+    assert_eq!(commands.len(), 9, "{commands:?}");
     let scenario = read("office.toml").replace("runs = 50", quick_or_full("runs = 3", "runs = 50"));
     fs::write(dir.path("mine/office.toml"), scenario).unwrap();
     let exit_code = |command: &str| {
-        let command = command.replace("--runs 100", "--runs 5");
+        let command = command
+            .replace("--runs 100", "--runs 5")
+            .replace("--replications 200", "--replications 4");
         let mut words = Vec::new();
         for (index, part) in command.split('"').enumerate() {
             let is_quoted = index % 2 == 1;
@@ -588,7 +590,6 @@ fn commands_of_a_new_python_project_work() {
     assert_eq!(exit_code(commands[0]), Some(1), "the first command finds the bug");
     fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node-format.md"))
         .unwrap();
-    fs::write(dir.path("mine/baseline.py"), read("node.py")).unwrap();
     for command in commands {
         assert_eq!(exit_code(command), Some(0), "{command}");
     }

@@ -222,13 +222,14 @@ fn suggested_trace_ends_at_the_violation() {
 }
 
 #[test]
-fn aborted_command_leaves_no_earlier_results() {
+fn hidden_state_leaves_no_check_that_passed() {
     let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
     for (bug, has_results) in [("", true), ("global-state", false), ("", true)] {
         dir.run_steal(bug, "test office.toml --junit results.xml");
+        let results = fs::read_to_string(dir.path("results.xml")).unwrap();
         assert_eq!(
-            fs::read_to_string(dir.path("results.xml")).unwrap().contains("<testcase"),
-            has_results
+            [results.contains("lost == 0"), !results.contains("hidden state")],
+            [has_results; 2]
         );
     }
 }

@@ -9,6 +9,7 @@ mod oracle;
 mod page;
 mod ranking;
 mod regressions;
+mod saved_baseline;
 mod saved_runs;
 mod scoreboard;
 mod steady_state;

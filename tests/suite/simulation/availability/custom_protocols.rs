@@ -46,7 +46,7 @@ fn failure_detector_without_slack_is_reported() {
 #[test]
 fn undeclared_load_sharing_is_reported() {
     for command_line in [
-        "run site.toml --set rules=ring",
+        "run site.toml --set rules=ring --out out",
         "failover site.toml --policy hardened,ring --replications 2",
     ] {
         let output = output_of("compat-46c1795", command_line);

@@ -16,6 +16,20 @@ jobs:
       - name: Test the protocol
         run: {faxsim} test{node} office.toml
 
+      # Both versions run this pull request's scenario, with the same faxes.
+      - name: Compare with the target branch
+        if: ${{ github.event_name == 'pull_request' }}
+        run: |
+          git fetch --depth=1 origin "$GITHUB_BASE_REF"
+          git worktree add --detach "$RUNNER_TEMP/old" FETCH_HEAD
+{versions}          study=(compare office.toml {study})
+          if GITHUB_STEP_SUMMARY='' old_version "${study[@]}" --replications 200 --out "$RUNNER_TEMP/saved" > /dev/null &&
+            new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --list > /dev/null; then
+            new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --fail-if-worse
+          else
+            echo "::warning::Nothing was compared: the target branch cannot run this scenario, or has another model revision."
+          fi
+
       - name: Upload the counterexamples
         if: ${{ failure() }}
         uses: actions/upload-artifact@v7

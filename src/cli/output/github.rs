@@ -1,4 +1,4 @@
-//! Reports check results to GitHub Actions, as configured by its environment variables: annotations
+//! Reports results to GitHub Actions, as configured by its environment variables: annotations
 //! with repository-relative paths, and a job summary.
 
 use std::env;
@@ -10,21 +10,34 @@ use crate::cli::exit::Failure;
 use crate::record::verdict::CheckRecord;
 use crate::report::github;
 
-/// Formats the annotations for `checks`.
-pub(super) fn annotations(checks: &[CheckRecord]) -> String {
-    github::annotations(&with_relative_paths(checks))
+/// Returns whether the environment `variable` is set and not empty.
+pub(in crate::cli) fn is_env_set(variable: &str) -> bool {
+    env::var_os(variable).is_some_and(|value| !value.is_empty())
 }
 
-/// Appends the results to the summary of the GitHub Actions job, if `GITHUB_STEP_SUMMARY` is set.
-pub(super) fn append_summary(checks: &[CheckRecord], totals: &str) -> Result<(), Failure> {
+/// Formats the annotations for `checks`. There are none outside GitHub Actions.
+pub(in crate::cli) fn annotations(checks: &[CheckRecord]) -> String {
+    if is_env_set("GITHUB_ACTIONS") {
+        github::annotations(&with_relative_paths(checks))
+    } else {
+        String::new()
+    }
+}
+
+pub(super) fn append_checks(checks: &[CheckRecord], totals: &str) {
+    append_summary(&|| github::summary(&with_relative_paths(checks), totals));
+}
+
+/// Appends the text of `render` to the summary of the job, if `GITHUB_STEP_SUMMARY` is set. An error is reported, but
+/// leaves the exit code to the command.
+pub(in crate::cli) fn append_summary(render: &dyn Fn() -> String) {
     let Some(path) = env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()) else {
-        return Ok(());
+        return;
     };
-    let path = Path::new(&path);
-    let text = github::summary(&with_relative_paths(checks), totals);
-    let file = OpenOptions::new().append(true).create(true).open(path);
-    let written = file.and_then(|mut file| file.write_all(text.as_bytes()));
-    written.map_err(|error| Failure::writing(path, error))
+    let file = OpenOptions::new().append(true).create(true).open(&path);
+    if let Err(error) = file.and_then(|mut file| file.write_all(render().as_bytes())) {
+        Failure::writing(Path::new(&path), error).report();
+    }
 }
 
 /// Returns `checks` with their file paths relative to `GITHUB_WORKSPACE`, where possible.

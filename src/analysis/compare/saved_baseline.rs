@@ -1,0 +1,167 @@
+//! Reads the baseline of `compare --against` from the folder of another study, without changing that folder.
+
+use std::fmt::Display;
+use std::path::{Path, PathBuf};
+
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::experiment::design::{Design, WorkUnit};
+use crate::experiment::saved_version::SavedVersion;
+use crate::record::revision::REVISION;
+use crate::record::study::StudyPlan;
+use crate::record::study_targets::StudyTarget;
+use crate::report::format;
+use crate::study_store::journal::{Journal, JournalSource};
+use crate::study_store::manifest::StudyManifest;
+
+const SAVE_AGAIN: &str = "save it again with the same scenario and options";
+
+pub(super) struct SavedBaseline {
+    folder: PathBuf,
+    manifest: StudyManifest,
+    plan: StudyPlan,
+    journal: Journal,
+}
+
+fn refusal(folder: &Path, reason: impl Display) -> AnalysisError {
+    invalid(format_args!("--against {}: {reason}", folder.display()))
+}
+
+impl SavedBaseline {
+    /// `own_folder` is where the new study is to be saved.
+    pub(super) fn open(folder: &Path, own_folder: Option<&Path>) -> Result<Self, AnalysisError> {
+        let no_study = || {
+            refusal(
+                folder,
+                "this folder has no baseline; save one with `faxsim compare FILE --out DIR`",
+            )
+        };
+        let manifest = StudyManifest::read(folder)?.ok_or_else(no_study)?;
+        if own_folder.is_some_and(|own| is_within(own, folder)) {
+            return Err(refusal(
+                folder,
+                "this folder is only read; give --out or --report another one",
+            ));
+        }
+        if manifest.revision != Some(REVISION) {
+            let reason = format_args!(
+                "another revision of the model made these runs, and could alone cause a difference; save them with \
+                 revision {REVISION}"
+            );
+            return Err(refusal(folder, reason));
+        }
+        let plan = manifest.plan().filter(|_| !manifest.sites.is_empty()).ok_or_else(no_study)?;
+        let source = JournalSource { folder, default_metrics: &[], ignored: &[] };
+        let journal = Journal::read(source, &plan)?;
+        Ok(Self { folder: folder.to_owned(), manifest, plan, journal })
+    }
+
+    pub(super) fn policies(&self) -> Vec<String> {
+        self.plan.policies().into_iter().map(str::to_owned).collect()
+    }
+
+    /// Returns a warning if the code of the policies of `design` is the code that was saved.
+    pub(super) fn sameness_warning(&self, design: &Design) -> Option<String> {
+        let is_same = self.journal.builds().iter().all(|build| build.is_current())
+            && self.manifest.has_current_nodes(&design.plan.policies());
+        is_same.then(|| {
+            format!(
+                "The runs in {} are from this same build and code, so only a change of settings can make a difference.",
+                self.folder.display()
+            )
+        })
+    }
+
+    /// Returns the saved runs for each scenario of `design`, which has these `targets`.
+    pub(super) fn versions(
+        &mut self,
+        design: &Design,
+        targets: &[StudyTarget],
+    ) -> Result<Vec<SavedVersion>, AnalysisError> {
+        let plan = &design.plan;
+        let mut needed: Vec<_> = plan.metrics.iter().map(|metric| metric.name.clone()).collect();
+        needed.extend(targets.iter().flat_map(StudyTarget::peak_columns).flatten());
+        let count = self.complete_replications();
+        if count * self.plan.batches < 2 {
+            return Err(refusal(&self.folder, "this study has too few runs; finish it first"));
+        }
+        let mut versions = Vec::new();
+        for (index, hash) in design.site_hashes().iter().enumerate() {
+            let name = &plan.variations[index / plan.rules.len()].name;
+            let saved_index = self
+                .find_site(hash, name)
+                .ok_or_else(|| self.mismatch(&plan.rules[index % plan.rules.len()]))?;
+            let version = self.read_version(saved_index, count)?;
+            if let Some(metric) = needed.iter().find(|metric| !version.metrics.contains(metric)) {
+                return Err(refusal(
+                    &self.folder,
+                    format_args!("these runs lack the metric `{metric}`; {SAVE_AGAIN}"),
+                ));
+            }
+            versions.push(version);
+        }
+        Ok(versions)
+    }
+
+    /// Returns the number of replications before the first that any variation lacks.
+    fn complete_replications(&self) -> u32 {
+        let variations = 0..self.plan.variations.len() as u32;
+        let mut count = 0;
+        while variations
+            .clone()
+            .all(|variation| self.journal.contains(WorkUnit { variation, replication: count + 1 }))
+        {
+            count += 1;
+        }
+        count
+    }
+
+    /// Returns the index of the saved site with this `hash`. Variations of a setting share their hash, so the `name`
+    /// of the variation chooses among them.
+    fn find_site(&self, hash: &str, name: &str) -> Option<usize> {
+        let sites = &self.manifest.sites;
+        let mut matches: Vec<_> = (0..sites.len()).filter(|&index| sites[index] == hash).collect();
+        if matches.len() > 1 {
+            matches
+                .retain(|index| self.plan.variations[index / self.plan.rules.len()].name == name);
+        }
+        matches.first().copied()
+    }
+
+    fn mismatch(&self, policy: &str) -> AnalysisError {
+        if !self.plan.policies().contains(&policy) {
+            let policy = format::policy_name(policy);
+            return refusal(
+                &self.folder,
+                format_args!(
+                    "this study has no runs of `{policy}`; save it with --policy {policy}"
+                ),
+            );
+        }
+        let reason = format_args!(
+            "the scenario differs from the saved one in more than the protocol and its settings; {SAVE_AGAIN}, \
+             including any --set and --vary"
+        );
+        refusal(&self.folder, reason)
+    }
+
+    /// Reads the first `count` replications of the saved site at `index`.
+    fn read_version(&mut self, index: usize, count: u32) -> Result<SavedVersion, AnalysisError> {
+        let policy_count = self.plan.rules.len();
+        let first = WorkUnit { variation: (index / policy_count) as u32, replication: 1 };
+        let (metrics, _) = self.journal.full_outcome(first)?;
+        let names: Vec<_> = metrics.iter().cloned().map(Some).collect();
+        let mut runs = Vec::new();
+        for replication in 1..=count {
+            let rows = self.journal.named_values(WorkUnit { replication, ..first }, &names)?;
+            runs.push(rows.into_iter().skip(index % policy_count).step_by(policy_count).collect());
+        }
+        Ok(SavedVersion { metrics, runs, is_exact: self.journal.is_exact(first)? })
+    }
+}
+
+/// Returns whether `path`, which need not exist, is `folder` or lies in it.
+fn is_within(path: &Path, folder: &Path) -> bool {
+    let existing =
+        path.ancestors().find_map(|ancestor| Path::new(".").join(ancestor).canonicalize().ok());
+    existing.zip(folder.canonicalize().ok()).is_some_and(|(path, folder)| path.starts_with(folder))
+}
