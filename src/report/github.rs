@@ -70,13 +70,20 @@ pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
 #[cfg(feature = "cli")]
 pub(crate) fn study_summary(summary: &super::screen::Summary, failure: &str) -> String {
     const WIDTH: usize = 110;
+    let outcome = if failure.is_empty() { "" } else { " did not pass" };
     let body = super::screen::Summary { verdict: String::new(), ..summary.clone() }.render(WIDTH);
     let body = anstream::adapter::strip_str(&body).to_string() + failure;
     format!(
-        "<h3>faxsim compare: {}</h3>\n\n<pre>{}</pre>\n\n",
+        "<h3>faxsim compare{outcome}: {}</h3>\n\n<pre>{}</pre>\n\n",
         escape_xml(&summary.verdict),
         escape_xml(body.trim())
     )
+}
+
+/// Returns the annotation for a warning that concerns no file.
+#[cfg(feature = "cli")]
+pub(crate) fn warning_annotation(warning: &str) -> String {
+    format!("::warning::{}\n", escape_data(warning))
 }
 
 /// Escapes the message of a workflow command, which must fit on one line.

@@ -209,7 +209,8 @@ fn is_above_zero(metric: &str, scenario: &Scenario) -> bool {
         .any(|value| value.name == metric && value.value > Some(0.0))
 }
 
-/// Returns the job that the violation's message names, unless it names several.
+/// Returns the job that the violation's message names, unless it names several. One of several leaks explains
+/// the others.
 fn mentioned_job(violation: &Violation) -> Option<JobId> {
     let mut jobs = Vec::new();
     for rest in violation.what.split("job ").skip(1) {
@@ -217,5 +218,8 @@ fn mentioned_job(violation: &Violation) -> Option<JobId> {
         jobs.extend(number.parse().ok().map(JobId));
     }
     jobs.dedup();
+    if violation.law == NO_RESOURCE_LEAKED {
+        jobs.truncate(1);
+    }
     if let [job] = jobs[..] { Some(job) } else { None }
 }

@@ -230,7 +230,9 @@ impl Analysis {
             || self.storage.shard.is_some();
         if let Some(mut saved) = saved {
             let versions = saved.versions(&design, &focus.limits)?;
-            if let Some(warning) = saved.sameness_warning(&design) {
+            if !request.is_listing
+                && let Some(warning) = saved.sameness_warning(&design)
+            {
                 monitor.message("warning: ", &warning);
                 warnings.push(warning);
             }

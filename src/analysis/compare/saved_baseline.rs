@@ -63,9 +63,14 @@ impl SavedBaseline {
     pub(super) fn sameness_warning(&self, design: &Design) -> Option<String> {
         let is_same = self.journal.builds().iter().all(|build| build.is_current())
             && self.manifest.has_current_nodes(&design.plan.policies());
+        let consequence = if self.manifest.differs_from(design) {
+            "so only a change of settings can make a difference"
+        } else {
+            "and from the same settings, so nothing can differ"
+        };
         is_same.then(|| {
             format!(
-                "The runs in {} are from this same build and code, so only a change of settings can make a difference.",
+                "The runs in {} are from this same build and code, {consequence}.",
                 self.folder.display()
             )
         })

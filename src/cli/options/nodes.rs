@@ -9,7 +9,7 @@ use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use super::{policy_names, policy_option};
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::interrupts;
-use crate::cli::output::{check_results, scenario_notes};
+use crate::cli::output::{check_results, github, scenario_notes};
 use crate::external::{self, CommandLine, NodeError};
 use crate::report::format;
 use crate::units::Span;
@@ -76,7 +76,9 @@ pub(in crate::cli) fn run_with(
     let result = command();
     // Hidden state casts doubt on any other finding.
     external::finish()?;
-    scenario_notes::print_labelled("warning: ", &external::describe_unanswered_outputs());
+    let warnings = external::describe_unanswered_outputs();
+    scenario_notes::print_labelled("warning: ", &warnings);
+    github::annotate_warnings(&warnings);
     let only_describes = DESCRIBING_COMMANDS.contains(&subcommand)
         || matches!(options.try_get_one("list"), Ok(Some(&true)));
     let was_cut_short =

@@ -39,7 +39,11 @@ pub(in crate::cli) fn start(junit: Option<&Path>, path: &Path) -> Result<(), Fai
         OutputFile::check(junit, JUNIT_KIND, Signature::JUNIT)?;
         if junit.is_file() && !junit.is_symlink() {
             // If this command is killed, the results of an earlier one must not pass for its own.
-            let _ = fs::remove_file(junit);
+            let _ = write_junit(
+                junit,
+                &[error_result(path, "test", "the command did not finish")],
+                &[],
+            );
         }
     }
     let junit = junit.map(Path::to_owned);
@@ -86,16 +90,11 @@ pub(in crate::cli) fn finish() -> Result<Vec<CheckRecord>, Failure> {
 pub(in crate::cli) fn end_with_error(error: Failure) -> Failure {
     let Some(mut results) = results().take() else { return error };
     let file = results.files.get(results.checks.len()).or(results.files.last());
-    let report = error.message.trim_start_matches("error: ");
-    let check = CheckRecord {
-        file: file.map(|file| file.display().to_string()).unwrap_or_default(),
-        line: None,
-        name: "node".to_owned(),
-        verdict: CheckVerdict::Wrong,
-        seen: report.lines().next().unwrap_or_default().to_owned(),
-        report: report.to_owned(),
-        exact: None,
-    };
+    let check = error_result(
+        file.map_or(Path::new("."), PathBuf::as_path),
+        "node",
+        error.message.trim_start_matches("error: "),
+    );
     if error.exit == Exit::Nondeterminism {
         // No result about a protocol with hidden state holds.
         results.checks.clear();
@@ -107,6 +106,18 @@ pub(in crate::cli) fn end_with_error(error: Failure) -> Failure {
     // The node's error decides the exit code.
     let _ = results.publish().map_err(Failure::report);
     error
+}
+
+fn error_result(file: &Path, name: &str, report: &str) -> CheckRecord {
+    CheckRecord {
+        file: file.display().to_string(),
+        line: None,
+        name: name.to_owned(),
+        verdict: CheckVerdict::Wrong,
+        seen: report.lines().next().unwrap_or_default().to_owned(),
+        report: report.to_owned(),
+        exact: None,
+    }
 }
 
 impl CheckResults {

@@ -3,7 +3,7 @@
 
 use std::env;
 use std::fs::{self, OpenOptions};
-use std::io::Write as _;
+use std::io::{self, Write as _};
 use std::path::{self, Path, PathBuf};
 
 use crate::cli::exit::Failure;
@@ -21,6 +21,15 @@ pub(in crate::cli) fn annotations(checks: &[CheckRecord]) -> String {
         github::annotations(&with_relative_paths(checks))
     } else {
         String::new()
+    }
+}
+
+/// Annotates the job with `warnings`. Standard output may be for a program.
+pub(in crate::cli) fn annotate_warnings(warnings: &[String]) {
+    if is_env_set("GITHUB_ACTIONS") {
+        for warning in warnings {
+            let _ = write!(io::stderr(), "{}", github::warning_annotation(warning));
+        }
     }
 }
 

@@ -193,10 +193,10 @@ impl StackedBars<'_> {
                 let style = text_style(12, INK, HPos::Center, VPos::Center);
                 draw_text(area, &text, (left.midpoint(right), lane.middle()), &style);
             }
+            if lengths[index] < 0.999 * value {
+                draw_cut(area, segment);
+            }
             left = right;
-        }
-        if total > end {
-            draw_cut(area, Bounds { right: left, ..lane });
         }
         let style = if row.is_reference {
             text_style(12, PALE, HPos::Left, VPos::Center)
@@ -224,7 +224,7 @@ fn cut_to(values: &[f64], end: f64) -> Vec<f64> {
     values.to_vec()
 }
 
-/// Marks the end of a `bar` that is drawn shorter than its value.
+/// Marks the end of a `bar` or segment that is drawn shorter than its value.
 fn draw_cut(area: &Canvas<'_>, bar: Bounds) {
     for offset in [4, 8] {
         let x = bar.right - scaled(offset);

@@ -57,6 +57,14 @@ fn counterexample_shows_the_handover_that_is_never_finished() {
         );
     }
     assert!(chart.contains("Request") && chart.contains("Offer"));
+
+    fs::write(dir.path("office.toml"), format!("{SITE}invariants = true\n")).unwrap();
+    let report = run(&dir, "test office.toml --filter invariants,").stdout;
+    let submissions = report.matches(" submits job ").count();
+    assert!(
+        report.contains("hands job") && submissions == 1,
+        "the story is that of one fax: {report}"
+    );
 }
 
 #[test]

@@ -106,7 +106,7 @@ impl Repository {
         assert!(output.stderr.contains("::error file=office.toml,"), "{output:?}");
         let summary = fs::read_to_string(self.summary_path()).unwrap();
         assert!(
-            summary.matches("faxsim compare:").count() == 1 && summary.contains("clearly worse"),
+            summary.matches("faxsim compare").count() == 1 && summary.contains("clearly worse"),
             "{summary}"
         );
 

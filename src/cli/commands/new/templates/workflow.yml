@@ -16,7 +16,7 @@ jobs:
       - name: Test the protocol
         run: {faxsim} test{node} office.toml
 
-      # Both versions run this pull request's scenario, with the same faxes.
+      # Both versions run this pull request's scenario, including its settings, with the same faxes.
       - name: Compare with the target branch
         if: ${{ github.event_name == 'pull_request' }}
         run: |
@@ -27,7 +27,9 @@ jobs:
             new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --list > /dev/null; then
             new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --fail-if-worse
           else
-            echo "::warning::Nothing was compared: the target branch cannot run this scenario, or has another model revision."
+            reason="The target branch cannot run this scenario, perhaps for a new setting, or has another model revision."
+            echo "::warning::Nothing was compared. $reason"
+            echo "Nothing was compared. $reason" >> "$GITHUB_STEP_SUMMARY"
           fi
 
       - name: Upload the counterexamples
