@@ -37,7 +37,7 @@ fn check_search_log(
     let policy = start.setting.rules;
     let outcome = replay(&start, &lines, None, &mut ());
     if let Some((_, violation)) = &outcome.broken {
-        let (_, story) = counterexample::chart_and_story(&start, &lines, violation)?;
+        let story = counterexample::tell_log(&start, &lines, violation)?.story;
         let events = violations::search_events(&start.setting, &story);
         return Ok(violations::in_saved_log(path, &policy, violation, events));
     }

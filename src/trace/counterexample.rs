@@ -7,7 +7,6 @@ use super::replay::recorder::ReplayRecorder;
 use super::replay::source::{self, RecordedReplay};
 use super::{TraceError, TraceSource as _, story};
 use crate::ids::JobId;
-use crate::protocol::PropertyKind;
 use crate::report::format::{self, shell_quote};
 use crate::report::headline::pluralise;
 use crate::report::invariants;
@@ -57,12 +56,6 @@ pub(crate) fn events(story: &[String]) -> &[String] {
     &story[..story.len().saturating_sub(1)]
 }
 
-/// Returns whether only the idle system shows a violation of `invariant`.
-fn needs_recovery(policy: &Rules, invariant: &str) -> bool {
-    [EVERY_JOB_COMPLETES, NO_RESOURCE_LEAKED].contains(&invariant)
-        || policy.own_properties(PropertyKind::Eventually).contains(&invariant)
-}
-
 /// A program's own invariant is about its state. That of a Rust node is too long to show unasked.
 fn start_step_log(policy: &Rules, violation: &Violation) -> StepLog {
     let shows_states =
@@ -89,13 +82,12 @@ pub(crate) fn of_search(
     let stem = format!("{}-{words:.MAX_NAME_CHARS$}", policy_name.replace('/', "-"));
     let text = node_comment(&trace.setting.rules) + &trace.log();
     let (start, lines) = log::parse(&ActionLog::parse(&stem, &text)?)?;
-    let (chart, story) = chart_and_story(&start, &lines, &trace.violation)?;
+    let ToldLog { chart, story, last_step } = tell_log(&start, &lines, &trace.violation)?;
     let mut files = vec![(format!("{stem}.log"), text)];
     files.extend(chart.clone().map(|chart| (format!("{stem}.svg"), chart)));
     // The event log and a replay number every action, and one transition may have several.
     let steps = trace.steps.iter().flat_map(Step::actions).count() as u64;
-    let recovery =
-        if needs_recovery(&trace.setting.rules, law) { ", and then the recovery" } else { "" };
+    let recovery = if u64::from(last_step) > steps { ", and then the recovery" } else { "" };
     let mut told =
         vec![format!("Shortest counterexample: {}{recovery}", pluralise(steps, "step", "steps"))];
     told.extend(trace.breaks_order_of_timers().then(|| TIMER_ORDER_HINT.to_owned()));
@@ -104,12 +96,20 @@ pub(crate) fn of_search(
     Ok(ViolationReport { law, what, told, actions, chart, story, files })
 }
 
-/// Replays a log of the search. Returns its sequence chart, unless that is too large, and its story.
-pub(crate) fn chart_and_story(
+/// The replay of a search's log, with any recovery that ends in the violation.
+pub(crate) struct ToldLog {
+    /// `None` if it is too large.
+    chart: Option<String>,
+    pub(crate) story: Vec<String>,
+    /// The number of the last step that has an event.
+    last_step: u32,
+}
+
+pub(crate) fn tell_log(
     start: &LogStart,
     lines: &[ActionLine],
     violation: &Violation,
-) -> Result<(Option<String>, Vec<String>), TraceError> {
+) -> Result<ToldLog, TraceError> {
     let scenario = source::naming_scenario(&invariants::chart_title(violation.law), &start.setting);
     let mut recorder = ReplayRecorder::new(&scenario);
     let steps = start_step_log(&start.setting.rules, violation);
@@ -117,7 +117,8 @@ pub(crate) fn chart_and_story(
     let verdict = invariants::format_violation(violation.law, &violation.what);
     let recording = RecordedReplay::new(&scenario, recorder.into_entries(), Some(verdict));
     let story = story::lines_with_steps(&recording, None, steps)?;
-    Ok((draw_svg(&recording, None)?.into_complete_text(), story))
+    let chart = draw_svg(&recording, None)?.into_complete_text();
+    Ok(ToldLog { chart, story, last_step: recording.last_step() })
 }
 
 /// Returns the story of a run that ends in `violation`.

@@ -70,13 +70,11 @@ impl AddedRuns {
     /// Returns the replications that a `study` with `completed` ones should reach, unless it is decided.
     pub(super) fn next_count(self, study: &RankedStudy<'_>, completed: u32) -> Option<u32> {
         let is_undecided = match self.question {
-            Question::Ranking => study.is_undecided(),
+            Question::Ranking => study.is_undecided() || study.is_ranking_marginal(),
             Question::Gate => match study.gate_standing() {
                 Some(Standing::NotWorse) => {
                     study.is_gate_marginal() || f64::from(completed) < self.enough_for_outages
                 }
-                // Every look at the runs is another chance of a false alarm, so an early stop needs stronger
-                // evidence (Haybittle 1971; Peto et al. 1976).
                 Some(Standing::Worse) => study.is_gate_marginal(),
                 Some(Standing::Undecided) => true,
                 Some(Standing::Incomparable) | None => false,

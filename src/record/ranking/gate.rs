@@ -1,11 +1,9 @@
 //! Holds each alternative of a study against its baseline, for `compare --fail-if-worse`. Unlike in the
 //! ranking, every criterion counts, and no gain makes up for a setback.
 
-use std::f64::consts::SQRT_2;
-
 use super::contest::{Contrast, StudyContest};
 use super::criteria::{Aspect, StudyCriterion, tolerates_no_rise};
-use super::rule::{Contest as _, Pair, multiple_needed, narrowed};
+use super::rule::{Contest as _, FIRM_MULTIPLE, Pair, multiple_needed, narrowed};
 use crate::record::alternatives::Alternative;
 
 /// The gate passes once it can rule out a setback of this many thresholds. To rule out a single one, even
@@ -35,7 +33,7 @@ pub(crate) struct Judgement {
     /// If undecided, the multiple of the runs that may decide it.
     pub(crate) multiple_needed: Option<u32>,
     /// Whether further runs may well change the standing. Either a setback matters without being significant, or
-    /// half as many runs would not have shown it.
+    /// it is not [firm](FIRM_MULTIPLE).
     pub(crate) is_marginal: bool,
 }
 
@@ -59,7 +57,7 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
         } else if !contest.leaves_out_more(pair.reversed(), index)
             && let Some(setback) = Setback::of(contest, pair, index)
         {
-            judgement.standing = setback.standing(1);
+            judgement.standing = setback.standing(1.0);
             judgement.is_marginal = setback.is_marginal();
             if judgement.standing == Standing::Undecided {
                 judgement.multiple_needed =
@@ -99,8 +97,8 @@ impl Setback {
 
     fn is_marginal(&self) -> bool {
         let StudyCriterion { rule, aspect, .. } = self.criterion;
-        match self.standing(1) {
-            Standing::Worse => self.own - self.baseline <= SQRT_2 * self.significant_rise,
+        match self.standing(1.0) {
+            Standing::Worse => self.standing(FIRM_MULTIPLE) != Standing::Worse,
             Standing::NotWorse => {
                 aspect != Aspect::TieBreaker && rule.is_worse(self.own, self.baseline)
             }
@@ -109,7 +107,7 @@ impl Setback {
     }
 
     /// Returns the standing if `multiple` times as many runs gave the same means.
-    fn standing(&self, multiple: u32) -> Standing {
+    fn standing(&self, multiple: f64) -> Standing {
         let StudyCriterion { rule, aspect, .. } = self.criterion;
         if self.matters && self.own - self.baseline > narrowed(self.significant_rise, multiple) {
             return if aspect == Aspect::Coverage {

@@ -91,6 +91,8 @@ pub(crate) struct Ranking {
     pub(crate) open_contests: Vec<Win>,
     /// For each of the others in order, the win of the nearest alternative that surely beats it.
     pub(crate) behind: Vec<Win>,
+    /// Whether any of those is behind only by wins that are not [firm](rule::FIRM_MULTIPLE).
+    pub(super) is_marginal: bool,
     /// The sure win of the first leader over the group's baseline, if there is one.
     pub(crate) over_baseline: Option<Win>,
     /// The first leader against the best alternative in each criterion in which it is surely worse.
@@ -137,6 +139,8 @@ impl Ranking {
             leaders: leaders.iter().map(|&leader| members[leader]).collect(),
             open_contests: open_contests(&contest, &order, &leaders),
             behind,
+            is_marginal: (0..ranked_count)
+                .any(|other| !leaders.contains(&other) && !is_firmly_beaten(&contest, other)),
             over_baseline: win(&contest, Pair { own: leaders[0], other: baseline })
                 .filter(|win| win.doubt.is_none()),
             trade_offs: trade_offs(&contest, leaders[0]),
@@ -242,6 +246,20 @@ fn split_leaders(contest: &StudyContest<'_>, order: &[Placing]) -> (Vec<usize>, 
         }
     }
     (leaders, behind)
+}
+
+/// A sure win in load balance counts, because that adds no runs.
+fn is_firmly_beaten(contest: &StudyContest<'_>, other: usize) -> bool {
+    for own in (0..contest.alternative_count()).filter(|&own| own != other) {
+        let pair = Pair { own, other };
+        let Some(reason) = rule::reason(contest, pair) else { continue };
+        let is_balance = contest.criteria.all[reason].aspect == Aspect::TieBreaker;
+        let multiple = if is_balance { 1.0 } else { rule::FIRM_MULTIPLE };
+        if rule::doubt_with_more_runs(contest, pair, reason, multiple).is_none() {
+            return true;
+        }
+    }
+    false
 }
 
 fn open_contests(contest: &StudyContest<'_>, order: &[Placing], leaders: &[usize]) -> Vec<Win> {

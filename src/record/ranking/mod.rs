@@ -131,6 +131,11 @@ impl<'a> RankedStudy<'a> {
         self.asked_rankings().any(|ranking| !ranking.open_contests.is_empty())
     }
 
+    /// Returns whether further runs may well add a leader.
+    pub(crate) fn is_ranking_marginal(&self) -> bool {
+        self.asked_rankings().any(|ranking| ranking.is_marginal)
+    }
+
     /// Returns the most alarming standing of any alternative, or `None` if the gate has nothing to judge.
     pub(crate) fn gate_standing(&self) -> Option<Standing> {
         let judgements = self.asked_rankings().flat_map(|ranking| &ranking.judgements);

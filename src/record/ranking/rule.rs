@@ -15,6 +15,10 @@ const ROUNDING: f64 = 1e-12;
 /// The multiples of a study's runs that advice considers.
 const RUN_MULTIPLES: [u32; 6] = [2, 5, 10, 20, 50, 100];
 
+/// Every look at the runs is another chance of a false verdict, so a study stops early only on stronger evidence
+/// (the boundary of Haybittle and Peto). A verdict is *firm* if this multiple of the runs would give it too.
+pub(super) const FIRM_MULTIPLE: f64 = 0.5;
+
 /// The smallest difference that matters.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Threshold {
@@ -120,7 +124,7 @@ pub(crate) fn reason(contest: &dyn Contest, pair: Pair) -> Option<usize> {
 
 /// Returns the criterion that could overturn the win of `own`, or `None` if that win is sure.
 pub(crate) fn doubt(contest: &dyn Contest, pair: Pair, reason: usize) -> Option<usize> {
-    doubt_with_more_runs(contest, pair, reason, 1)
+    doubt_with_more_runs(contest, pair, reason, 1.0)
 }
 
 /// Like [`doubt`], if `multiple` times as many runs gave the same means.
@@ -128,7 +132,7 @@ pub(super) fn doubt_with_more_runs(
     contest: &dyn Contest,
     pair: Pair,
     reason: usize,
-    multiple: u32,
+    multiple: f64,
 ) -> Option<usize> {
     for index in 0..contest.criterion_count() {
         let Some([own, other]) = contest.harms(pair, index) else { continue };
@@ -145,13 +149,13 @@ pub(super) fn doubt_with_more_runs(
 }
 
 /// Returns what `multiple` times as many runs would make of a `margin`.
-pub(super) fn narrowed(margin: f64, multiple: u32) -> f64 {
-    margin / f64::from(multiple).sqrt()
+pub(super) fn narrowed(margin: f64, multiple: f64) -> f64 {
+    margin / multiple.sqrt()
 }
 
 /// Returns the smallest multiple of the runs so far that `is_enough`, unless it is out of reach.
-pub(super) fn multiple_needed(is_enough: impl Fn(u32) -> bool) -> Option<u32> {
-    RUN_MULTIPLES.into_iter().find(|&multiple| is_enough(multiple))
+pub(super) fn multiple_needed(is_enough: impl Fn(f64) -> bool) -> Option<u32> {
+    RUN_MULTIPLES.into_iter().find(|&multiple| is_enough(multiple.into()))
 }
 
 fn is_sure_win(contest: &dyn Contest, pair: Pair) -> bool {

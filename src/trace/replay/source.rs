@@ -77,8 +77,12 @@ impl<'s> RecordedReplay<'s> {
             .map(|description| Sentence::Network(NetworkEvent::LawBroken(description)).into())
     }
 
+    pub(crate) fn last_step(&self) -> u32 {
+        self.entries.last().map_or(0, |entry| entry.step)
+    }
+
     fn last_step_time(&self) -> Time {
-        self.entries.last().map_or(Time::ZERO, |entry| Self::step_time(entry.step))
+        Self::step_time(self.last_step())
     }
 
     /// Converts a step number to a time, at one second per step. The `Narrator` buffers sentences

@@ -40,7 +40,8 @@ fn short_help_fits_one_screen_and_has_two_examples() {
 }
 
 /// A file that examples name, and a script that makes it.
-const INPUTS: [(&str, &str); 10] = [
+const INPUTS: [(&str, &str); 11] = [
+    ("--against", "faxsim compare office.toml --replications 2 --out saved"),
     ("old.toml", "faxsim new old.toml; faxsim new new.toml"),
     ("plan site.toml", "faxsim new site.toml --servers 2 --lines 4 --faxes 200/day"),
     ("failover site.toml", "faxsim new site.toml"),

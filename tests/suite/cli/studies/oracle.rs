@@ -281,7 +281,7 @@ fn count(codes: &[i32], code: i32) -> usize {
 #[test]
 #[ignore = "an experiment"]
 fn further_runs_seldom_overturn_a_verdict() {
-    let seeds = experiment_seeds(6_000..6_040);
+    let seeds = experiment_seeds(7_000..7_040);
     let mut tally = Tally::default();
     for seed in seeds.clone() {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
