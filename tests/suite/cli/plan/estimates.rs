@@ -164,7 +164,7 @@ fn pooled_values_and_differences_match_a_recount_of_the_runs() {
         ("outgoing.spent.line", "outgoing.offered"),
         ("takeovers.share", "offered"),
     ] {
-        let compare = "compare office.toml --policy conventional,hardened --json";
+        let compare = "compare office.toml --policy conventional,hardened --replications 20 --json";
         let found = dir.faxsim(&format!("{compare} --metric {metric}")).json()["found"].take();
         let mut sums = [[0.0; 2]; 2];
         for (sum, policy) in sums.iter_mut().zip(["conventional", "hardened"]) {
