@@ -38,7 +38,7 @@ pub(crate) struct FailoverLead {
     pub(crate) runner_up: usize,
     /// The respect that separates the two.
     pub(crate) respect: Respect,
-    /// Whether the winner surely beats every other alternative.
+    /// Whether the winner significantly beats every other alternative.
     pub(crate) is_sure: bool,
 }
 

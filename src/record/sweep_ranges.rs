@@ -48,7 +48,7 @@ impl Attainment {
 pub(crate) struct Lead {
     /// The indices of the curves that lead. Empty if no curve is clearly behind.
     pub(crate) curves: Vec<usize>,
-    /// What separates them from the best of the others.
+    /// The criterion that separates the leaders from the best of the others.
     pub(crate) reason: Option<StudyCriterion>,
     pub(crate) is_undecided: bool,
 }
@@ -274,7 +274,7 @@ impl<'a> SweepRanges<'a> {
         let has_targets = curves.any(|curve| self.attainments(curve).iter().any(Option::is_some));
         let fallback = if table.has_default_metrics() { table.delivery_time() } else { Some(0) };
         let metric = self.main_criterion().map(|criterion| criterion.metric).or(fallback);
-        metric.filter(|_| has_targets || self.asked_leads().next().is_some())
+        if has_targets || self.asked_leads().next().is_some() { metric } else { None }
     }
 
     /// Returns whether a peak hour gives any value of `target`.

@@ -313,7 +313,7 @@ impl BoardBuilder<'_> {
     fn row(&self, position: usize, member: Alternative, quantities: &[Quantity]) -> Row {
         let Self { study, ranking, .. } = *self;
         let is_ranked = !study.criteria_of(ranking.group.dimension).is_empty();
-        let place = ranking.places.get(position).filter(|_| is_ranked);
+        let place = if is_ranked { ranking.places.get(position) } else { None };
         let reason = place.and_then(|place| place.step).map(|win| self.shown_reason(&win));
         let mut scores = Vec::new();
         for &quantity in quantities {
@@ -428,8 +428,7 @@ impl BoardBuilder<'_> {
             legend.push("= level with the row above".to_owned());
         }
         if has_step(Step::Unsure) {
-            let rival = if has_step(Step::Level) { "it" } else { "the row above" };
-            legend.push(format!("? not surely behind {rival}"));
+            legend.push("? not significantly behind".to_owned());
         }
         legend
     }

@@ -58,7 +58,9 @@ impl RankedStudy<'_> {
         summary.details.extend(self.describe_absent_harms());
         summary.details.extend(changes.iter().map(FileChanges::to_sentence));
         summary.findings.extend(self.describe_collapse());
-        summary.findings.extend(partial_values_warning(self.table).filter(|_| has_marks));
+        if has_marks {
+            summary.findings.extend(partial_values_warning(self.table));
+        }
         summary.findings.push(correlated_batches_warning(plan, self.table.findings));
         summary
     }

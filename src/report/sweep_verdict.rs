@@ -359,11 +359,12 @@ impl SweepWording<'_> {
     /// Says why the only winner of a single panel wins, as in "It delivers faxes sooner up to load 1".
     fn describe_reasons(self) -> Option<String> {
         let [panel] = self.ranges.asked_panels() else { return None };
+        if !self.ranges.compares_curves() {
+            return None;
+        }
         let count = self.ranges.values.len();
         let mut reasons: Vec<(String, Clause)> = Vec::new();
-        for (position, lead) in
-            panel.leads.iter().enumerate().filter(|_| self.ranges.compares_curves())
-        {
+        for (position, lead) in panel.leads.iter().enumerate() {
             let Some((lead, reason)) = lead.as_ref().and_then(|lead| Some((lead, lead.reason?)))
             else {
                 continue;

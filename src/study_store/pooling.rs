@@ -58,7 +58,9 @@ impl StoredFindings {
         let mut values = Vec::new();
         let mut weights = Vec::new();
         for (policy, run) in (0..plan.rules.len()).cycle().zip(&runs) {
-            if let Some(offered) = run.offered.filter(|_| policy == 0) {
+            if policy == 0
+                && let Some(offered) = run.offered
+            {
                 self.offered[variation].add(offered);
             }
             values.push(run.metrics.iter().map(|metric| metric.value).collect());

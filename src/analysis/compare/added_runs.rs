@@ -19,7 +19,7 @@ const NODE_FACTOR: f64 = 200.0;
 /// makes enough runs to expect this many outages of every part that fails at random.
 const MIN_OUTAGES: f64 = 10.0;
 
-/// What further runs are to decide.
+/// The question that further runs are to decide.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Question {
     /// Which alternatives are best.

@@ -95,7 +95,9 @@ impl<'m> StudyResults<'m> {
             context.lengths =
                 scenarios.map(|scenario| scenario.measured_window().length()).collect();
         }
-        if let Some(ranking) = study.sole_ranking().filter(|_| study.x_axis.is_none()) {
+        if study.x_axis.is_none()
+            && let Some(ranking) = study.sole_ranking()
+        {
             let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
             reader.read(&ranking.group.members, &mut context)?;
         }

@@ -49,7 +49,10 @@ impl SavedBaseline {
             );
             return Err(refusal(folder, reason));
         }
-        let plan = manifest.plan().filter(|_| !manifest.sites.is_empty()).ok_or_else(no_study)?;
+        if manifest.sites.is_empty() {
+            return Err(no_study());
+        }
+        let plan = manifest.plan().ok_or_else(no_study)?;
         let source = JournalSource { folder, default_metrics: &[], ignored: &[] };
         let journal = Journal::read(source, &plan)?;
         Ok(Self { folder: folder.to_owned(), manifest, plan, journal })

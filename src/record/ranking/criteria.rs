@@ -24,7 +24,7 @@ const AFTER_TARGETS: [&str; 2] = ["doubled", "late"];
 /// same policy should not.
 const MESSAGE_COUNTS: [&str; 3] = ["messages.lan", "messages.pstn", "heartbeats"];
 
-/// What a criterion takes from its metric.
+/// The way in which a criterion uses its metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Aspect {
     /// The mean over the whole run.

@@ -69,7 +69,7 @@ pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
     judgements
 }
 
-/// What the runs say about the harm of an alternative, against that of its baseline.
+/// The mean harms of an alternative and its baseline, with the bounds of their difference.
 struct Setback {
     criterion: StudyCriterion,
     own: f64,

@@ -85,17 +85,17 @@ pub(crate) struct Ranking {
     pub(crate) replications: usize,
     /// From the best down. References have no place.
     pub(crate) places: Vec<Place>,
-    /// Those that nobody surely beats, in order. If everybody is beaten, those in the first place.
+    /// The alternatives that no other significantly beats, in order. If all are beaten, those in the first place.
     pub(crate) leaders: Vec<Alternative>,
     /// A win over each leader that further runs may yet remove. If there is any, the result is undecided.
     pub(crate) open_contests: Vec<Win>,
-    /// For each of the others in order, the win of the nearest alternative that surely beats it.
+    /// For each of the others in order, the win of the nearest alternative that significantly beats it.
     pub(crate) behind: Vec<Win>,
     /// Whether any of those is behind only by wins that are not [firm](rule::FIRM_MULTIPLE).
     pub(super) is_marginal: bool,
     /// The sure win of the first leader over the group's baseline, if there is one.
     pub(crate) over_baseline: Option<Win>,
-    /// The first leader against the best alternative in each criterion in which it is surely worse.
+    /// The first leader against the best alternative in each criterion in which it is significantly worse.
     pub(crate) trade_offs: Vec<Contrast>,
     pub(crate) shortfall: Option<Shortfall>,
     /// By alternative, in the order of the criteria.

@@ -168,7 +168,8 @@ impl<'a> RankedStudy<'a> {
     /// Returns the ranking that answers the user's question, unless there is one for each of several conditions.
     pub(crate) fn sole_ranking(&self) -> Option<&Ranking> {
         let mut rankings = self.asked_rankings();
-        rankings.next().filter(|_| rankings.next().is_none())
+        let first = rankings.next()?;
+        rankings.next().is_none().then_some(first)
     }
 
     fn criterion_values(&self, member: Alternative) -> impl Iterator<Item = &CriterionValue> {

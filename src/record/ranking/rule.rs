@@ -216,7 +216,7 @@ pub(crate) fn order(contest: &dyn Contest) -> Vec<Placing> {
     placings
 }
 
-/// Returns the nearest alternative in `order` that surely beats the one at `position`. In a circle, that
+/// Returns the nearest alternative in `order` that significantly beats the one at `position`. In a circle, that
 /// may be a later one.
 pub(super) fn nearest_sure_winner(
     contest: &dyn Contest,

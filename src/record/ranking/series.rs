@@ -15,7 +15,7 @@ const RANKING_CONFIDENCE: f64 = 0.95;
 /// every criterion, and may do so several times.
 const GATE_CONFIDENCE: f64 = 0.99;
 
-/// What the ranking reads of the runs of one alternative.
+/// The values of one alternative's runs that the ranking uses.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AlternativeRuns {
     /// For each metric of the study.
@@ -106,7 +106,10 @@ impl Series {
     /// Returns a number for each run, such that their plain mean and its standard error are those of the
     /// pooled mean. Returns `None` if too few runs have a value to show any spread.
     fn linearised(&self) -> Option<Vec<f64>> {
-        let mean = self.mean().filter(|_| self.value_count > 1)?;
+        if self.value_count < 2 {
+            return None;
+        }
+        let mean = self.mean()?;
         let usual_weight = self.total_weight / self.len() as f64;
         let linearise =
             |&(value, weight): &(f64, f64)| mean + (value - mean) * weight / usual_weight;

@@ -153,7 +153,7 @@ impl CurvePlot<'_> {
         let labels = self.labels(panels);
         // The names of strips take the room on a phone.
         let has_room = panels[0].strips.is_empty() || !self.size.is_narrow();
-        if let Some(end_labels) = EndLabels::new(&labels, self.size).filter(|_| has_room) {
+        if has_room && let Some(end_labels) = EndLabels::new(&labels, self.size) {
             let needed_height = scaled(end_labels.height());
             let layout = self.layout_with(panels, Names::AtEnds(end_labels));
             let first = layout.plots[0];

@@ -107,7 +107,9 @@ impl Table {
             return Vec::new();
         }
         let mut table = self.clone();
-        if let Some(column) = self.remark_column.filter(|_| !self.fits(width)) {
+        if let Some(column) = self.remark_column
+            && !self.fits(width)
+        {
             table.remove_column(column);
         }
         if self.may_turn && !self.fits(width) && self.turned().fits(width) {

@@ -48,8 +48,10 @@ impl StudyCharts<'_> {
     }
 
     pub(in crate::report) fn times(&self) -> Option<Chart> {
-        let (direction, breakdown) =
-            self.study.context.times.as_ref().filter(|_| self.details.has_times)?;
+        if !self.details.has_times {
+            return None;
+        }
+        let (direction, breakdown) = self.study.context.times.as_ref()?;
         let segments: Vec<_> =
             TIME_SEGMENTS.iter().map(|segment| segment.label).zip(TIME_FILLS).collect();
         let quantity = format!("Mean time of an {} fax", direction.name());

@@ -149,7 +149,10 @@ impl StudyPage<'_> {
             None => study.x_axis.is_none(),
         };
         let size = BoardSize { rows: MAX_SHOWN, named_columns: MAX_COLUMNS };
-        let rankings = study.asked_rankings().filter(|_| has_boards).take(MAX_SHOWN);
+        if !has_boards {
+            return Vec::new();
+        }
+        let rankings = study.asked_rankings().take(MAX_SHOWN);
         rankings
             .map(|ranking| BoardBuilder { study, ranking, changes: self.changes }.build(size))
             .collect()

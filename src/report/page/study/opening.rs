@@ -79,13 +79,20 @@ pub(super) struct Duel<'a> {
 
 impl<'a> Duel<'a> {
     pub(super) fn of(study: &'a RankedStudy<'a>) -> Option<Self> {
-        let ranking = study.sole_ranking().filter(|_| study.x_axis.is_none())?;
-        (ranking.group.members.len() == 2).then_some(Self { study, ranking, group: &ranking.group })
+        let ranking = study.sole_ranking()?;
+        (study.x_axis.is_none() && ranking.group.members.len() == 2).then_some(Self {
+            study,
+            ranking,
+            group: &ranking.group,
+        })
     }
 
     /// Returns the headline and its details, if there is a winner.
     fn sentences(&self) -> Option<Vec<String>> {
-        let win = self.ranking.behind.first().filter(|_| self.ranking.shortfall.is_none())?;
+        if self.ranking.shortfall.is_some() {
+            return None;
+        }
+        let win = self.ranking.behind.first()?;
         let missed = self.study.count_missed_targets(self.ranking);
         let headline = format!(
             "{} {} than {}{}{}.",

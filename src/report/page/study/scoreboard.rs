@@ -74,7 +74,7 @@ fn render_score(score: &Score, scale: Option<f64>) -> Markup {
                 @let position = |value: f64| css_percent((value / (1.25 * end)).clamp(0.0, 1.0));
                 span.track.spread title=(score.margin) {
                     i.cut[mean.value > end] style={ "width:" (position(mean.value.min(end))) } {}
-                    @if let Some(interval) = mean.interval.filter(|_| mean.value <= end) {
+                    @if let Some(interval) = mean.interval && mean.value <= end {
                         s style={ "left:" (position(interval.low)) ";right:calc(100% - " (position(interval.high)) ")" } {}
                     }
                 }

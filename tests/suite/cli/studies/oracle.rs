@@ -198,9 +198,9 @@ struct Tally {
     study_runs: u64,
     undecided: u32,
     sole_winners: u32,
-    /// The sole winners that another policy surely beats.
+    /// The sole winners that another policy significantly beats.
     overturned: u32,
-    /// The sole winners that another policy beats by the means, whether surely or not.
+    /// The sole winners that another policy beats by the means, significantly or not.
     beaten: u32,
     /// The exit codes of the gate.
     clear_regressions: Vec<i32>,
@@ -250,7 +250,7 @@ impl Tally {
             .unwrap();
         writeln!(
             table,
-            "| A sole winner; wrong if it is surely beaten | {sole_winners} | {overturned} | |"
+            "| A sole winner; wrong if it is significantly beaten | {sole_winners} | {overturned} | |"
         )
         .unwrap();
         writeln!(
