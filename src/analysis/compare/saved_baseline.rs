@@ -69,7 +69,7 @@ impl SavedBaseline {
         let consequence = if self.manifest.differs_from(design) {
             "so only a change of settings can make a difference"
         } else {
-            "and from the same settings, so nothing can differ"
+            "and from the same settings, so no difference is to be expected"
         };
         is_same.then(|| {
             format!(

@@ -41,7 +41,7 @@ pub(in crate::cli) fn start(junit: Option<&Path>, path: &Path) -> Result<(), Fai
             // If this command is killed, the results of an earlier one must not pass for its own.
             let _ = write_junit(
                 junit,
-                &[error_result(path, "test", "the command did not finish")],
+                &[error_result(path, "test", "the command wrote no results; see its output")],
                 &[],
             );
         }

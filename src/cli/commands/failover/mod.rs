@@ -101,7 +101,7 @@ struct AnalysisOptions {
     /// Also fail two parts at a time (N-2)
     #[arg(long)]
     pairs: bool,
-    /// Compare these policies, separated by commas, or `all` built-in ones. Details and remedies are for the first
+    /// Compare these policies, separated by commas, or `all` built-in ones but ideal-pool. Details and remedies are for the first
     #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// A target that must hold during each outage, as for `faxsim plan`; repeatable. Replaces the scenario's

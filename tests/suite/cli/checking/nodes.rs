@@ -357,7 +357,13 @@ else:
     outputs = [{"type": "set-timer", "name": "drawn", "body": request["choices"], "delay": 1}]"#;
     let keys = r#""inputs": ["fax-submitted"], "state": True, "invariants": ["i"]"#;
     let Some(dir) = with_node(&script(keys, body)) else { return };
-    let story = |seed| dir.run_node(&format!("{STORY} --seed {seed}")).stdout;
+    let story = |seed| {
+        let output = dir.run_node(&format!("{STORY} --seed {seed}"));
+        // The node ignores its timer, which is the only reason for a warning.
+        assert_eq!((output.code, output.stderr.lines().count()), (0, 1), "{output:?}");
+        assert!(output.stderr.contains("emits `set-timer`"), "{output:?}");
+        output.stdout
+    };
     assert!(story(1).contains("The drawn [") && story(1) == story(1) && story(1) != story(2));
     // Now only the second server starts with the token, and the first takes it on one draw in 50.
     let body = format!(
