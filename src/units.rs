@@ -58,6 +58,11 @@ impl Time {
         self.0
     }
 
+    /// Returns the milliseconds since the start of the run, rounded up.
+    pub(crate) const fn ceil_millis(self) -> u64 {
+        self.0.div_ceil(1_000_000)
+    }
+
     /// Returns the seconds since the start of the run, rounded to the nearest `f64`. For display
     /// and statistics only.
     pub fn as_secs_f64(self) -> f64 {

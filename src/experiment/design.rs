@@ -370,9 +370,11 @@ impl Design {
     }
 
     /// Makes the first run of `alternative`. Returns its course, and the values of the plan's metrics.
+    /// The course includes the history of the site's state if the alternative is among the `animated`.
     pub(crate) fn first_run(
         &self,
         alternative: Alternative,
+        animated: &[Alternative],
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Result<(FirstRun, Vec<Option<f64>>), simulation::RunStopped> {
         let scenario = Scenario {
@@ -381,15 +383,19 @@ impl Design {
         };
         let measured = scenario.measured_window();
         let mut backlog = BacklogSeries::new(measured);
-        let (results, series) =
-            simulation::results_with_time_series(&scenario, &mut backlog, &mut |_| {
-                should_continue()
-            })
-            .ok_or_else(simulation::RunStopped::latest)?;
+        let progress = &mut |_| should_continue();
+        let run = if animated.contains(&alternative) {
+            simulation::results_with_state_history(&scenario, &mut backlog, progress)
+        } else {
+            simulation::results_with_time_series(&scenario, &mut backlog, progress)
+                .map(|(results, series)| (results, series, None))
+        };
+        let (results, series, history) = run.ok_or_else(simulation::RunStopped::latest)?;
         let values = metric_values(&results, &self.metric_names[..self.plan.metrics.len()]);
         let start = scenario.start.since_monday();
         let backlog = backlog.finish();
-        Ok((FirstRun { alternative, start, measured, backlog, outages: series.outages }, values))
+        let outages = series.outages;
+        Ok((FirstRun { alternative, start, measured, backlog, outages, history }, values))
     }
 
     /// Runs `scenario` and returns one set of results for each batch. The batches are the

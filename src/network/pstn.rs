@@ -49,6 +49,8 @@ pub struct TrunkGroup {
     /// The lines with an incoming call or its turnaround, if `incoming_only` is above 0.
     incoming_lines: Vec<u32>,
     busy_count: u32,
+    /// Counts the times that a line has got a new use, and wraps around.
+    assignments: u32,
     usage: LineUsage,
 }
 
@@ -83,6 +85,7 @@ impl TrunkGroup {
             incoming_only: 0,
             incoming_lines: Vec::new(),
             busy_count: 0,
+            assignments: 0,
             usage: LineUsage::default(),
         };
         (0..lines).for_each(|line| group.set_idle_bit(line, true));
@@ -126,6 +129,17 @@ impl TrunkGroup {
     pub(crate) fn reassign(&mut self, line: u32, from: u32, to: u32) {
         assert_eq!(self.line(line), LineState::Busy(from), "the token on line {line}");
         self.lines[line as usize] = LineState::Busy(to);
+        self.count_assignment();
+    }
+
+    /// Notes that a line has got a new use, which may have the token of its previous one.
+    pub(crate) const fn count_assignment(&mut self) {
+        self.assignments = self.assignments.wrapping_add(1);
+    }
+
+    /// Returns a number that changes whenever a line gets a new use.
+    pub(crate) const fn assignments(&self) -> u32 {
+        self.assignments
     }
 
     /// Like [`seize`](Self::seize), but for an incoming call. The exchange cannot tell that a modem
@@ -197,6 +211,7 @@ impl TrunkGroup {
     fn seize_line(&mut self, now: Time, line: u32, token: u32) -> u32 {
         self.set_idle_bit(line, false);
         self.lines[line as usize] = LineState::Busy(token);
+        self.count_assignment();
         self.set_busy_count(now, self.busy_count + 1);
         line
     }

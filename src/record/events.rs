@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
 use crate::ids::parts::Part as FailingPart;
-use crate::ids::{FacsimileId, JobId, Part as PublicPart, ServerId, TerminalId, TrunkId};
+use crate::ids::{FacsimileId, JobId, LanId, Part as PublicPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Session, V34Rate};
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
@@ -438,6 +438,10 @@ pub(crate) enum AnnotationKind {
     Turnaround(TurnaroundEvent),
     /// The backlog has changed to this number of faxes. Reported during the warm-up too.
     Backlog(u64),
+    /// Load congests a LAN, or has ceased to. Reported during the warm-up too.
+    Congestion(LanId, bool),
+    /// A call between two servers has ended. Reported during the warm-up too.
+    PeerCallOver(FinishedPeerCall),
     /// A load balancer or client fails or is repaired, for which there is no [`TraceEvent`].
     PartChanged { part: FailingPart, is_up: bool },
     /// A client is down, and so does not submit a fax.
@@ -482,6 +486,19 @@ pub(crate) struct TurnaroundEvent {
     pub(crate) server: ServerId,
     pub(crate) started_at: Time,
     pub(crate) is_over: bool,
+}
+
+/// A call from one server to another that has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FinishedPeerCall {
+    pub(crate) server: ServerId,
+    pub(crate) line: u32,
+    pub(crate) peer: ServerId,
+    /// `None` if the peer was busy or down.
+    pub(crate) peer_line: Option<u32>,
+    /// `None` for a heartbeat, or for a message about no fax.
+    pub(crate) job: Option<JobId>,
+    pub(crate) dialled_at: Time,
 }
 
 /// A call from a facsimile that did not get through.

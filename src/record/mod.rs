@@ -33,6 +33,7 @@ pub(crate) mod run_details;
 pub(crate) mod service;
 pub mod sizing;
 pub(crate) mod spans;
+pub(crate) mod state_history;
 pub mod study;
 pub(crate) mod study_context;
 pub(crate) mod study_targets;

@@ -2,6 +2,7 @@
 
 use super::alternatives::Alternative;
 use super::load_balance::AlternativeLoad;
+use super::state_history::StateHistory;
 use super::time_series::OutagePeriod;
 use super::window::Window;
 use crate::statistics::interval::MeanEstimate;
@@ -41,4 +42,6 @@ pub(crate) struct FirstRun {
     /// The mean number of waiting faxes in equal intervals of `measured`.
     pub(crate) backlog: Vec<f64>,
     pub(crate) outages: Vec<OutagePeriod>,
+    /// The state at every moment, if the page animates this run.
+    pub(crate) history: Option<StateHistory>,
 }

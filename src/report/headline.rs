@@ -30,10 +30,14 @@ pub(crate) fn for_run(results: &Results) -> Headline {
 }
 
 /// Returns the headline for the messages of a run. Unless faxes were harmed, it is about the takeovers.
-pub(crate) fn for_messages(results: &Results) -> Headline {
+pub(crate) fn for_messages(results: &Results, scenario: &crate::scenario::Scenario) -> Headline {
     let Headline { result, cause } = for_run(results);
     let faxes = &results.run.findings.faxes;
     let is_unharmed = results.run.findings.harms.is_empty() && faxes.delivered == faxes.offered;
+    if is_unharmed && let Some([route, triggers]) = takeovers::describe_only_kind(results, scenario)
+    {
+        return Headline { result: route, cause: format!("{triggers} {result}") };
+    }
     match takeovers::summarise(results).filter(|_| is_unharmed) {
         Some(summary) => Headline { result: summary, cause: format!("{result} {cause}") },
         None => Headline { result, cause },

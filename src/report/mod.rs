@@ -15,6 +15,7 @@ pub(crate) mod failover;
 pub mod figure;
 pub(crate) mod file_changes;
 pub(crate) mod file_names;
+pub(crate) mod film;
 pub mod format;
 pub mod github;
 pub(crate) mod headline;

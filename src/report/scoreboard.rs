@@ -6,7 +6,7 @@ use super::headline::pluralise;
 use super::metric_labels::{DisplayUnit, metric_title};
 use super::screen::numbers::{self, Rounding};
 use crate::ordering::StableSort as _;
-use crate::record::alternatives::{Alternative, Dimension};
+use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE};
@@ -125,6 +125,17 @@ pub(super) struct BoardBuilder<'a> {
     pub(super) study: &'a RankedStudy<'a>,
     pub(super) ranking: &'a Ranking,
     pub(super) changes: &'a [FileChanges],
+}
+
+impl RankedStudy<'_> {
+    /// Returns a few words on what the policy of `member` does, or nothing unless `group` compares policies.
+    pub(super) fn policy_summary(&self, group: &Group, member: Alternative) -> &'static str {
+        if group.dimension != Dimension::Policy {
+            return "";
+        }
+        let policy = self.table.plan.policy(member.variation, member.policy);
+        self.context.policy_summaries.get(policy).copied().unwrap_or_default()
+    }
 }
 
 impl BoardBuilder<'_> {
@@ -344,12 +355,7 @@ impl BoardBuilder<'_> {
     fn summary(&self, member: Alternative) -> String {
         let plan = self.study.table.plan;
         if self.ranking.group.dimension == Dimension::Policy {
-            let summary = self
-                .study
-                .context
-                .policy_summaries
-                .get(plan.policy(member.variation, member.policy));
-            return summary.copied().unwrap_or_default().to_owned();
+            return self.study.policy_summary(&self.ranking.group, member).to_owned();
         }
         let file = plan.variations[member.variation].file();
         let changes = self.changes.iter().find(|changes| Some(changes.file.as_str()) == file);

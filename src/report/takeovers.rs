@@ -5,8 +5,9 @@ use std::cmp::Reverse;
 use super::headline::pluralise;
 use crate::ids::ServerId;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::Results;
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
+use crate::record::{LanRecord, Results};
+use crate::scenario::{Part, Scenario};
 
 /// The maximum number of sentences on takeovers, without `--all`.
 pub(super) const MAX_SENTENCES: usize = 3;
@@ -51,6 +52,40 @@ fn describe_kind(TakenFaxes { kind, direction, count }: TakenFaxes, results: &Re
         name(kind.to, results),
         name(kind.from, results)
     )
+}
+
+/// If all takeovers of a run are alike, returns a sentence on their route and one on what triggered them.
+pub(super) fn describe_only_kind(results: &Results, scenario: &Scenario) -> Option<[String; 2]> {
+    let [TakenFaxes { kind, direction, count }] = results.run.taken_over[..] else { return None };
+    let trigger = match kind.reason {
+        TakeoverReason::DiskFull => "was short of disk space",
+        TakeoverReason::DiskDown => "had a failed disk",
+        TakeoverReason::LinesBusy => "had no free line or channel",
+        TakeoverReason::LinesDown => "had only busy or failed lines",
+        TakeoverReason::TrunkDown => "had no working trunk",
+        TakeoverReason::ModemDown => "had a failed modem",
+        TakeoverReason::Rendering => "had slow or failed rendering",
+        TakeoverReason::HigherCost => "had higher call costs",
+        TakeoverReason::Drained => "was being drained",
+        // Nothing is handed over in these cases, so there is no route.
+        TakeoverReason::ServerDown | TakeoverReason::Unreachable => return None,
+    };
+    let noun = format!("{} fax", direction.name());
+    let faxes = pluralise(count, &noun, &format!("{noun}es"));
+    let route = if kind.is_over_pstn { "through the PSTN" } else { "through the LAN" };
+    let mut triggers = vec![format!("{} {trigger}", name(kind.from, results))];
+    let lan = scenario.sites()[kind.from.index()].lan.id();
+    let LanRecord { name: lan_name, congested, .. } = &results.record.lans[lan.index()];
+    if kind.is_over_pstn && *congested > 0.0 {
+        // A LAN that is down counts as congested too.
+        let can_fail = scenario.faults.iter().any(|fault| fault.part == Part::Lan(lan));
+        triggers
+            .push(format!("{lan_name} was congested{}", if can_fail { " or down" } else { "" }));
+    }
+    Some([
+        format!("{} took over {faxes} {route}.", name(kind.to, results)),
+        triggers.join(", and ") + ".",
+    ])
 }
 
 /// Returns one sentence on all takeovers, if there are any, and few servers take part.

@@ -57,8 +57,9 @@ pub(crate) use metrics::batches::results_in_batches;
 pub use metrics::batches::run_in_batches;
 pub(crate) use metrics::harm::classify_harm;
 pub use metrics::inspection::{JobFacts, ServerFacts, ServerLoad};
-pub(crate) use metrics::time_series::results_with_time_series;
+pub(crate) use metrics::state_recorder::MAX_DRAWN_SERVERS;
 pub use metrics::time_series::run_with_time_series;
+pub(crate) use metrics::time_series::{results_with_state_history, results_with_time_series};
 pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::waits::WaitFacts;
 pub(crate) use metrics::windows::{
@@ -255,7 +256,8 @@ struct RunState<'s, O: ?Sized> {
     /// Sees each event before `observer` does, without the cost of a dynamic call. It gets no calls
     /// of [`Observer::step`] and [`Observer::after_event`].
     collector: Option<Box<MetricsCollector>>,
-    /// Whether `observer` needs to be called at all.
+    state_recorder: Option<Box<metrics::state_recorder::StateRecorder>>,
+    /// Whether `observer` or `state_recorder` needs to be called at all.
     is_observed: bool,
     observer: O,
 }
@@ -350,6 +352,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             faults_until: Time::MAX,
             servers,
             collector,
+            state_recorder: None,
             is_observed: !observer.ignores_everything(),
             observer,
         };
@@ -473,6 +476,9 @@ impl Core<'_, '_> {
         }
         if self.is_observed {
             self.observer.after_event(self.context.now, self.event_count, &self.context.digest);
+            if self.state_recorder.is_some() {
+                self.sample_state();
+            }
         }
         true
     }
@@ -585,6 +591,10 @@ impl Core<'_, '_> {
             },
             FollowUp::Transmitted(token) => self.on_transmitted(token),
             FollowUp::Congestion(lan, congested) => {
+                self.emit_annotation(crate::record::events::AnnotationKind::Congestion(
+                    lan,
+                    self.is_congested_by_load(lan),
+                ));
                 self.lans.on_congestion_changed(&mut self.context, lan, congested);
             }
             FollowUp::SpaceFreed(server) => self.on_space_freed(server),

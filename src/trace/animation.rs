@@ -1,5 +1,5 @@
-//! Records a run for an animated map of the network: the messages sent, the load of each server
-//! after every event, and the story (the event log in sentences) as captions.
+//! Records a run for its animations: the messages sent, the load of each server after every event,
+//! and the story (the event log in sentences) as captions.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -14,18 +14,23 @@ use crate::report::animation::{
     self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
 };
 use crate::report::diagram::Diagram;
-use crate::report::page;
+use crate::report::film::FilmRun;
+use crate::report::format;
+use crate::report::page::animation::FilmPage;
 use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence, StoryLine};
 use crate::scenario::{self, Scenario};
-use crate::simulation::{CallParties, Departure, Observer, ServerLoad, Simulation, TraceEvent};
+use crate::simulation::{
+    CallParties, Departure, MAX_DRAWN_SERVERS, Observer, ServerLoad, Simulation, TraceEvent,
+};
+use crate::systems;
 use crate::units::Time;
 
 /// The maximum number of transfers recorded, where a transfer is the sending of one message or
 /// document. Recording stops at this limit.
 const MAX_RECORDED_TRANSFERS: usize = 100_000;
 
-/// The maximum number of servers. With more, the map is unreadable.
-const MAX_SERVERS: usize = 200;
+/// The page of a run with more faxes shows no messages, unless it follows one fax.
+const MAX_FAXES_WITH_MESSAGES: u32 = 10;
 
 // Status labels shown on the map.
 const DOWN: &str = "▨ down";
@@ -34,15 +39,24 @@ const DRAINING: &str = "▲ draining";
 const CONGESTED: &str = "▲ congested";
 const FAILED: &str = "▨ failed";
 
-/// Simulates `run` and returns its animation as an HTML page, limited to `job` if given. Returns
+/// Simulates `run` and returns its animation as an HTML page, which follows `job` if given. Returns
 /// `None` if there are too many servers.
 pub(crate) fn html_page(
     run: &ScenarioRun<'_>,
     job: Option<JobId>,
 ) -> Result<Option<String>, TraceError> {
-    let recording = record(run, job)?;
-    Ok(recording
-        .map(|recording| page::animation::html(&recording, &Diagram::of_site(run.scenario))))
+    let Some(history) = run.state_history()? else { return Ok(None) };
+    let has_messages = job.is_some() || history.fax_count <= MAX_FAXES_WITH_MESSAGES;
+    let recording = if has_messages { record(run, job)? } else { None };
+    let scenario = run.scenario;
+    let film_run = FilmRun {
+        name: format::policy_name(scenario.rules).into_owned(),
+        summary: systems::summary_of(scenario.rules).unwrap_or_default(),
+        history: &history,
+        messages: recording.as_ref(),
+    };
+    let page = FilmPage { title: &scenario.title, run: film_run, job: job.map(|job| job.0) };
+    Ok(Some(page.render(&Diagram::of_site(scenario))))
 }
 
 /// An animated SVG.
@@ -57,7 +71,8 @@ pub(crate) fn animate(
     run: &ScenarioRun<'_>,
     job: Option<JobId>,
 ) -> Result<Option<AnimatedSvg>, TraceError> {
-    let recording = record(run, job)?.ok_or(TraceError::TooManyServers { max: MAX_SERVERS })?;
+    let recording =
+        record(run, job)?.ok_or(TraceError::TooManyServers { max: MAX_DRAWN_SERVERS })?;
     if recording.transfers.is_empty() {
         return Ok(None);
     }
@@ -73,7 +88,7 @@ fn record<'s>(
     job: Option<JobId>,
 ) -> Result<Option<Recording<'s>>, TraceError> {
     let scenario = run.scenario;
-    if scenario.sites().len() > MAX_SERVERS {
+    if scenario.sites().len() > MAX_DRAWN_SERVERS {
         return Ok(None);
     }
     let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
@@ -100,17 +115,9 @@ struct AnimationRecorder<'s> {
     active_labels: Vec<Vec<&'static str>>,
     /// For each server, its load and its shown abnormal state when it was last sampled.
     last_samples: Vec<Option<(ServerLoad, Option<&'static str>)>>,
-    lans: Vec<LanStatus>,
+    /// For each LAN, whether it is shown as congested.
+    congested_lans: Vec<bool>,
     now_ms: u64,
-}
-
-/// What the map shows for a LAN.
-#[derive(Clone, Copy, Default)]
-struct LanStatus {
-    is_congested: bool,
-    /// The time in milliseconds before which congestion is not shown. The simulation counts a
-    /// failed LAN as congested, until `clear-after` has passed since its repair.
-    ignore_congestion_before: u64,
 }
 
 /// A document in transit or a call in progress.
@@ -121,11 +128,6 @@ struct InFlight {
     to: Node,
     job: JobId,
     via_pstn: bool,
-}
-
-/// Returns `at` in milliseconds, rounded up.
-const fn ceil_millis(at: Time) -> u64 {
-    at.as_nanos().div_ceil(1_000_000)
 }
 
 impl<'s> AnimationRecorder<'s> {
@@ -153,10 +155,7 @@ impl<'s> AnimationRecorder<'s> {
         };
         let recording = Recording {
             title: &scenario.title,
-            policy: scenario.rules,
-            start_secs: scenario.start.since_monday().as_nanos() / 1_000_000_000,
-            end: ceil_millis(Time::ZERO + scenario.length),
-            is_truncated: false,
+            end: (Time::ZERO + scenario.length).ceil_millis(),
             transfers: Vec::new(),
             captions: Vec::new(),
             server_states: vec![Vec::new(); server_count],
@@ -170,7 +169,7 @@ impl<'s> AnimationRecorder<'s> {
             in_flight: Vec::new(),
             active_labels: vec![Vec::new(); server_count],
             last_samples: vec![None; server_count],
-            lans: vec![LanStatus::default(); scenario.lans.len()],
+            congested_lans: vec![false; scenario.lans.len()],
             now_ms: 0,
         }
     }
@@ -188,11 +187,11 @@ impl<'s> AnimationRecorder<'s> {
     /// Adds `line` as a caption, without the one-letter codes of messages.
     fn add_caption(&mut self, at: Time, line: &StoryLine<'_>) {
         let sentence = &line.sentence;
-        let text = line.to_plain_text(self.congestion_reason(ceil_millis(at), sentence).as_deref());
+        let text =
+            line.to_plain_text(self.congestion_reason(at.ceil_millis(), sentence).as_deref());
         self.recording.captions.push(Caption {
-            at: ceil_millis(at),
+            at: at.ceil_millis(),
             text,
-            job: sentence.job(),
             kind: caption_kind(sentence),
         });
     }
@@ -233,19 +232,20 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Ends the transfers that `call` carried.
+    /// Ends the transfers that `call` carried. Another call may be in progress for the same fax.
     fn on_call_end(&mut self, call: CallParties) {
-        let (now, server) = (self.now_ms, Node::Server(call.server));
-        let transfers = &mut self.recording.transfers;
-        self.in_flight.retain(|transfer| {
-            let is_over = transfer.via_pstn
-                && transfer.job == call.job
-                && [transfer.from, transfer.to].contains(&server);
-            if is_over {
-                transfers[transfer.transfer_index].end = now;
-            }
-            !is_over
-        });
+        let server = Node::Server(call.server);
+        let is_carried = |transfer: &mut InFlight| {
+            let has_same_ends = match (transfer.from, transfer.to, call.peer) {
+                (from, Node::Server(to), Some(peer)) => from == server && to == peer,
+                (Node::Facsimile(_), end, None) | (end, Node::Facsimile(_), None) => end == server,
+                _ => false,
+            };
+            transfer.via_pstn && transfer.job == call.job && has_same_ends
+        };
+        for transfer in self.in_flight.extract_if(.., is_carried) {
+            self.recording.transfers[transfer.transfer_index].end = self.now_ms;
+        }
     }
 
     /// Adds the status label `state` to `server`, or removes one occurrence of it.
@@ -269,10 +269,7 @@ impl<'s> AnimationRecorder<'s> {
             scenario::Part::Line(_) => "▨ line down",
             scenario::Part::Hook(_) => "▨ line stuck busy",
             scenario::Part::Lan(id) => {
-                let clear_ms = ceil_millis(Time::ZERO + self.scenario.lans[id.index()].clear_after);
-                let ignore_congestion_before =
-                    if failed { u64::MAX } else { self.now_ms + clear_ms + 1 };
-                self.lans[id.index()] = LanStatus { is_congested: false, ignore_congestion_before };
+                self.congested_lans[id.index()] = false;
                 return self.set_link_state(id.index(), if failed { FAILED } else { "" });
             }
             scenario::Part::Bridge(id) => {
@@ -305,7 +302,7 @@ impl<'s> AnimationRecorder<'s> {
     /// Records the state of the simulation after an event, and ends the LAN transfers that are no
     /// longer in progress. Returns `false` once `MAX_RECORDED_TRANSFERS` is reached.
     fn sample_network<O: Observer>(&mut self, simulation: &Simulation<'_, O>) -> bool {
-        let now = ceil_millis(simulation.now());
+        let now = simulation.now().ceil_millis();
         self.now_ms = now;
         let transfers = &mut self.recording.transfers;
         self.in_flight.retain(|transfer| {
@@ -316,17 +313,15 @@ impl<'s> AnimationRecorder<'s> {
             }
             is_active
         });
-        for lan in 0..self.lans.len() {
-            let status = &mut self.lans[lan];
-            let congested =
-                now >= status.ignore_congestion_before && simulation.is_congested(lan.into());
-            if status.is_congested != congested {
-                status.is_congested = congested;
+        for lan in 0..self.congested_lans.len() {
+            let congested = simulation.is_congested_by_load(lan.into());
+            if self.congested_lans[lan] != congested {
+                self.congested_lans[lan] = congested;
                 self.set_link_state(lan, if congested { CONGESTED } else { "" });
                 let verb = if congested { "is" } else { "is no longer" };
                 let text = format!("{} {verb} congested.", self.recording.network.lans[lan]);
                 let kind = if congested { CaptionKind::Fault } else { CaptionKind::Plain };
-                self.recording.captions.push(Caption { at: now, text, job: None, kind });
+                self.recording.captions.push(Caption { at: now, text, kind });
             }
         }
         for server in 0..self.last_samples.len() {
@@ -335,7 +330,6 @@ impl<'s> AnimationRecorder<'s> {
         let below_limit = self.recording.transfers.len() < MAX_RECORDED_TRANSFERS;
         if !below_limit {
             self.recording.end = now;
-            self.recording.is_truncated = true;
         }
         below_limit
     }
@@ -386,7 +380,7 @@ impl<'s> AnimationRecorder<'s> {
 impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
         let mut recorder = self.borrow_mut();
-        recorder.now_ms = ceil_millis(notification.at);
+        recorder.now_ms = notification.at.ceil_millis();
         match notification.event {
             TraceEvent::Departure(ref departure) => recorder.on_departure(departure),
             TraceEvent::CallEnds(call) => recorder.on_call_end(call),

@@ -4,6 +4,7 @@
 use super::listener::TraceObserver;
 use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
+use super::triggers::TriggerFinder;
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
@@ -12,7 +13,7 @@ use crate::report::format::Timestamp;
 use crate::report::invariants;
 use crate::report::story::{NetworkEvent, Sentence, StoryLine};
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Settlement, Simulation, TraceEvent};
+use crate::simulation::{Observer, Settlement, Simulation, Step, TraceEvent};
 use crate::systems::crash;
 use crate::units::Time;
 use crate::verify::fuzz::trial::TrialResult;
@@ -75,6 +76,14 @@ impl Observer for EventLimit<'_> {
         }
     }
 
+    fn follows_steps(&self) -> bool {
+        self.observer.follows_steps()
+    }
+
+    fn step(&mut self, now: Time, step: &Step<'_>) {
+        self.observer.step(now, step);
+    }
+
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         self.observer.annotate(now, annotation);
     }
@@ -108,6 +117,11 @@ impl TraceSource for CheckedRun<'_> {
         if let Some(description) = &self.violation {
             on_row(last_row_time, &ChartRow::violation(description));
         }
+        Ok(())
+    }
+
+    fn find_triggers(&self, finder: &mut TriggerFinder, _: Time) -> Result<(), TraceError> {
+        self.run(finder, &|| true);
         Ok(())
     }
 

@@ -11,13 +11,13 @@ use std::io::{self, Write};
 
 use serde_json::{Value as Json, json};
 
-use super::listener::{TraceListener, TraceNotification, TraceObserver};
 use super::participants::node_name;
 use super::{ScenarioRun, TraceError, WriteErrorSlot, route_names};
 use crate::ids::JobId;
 use crate::protocol::{CallEnd, Node};
+use crate::record::events::{Annotation, AnnotationKind, FinishedPeerCall};
 use crate::scenario::{Fault, Part, Scenario};
-use crate::simulation::{Departure, FinishedCall, TraceEvent};
+use crate::simulation::{Departure, FinishedCall, Observer, TraceEvent};
 use crate::units::Time;
 
 /// Simulates `run` and writes its trace to `out`, limited to `job` if given. Returns the number of
@@ -33,7 +33,7 @@ pub(crate) fn write(
         EventWriter { scenario, job, out, separator: "", count: 0, write_error: &write_error };
     let header_result = writer.out.write_all(b"[\n").and_then(|()| writer.write_metadata());
     header_result.map_err(TraceError::Write)?;
-    run.observe(&mut TraceObserver::new(scenario, &mut writer), &write_error)?;
+    run.observe(&mut writer, &write_error)?;
     let footer_result = writer.out.write_all(b"\n]\n").and_then(|()| writer.out.flush());
     footer_result.map_err(TraceError::Write)?;
     Ok(writer.count)
@@ -167,6 +167,36 @@ impl<W: Write> EventWriter<'_, W> {
         }))
     }
 
+    /// Writes a call between two servers, on the line that it has occupied at each of them.
+    fn write_peer_call(&mut self, now: Time, call: &FinishedPeerCall) -> io::Result<()> {
+        let is_in_warm_up = call.dialled_at < Time::ZERO + self.scenario.warm_up;
+        if is_in_warm_up || !self.matches_job_filter(call.job) {
+            return Ok(());
+        }
+        self.count += 1;
+        let from = self.scenario.server_name(call.server);
+        let to = self.scenario.server_name(call.peer);
+        let name = match call.job {
+            Some(job) => format!("{from} calls {to} for job {}", job.0),
+            None => format!("{from} calls {to}"),
+        };
+        let far_end = call.peer_line.map(|line| (call.peer, line));
+        for (server, line) in [(call.server, call.line)].into_iter().chain(far_end) {
+            self.write_event(&json!({
+                "ph": "X", "pid": process_id(Node::Server(server)), "tid": MESSAGE_TRACK + 1 + line,
+                "ts": micros(call.dialled_at), "dur": now.since(call.dialled_at).as_nanos() as f64 / 1e3,
+                "name": name, "args": { "from": from, "to": to, "job": call.job.map(|job| job.0) },
+            }))?;
+        }
+        Ok(())
+    }
+
+    fn keep_error(&self, result: io::Result<()>) {
+        if let Err(error) = result {
+            self.write_error.borrow_mut().get_or_insert(error);
+        }
+    }
+
     /// Writes the start or end of the outage that an event with `part` and `line` reports.
     fn write_outage(
         &mut self,
@@ -208,10 +238,16 @@ impl<W: Write> EventWriter<'_, W> {
     }
 }
 
-impl<W: Write> TraceListener<'_> for EventWriter<'_, W> {
-    fn on_event(&mut self, notification: &TraceNotification<'_>) {
-        let now = notification.at;
-        let result = match notification.event {
+impl<W: Write> Observer for EventWriter<'_, W> {
+    fn annotate(&mut self, now: Time, annotation: &Annotation) {
+        if let AnnotationKind::PeerCallOver(call) = &annotation.0 {
+            let result = self.write_peer_call(now, call);
+            self.keep_error(result);
+        }
+    }
+
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        let result = match *event {
             TraceEvent::Departure(ref departure) => self.write_message(now, departure),
             TraceEvent::CallOver(ref call) => self.write_call(now, call),
             TraceEvent::FaultBegins { part, line } => self.write_outage(now, "b", part, line),
@@ -224,8 +260,6 @@ impl<W: Write> TraceListener<'_> for EventWriter<'_, W> {
             }
             _ => Ok(()),
         };
-        if let Err(error) = result {
-            self.write_error.borrow_mut().get_or_insert(error);
-        }
+        self.keep_error(result);
     }
 }

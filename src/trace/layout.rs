@@ -10,33 +10,71 @@ use super::rows::{ChartRow, EventMark, MessageFate, StateChange};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Medium;
 use crate::report::format::{self, Timestamp};
-use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, StateBar};
-use crate::simulation::Departure;
+use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, CallBar, StateBar};
+use crate::simulation::{CallParties, Departure};
 use crate::units::Span;
 
 /// The minimum time between two rows for which a gap row is inserted.
 const MIN_GAP: Span = Span::from_secs(10);
 
-/// Lays out `events`, which must be in chronological order, as rows and state bars.
+pub(super) struct ChartLayout {
+    pub(super) rows: Vec<sequence_svg::Row>,
+    /// For each event, the index of its row. A state change has that of the row before it.
+    pub(super) event_rows: Vec<usize>,
+    pub(super) outages: Vec<StateBar>,
+    pub(super) calls: Vec<CallBar>,
+}
+
+/// The start or the end of a state, at a fractional row position.
+struct PlacedChange {
+    change: StateChange,
+    lifeline: usize,
+    position: f64,
+    /// Whether this is the start of a call that hands a fax over.
+    is_handover: bool,
+}
+
+/// Lays out `events`, which must be in chronological order.
 pub(super) fn lay_out(
     participants: &Participants<'_>,
     events: &[(Timestamp, ChartRow)],
-) -> (Vec<sequence_svg::Row>, Vec<StateBar>) {
+) -> ChartLayout {
     let mut rows = RowLayout::default();
-    // Each state change, with its time and the number of rows that precede it.
+    let mut event_rows = Vec::new();
+    // The index of each state change in `events`, and the number of rows that precede it.
     let mut changes = Vec::new();
-    for (at, row) in events {
+    for (index, (at, row)) in events.iter().enumerate() {
         if let ChartRow::StateChange(change) = row {
-            changes.push((*at, rows.entries.len(), *change));
+            changes.push((index, rows.entries.len(), *change));
         } else {
             rows.add(participants, *at, row);
         }
+        event_rows.push(rows.entries.len().saturating_sub(1));
     }
     rows.finish_arrows(u32::MAX);
-    (
-        rows.entries.iter().map(|(_, row)| row.clone()).collect(),
-        state_bars(participants, &rows, &changes),
-    )
+    let mut placed = Vec::new();
+    for (index, rows_before, change) in changes {
+        let next_message = events[index..].iter().find_map(|(_, row)| match row {
+            ChartRow::Message(departure, _) => Some(departure),
+            _ => None,
+        });
+        // A call between servers begins just before the message that it carries.
+        let is_between_servers = change.call.is_some_and(|call| call.peer.is_some());
+        placed.push(PlacedChange {
+            change,
+            lifeline: participants.column(change.node),
+            position: rows.interpolate_row(events[index].0, rows_before),
+            is_handover: is_between_servers
+                && next_message.is_some_and(|message| participants.is_handover(message)),
+        });
+    }
+    let bottom_edge = rows.entries.len() as f64 - 0.5;
+    ChartLayout {
+        rows: rows.entries.into_iter().map(|(_, row)| row).collect(),
+        event_rows,
+        outages: outage_bars(&placed, bottom_edge),
+        calls: call_bars(&placed, bottom_edge),
+    }
 }
 
 /// A message whose arrow ends in a later row than it starts.
@@ -154,23 +192,17 @@ fn axis_value(at: Timestamp) -> f64 {
     }
 }
 
-/// Returns one bar for each interval that a server spends in a state. Overlapping intervals of the
-/// same state, such as two simultaneous calls, are merged. Each of `changes` comes with its time
-/// and the number of rows that precede it.
-fn state_bars(
-    participants: &Participants<'_>,
-    rows: &RowLayout,
-    changes: &[(Timestamp, usize, StateChange)],
-) -> Vec<StateBar> {
-    // For each lifeline and state: the number of overlapping intervals that are open, and the row
-    // position where the bar starts.
-    let mut active: CompactMap<(usize, BarState), (u32, f64)> = CompactMap::new();
+/// Returns a bar for each period in which any part of a server is out.
+fn outage_bars(changes: &[PlacedChange], bottom_edge: f64) -> Vec<StateBar> {
+    // For each lifeline: the number of outages in progress, and the position at which its bar starts.
+    let mut active: CompactMap<usize, (u32, f64)> = CompactMap::new();
     let mut bars = Vec::new();
-    for &(at, rows_before, StateChange { node, state, is_start, .. }) in changes {
-        let position = rows.interpolate_row(at, rows_before);
-        let lifeline = participants.column(node);
-        let (count, from) = active.entry((lifeline, state)).or_default();
-        match (is_start, *count) {
+    for &PlacedChange { change, lifeline, position, .. } in changes {
+        if change.state != BarState::Broken {
+            continue;
+        }
+        let (count, from) = active.entry(lifeline).or_default();
+        match (change.is_start, *count) {
             (true, previous) => {
                 *from = if previous == 0 { position } else { *from };
                 *count += 1;
@@ -179,20 +211,51 @@ fn state_bars(
                 *count = 0;
                 // A state that ends before the first row is not visible.
                 if position > -0.5 {
-                    bars.push(StateBar { on: lifeline, state, from: *from, to: position });
+                    bars.push(StateBar {
+                        on: lifeline,
+                        state: change.state,
+                        from: *from,
+                        to: position,
+                    });
                 }
             }
             (false, previous) => *count = previous.saturating_sub(1),
         }
     }
-    let bottom_edge = rows.entries.len() as f64 - 0.5;
-    let still_active = active.into_iter().filter(|(_, (count, _))| *count > 0);
-    bars.extend(still_active.map(|((lifeline, state), (_, from))| StateBar {
-        on: lifeline,
-        state,
-        from,
-        to: bottom_edge,
-    }));
+    for (lifeline, (count, from)) in active {
+        if count > 0 {
+            bars.push(StateBar { on: lifeline, state: BarState::Broken, from, to: bottom_edge });
+        }
+    }
+    bars
+}
+
+/// Returns a bar for each call at each server. Simultaneous calls get different lanes.
+fn call_bars(changes: &[PlacedChange], bottom_edge: f64) -> Vec<CallBar> {
+    let mut bars: Vec<CallBar> = Vec::new();
+    // The calls in progress, each with the index of its bar.
+    let mut active: Vec<(CallParties, usize)> = Vec::new();
+    for &PlacedChange { change, lifeline, position, is_handover } in changes {
+        let Some(call) = change.call else { continue };
+        if change.is_start {
+            let neighbours = active.iter().map(|&(_, index)| bars[index]);
+            let taken: Vec<_> = neighbours
+                .filter(|other| other.bar.on == lifeline)
+                .map(|other| other.lane)
+                .collect();
+            let lane = (0..taken.len()).find(|lane| !taken.contains(lane)).unwrap_or(taken.len());
+            let bar =
+                StateBar { on: lifeline, state: BarState::Call, from: position, to: bottom_edge };
+            active.push((call, bars.len()));
+            bars.push(CallBar { bar, lane, is_handover });
+        } else if let Some(ended) = active
+            .iter()
+            .position(|&(other, index)| other == call && bars[index].bar.on == lifeline)
+        {
+            bars[active.remove(ended).1].bar.to = position;
+        }
+    }
+    bars.retain(|call| call.bar.to > -0.5);
     bars
 }
 
@@ -223,7 +286,7 @@ mod tests {
     use crate::protocol::Node;
     use crate::report::story::{NetworkEvent, Sentence};
     use crate::scenario::{self, Overrides, Part};
-    use crate::simulation::{CallParties, TraceEvent};
+    use crate::simulation::TraceEvent;
     use crate::trace::rows::state_changes;
     use crate::units::{NANOS_PER_SECOND, Time};
 
@@ -264,8 +327,9 @@ mod tests {
             scenario::parse("a.toml", text, &Overrides::default()).expect("the template is valid");
         let mut participants = Participants::new(&loaded.scenario, usize::MAX);
         participants.add_node(Node::Server(SERVER));
-        let (rows, bars) = lay_out(&participants, events);
-        (rows, bars.into_iter().map(|bar| (bar.state, bar.from, bar.to)).collect())
+        let ChartLayout { rows, outages, calls, .. } = lay_out(&participants, events);
+        let bars = calls.into_iter().map(|call| call.bar).chain(outages);
+        (rows, bars.map(|bar| (bar.state, bar.from, bar.to)).collect())
     }
 
     #[test]
@@ -304,11 +368,11 @@ mod tests {
     }
 
     #[test]
-    fn overlapping_calls_share_one_bar() {
+    fn overlapping_calls_have_a_bar_each() {
         let calls = [(100, true), (101, true), (102, false)].map(|(at, begins)| call(at, begins));
         let (_, bars) = rows_and_bars(
             &[vec![mark(100)], calls.to_vec(), vec![call(104, false), mark(104)]].concat(),
         );
-        assert_eq!(bars, [(BarState::Call, 0.0, 1.0)]);
+        assert_eq!(bars, [(BarState::Call, 0.0, 0.5), (BarState::Call, 0.25, 1.0)]);
     }
 }

@@ -1,5 +1,5 @@
 //! Pairs each event of a run with the sentence that describes it in the story (the event log in
-//! sentences), and passes both to a listener. Stories, charts, Perfetto traces and animations are
+//! sentences), and passes both to a listener. Stories, charts and animations are
 //! all built by such listeners.
 
 use std::collections::HashSet;

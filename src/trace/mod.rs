@@ -19,6 +19,7 @@ mod rows;
 mod run;
 pub(crate) mod story;
 pub(crate) mod text;
+mod triggers;
 
 use std::cell::RefCell;
 use std::io;
@@ -34,6 +35,7 @@ use participants::{Participants, node_name};
 use rows::{ChartRow, EventMark};
 pub(crate) use run::{RunDriver, RunError, ScenarioRun};
 use story::Narrator;
+use triggers::TriggerFinder;
 
 /// Why a trace could not be made.
 #[derive(Debug)]
@@ -90,6 +92,11 @@ pub(crate) trait TraceSource {
         on_row: &mut dyn FnMut(Time, &ChartRow),
         should_continue: &dyn Fn() -> bool,
     ) -> Result<(), TraceError>;
+
+    /// Shows `finder` the run up to and including `until`. A source that is no timed run has no triggers.
+    fn find_triggers(&self, _finder: &mut TriggerFinder, _until: Time) -> Result<(), TraceError> {
+        Ok(())
+    }
 
     /// Feeds all events to `narrator`. Stops early if `write_error` is set.
     fn narrate<'s>(

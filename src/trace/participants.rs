@@ -2,8 +2,9 @@
 //! facsimiles (remote fax machines) that have a lifeline. Also checks whether the text form of the
 //! chart fits the available width.
 
+use crate::ids::LanId;
 use crate::ordering::CompactMap;
-use crate::protocol::Node;
+use crate::protocol::{HandoverPurpose, Message, Node};
 use crate::report::sequence::TextChart;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
@@ -68,6 +69,33 @@ impl<'s> Participants<'s> {
         // The note beside an arrow has the form "job 12  label".
         let note_width = "job ".len() + self.job_id_width() + "  ".len() + self.max_label_len;
         TextChart::fitting(&self.names(), note_width, self.max_width)
+    }
+
+    /// Returns whether `departure` passes a fax to a peer that takes it over. A second copy, or a fax on its
+    /// way to or from the shared queue, is no handover.
+    pub(super) fn is_handover(&self, departure: &Departure) -> bool {
+        let server_count = self.scenario.servers.len();
+        let is_server = |node| matches!(node, Node::Server(id) if id.index() < server_count);
+        let purpose = match departure.message {
+            Message::Assigned { purpose, .. } => Some(purpose),
+            message => message.header().map(|header| header.purpose),
+        };
+        is_server(departure.from)
+            && is_server(departure.to)
+            && purpose.is_some_and(|purpose| purpose != HandoverPurpose::Mirror)
+    }
+
+    /// Returns the lifelines of the servers and clients on `lan`, from left to right.
+    pub(super) fn columns_on(&self, lan: LanId) -> Vec<usize> {
+        let mut nodes = Vec::new();
+        for (index, client) in self.scenario.terminals.iter().enumerate() {
+            nodes.push((Node::Terminal(index.into()), client.lan.id()));
+        }
+        for (index, server) in self.scenario.sites().iter().enumerate() {
+            nodes.push((Node::Server(index.into()), server.lan.id()));
+        }
+        nodes.retain(|&(node, node_lan)| node_lan == lan && self.contains(node));
+        nodes.into_iter().map(|(node, _)| self.column(node)).collect()
     }
 
     pub(super) fn contains(&self, node: Node) -> bool {

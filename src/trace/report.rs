@@ -11,7 +11,7 @@ use crate::report::sequence_svg::{self, Arrow, ArrowEnd, ChartLabels, SequenceCh
 use crate::scenario::Scenario;
 use crate::simulation::{self, Departure, Outcome};
 use crate::units::Time;
-use crate::verify::letters::ExpectedMessage;
+use crate::verify::letters::{self, ExpectedMessage};
 
 /// Returns a headline with the result of the run, or with the outcome of `job` if given.
 pub(crate) fn headline(
@@ -22,7 +22,7 @@ pub(crate) fn headline(
     let Some(JobId(job)) = job else {
         let run = simulation::run(scenario, &mut (), &mut |_| true);
         let run = run.ok_or(super::RunError::Interrupted)?;
-        return Ok(headline::for_messages(&run.results(scenario)));
+        return Ok(headline::for_messages(&run.results(scenario), scenario));
     };
     let outcome_text =
         match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
@@ -54,6 +54,22 @@ pub(crate) fn mismatch_headline(
         common_len + 1
     );
     Headline { result, cause }
+}
+
+/// Returns the paragraph that `segments` cite for each of the `actual` messages. Returns `None` if the
+/// messages do not match the segments.
+pub(crate) fn match_paragraphs(
+    segments: &[Vec<ExpectedMessage>],
+    actual: &[String],
+) -> Option<Vec<Option<String>>> {
+    let starts = letters::locate_segments(segments, actual).ok()?;
+    let mut paragraphs = vec![None; actual.len()];
+    for (segment, start) in segments.iter().zip(starts) {
+        for (message, paragraph) in segment.iter().zip(&mut paragraphs[start..]) {
+            *paragraph = message.paragraph().map(str::to_owned);
+        }
+    }
+    Some(paragraphs)
 }
 
 /// Simulates the run and returns its messages, limited to `job` if given.
@@ -117,7 +133,7 @@ pub(crate) fn expected_sequence_svg(scenario: &Scenario, messages: &[ExpectedMes
     };
     let rows: Vec<_> = messages.iter().map(to_row).collect();
     let title = format!("{}, expected sequence", scenario.title);
-    let labels = ChartLabels { roles: roles(scenario, &names), jobs: Vec::new() };
+    let labels = ChartLabels { roles: roles(scenario, &names), ..ChartLabels::default() };
     sequence_svg::draw_labelled(
         &SequenceChart { title: &title, names: &names, rows: &rows, bars: &[] },
         &labels,

@@ -57,8 +57,8 @@ pub(crate) struct EventMark {
 /// A server entering or leaving a state.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateChange {
-    /// The job of the call, or `None` for a failure or slowdown.
-    job_id: Option<JobId>,
+    /// The call, or `None` for a failure or slowdown.
+    pub(super) call: Option<CallParties>,
     pub(super) node: Node,
     pub(super) state: BarState,
     pub(super) is_start: bool,
@@ -81,6 +81,11 @@ impl ChartRow {
         })
     }
 
+    /// Creates a mark for an event of a LAN, which has no lifeline.
+    pub(super) const fn lan_mark(text: String) -> Self {
+        Self::Mark(EventMark { job_id: None, node: None, kind: MarkKind::News, text })
+    }
+
     /// The closing row of a run or replay that violates an invariant.
     pub(super) fn violation(description: &str) -> Self {
         Self::Closing(format!("Violated: {description}."))
@@ -89,8 +94,8 @@ impl ChartRow {
     fn job_id(&self) -> Option<JobId> {
         match self {
             Self::Message(departure, _) => departure.message.job(),
-            Self::Mark(EventMark { job_id, .. })
-            | Self::StateChange(StateChange { job_id, .. }) => *job_id,
+            Self::Mark(mark) => mark.job_id,
+            Self::StateChange(change) => change.call.map(|call| call.job),
             Self::Closing(_) => None,
         }
     }
@@ -314,9 +319,9 @@ const fn mark_location(event: &TraceEvent) -> Option<MarkLocation> {
 
 /// Returns the server state changes caused by `event`.
 pub(crate) fn state_changes(event: &TraceEvent) -> Vec<StateChange> {
-    let change = |job_id, server_id, state, is_start| {
+    let change = |call, server_id, state, is_start| {
         let node = Node::Server(server_id);
-        StateChange { job_id, node, state, is_start }
+        StateChange { call, node, state, is_start }
     };
     match *event {
         TraceEvent::FaultBegins { part, .. } => part
@@ -331,13 +336,13 @@ pub(crate) fn state_changes(event: &TraceEvent) -> Vec<StateChange> {
             .map(|server_id| change(None, server_id, BarState::Broken, false))
             .into_iter()
             .collect(),
-        TraceEvent::CallBegins(CallParties { server, peer, job }) => {
-            let servers = std::iter::once(server).chain(peer);
-            servers.map(|server_id| change(Some(job), server_id, BarState::Call, true)).collect()
+        TraceEvent::CallBegins(call) => {
+            let servers = std::iter::once(call.server).chain(call.peer);
+            servers.map(|server_id| change(Some(call), server_id, BarState::Call, true)).collect()
         }
-        TraceEvent::CallEnds(CallParties { server, peer, job }) => {
-            let servers = std::iter::once(server).chain(peer);
-            servers.map(|server_id| change(Some(job), server_id, BarState::Call, false)).collect()
+        TraceEvent::CallEnds(call) => {
+            let servers = std::iter::once(call.server).chain(call.peer);
+            servers.map(|server_id| change(Some(call), server_id, BarState::Call, false)).collect()
         }
         _ => Vec::new(),
     }

@@ -4,8 +4,10 @@
 use super::listener::TraceObserver;
 use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
+use super::triggers::TriggerFinder;
 use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
+use crate::record::state_history::StateHistory;
 use crate::report::format::Timestamp;
 use crate::report::story::StoryLine;
 use crate::scenario::Scenario;
@@ -92,6 +94,25 @@ impl<'s> ScenarioRun<'s> {
         })
     }
 
+    /// Runs the scenario and returns the history of its state, unless it has too many servers.
+    pub(super) fn state_history(&self) -> Result<Option<StateHistory>, RunError> {
+        let mut history = None;
+        self.driver.drive(self.scenario, &mut |progress| {
+            let mut simulation = Simulation::new(self.scenario, ());
+            simulation.record_state();
+            let end = Time::ZERO + self.scenario.length;
+            let mut steps = 0_u64;
+            while simulation.is_recording_state() && simulation.advance(end) {
+                steps += 1;
+                if steps.is_multiple_of(PROGRESS_INTERVAL) && !progress(simulation.now()) {
+                    return;
+                }
+            }
+            history = simulation.take_state_history();
+        })?;
+        Ok(history)
+    }
+
     /// Runs the scenario and returns the settlement of `job`, the record of how the job ended.
     /// Returns `None` if the run reports none.
     pub(crate) fn settlement(&self, job: JobId) -> Result<Option<Settlement>, RunError> {
@@ -130,6 +151,10 @@ impl TraceSource for ScenarioRun<'_> {
         )?;
         row_builder.finish();
         Ok(())
+    }
+
+    fn find_triggers(&self, finder: &mut TriggerFinder, until: Time) -> Result<(), TraceError> {
+        Ok(self.observe_each_step(finder, &mut |simulation| simulation.now() <= until)?)
     }
 
     fn narrate<'s>(

@@ -33,6 +33,16 @@ pub struct ExpectedMessage {
     pub comment: String,
 }
 
+impl ExpectedMessage {
+    /// Returns the number of a paragraph, such as `[0039]`, if the comment starts with one.
+    pub(crate) fn paragraph(&self) -> Option<&str> {
+        let (number, _) = self.comment.strip_prefix('[')?.split_once(']')?;
+        let is_number =
+            (1..=4).contains(&number.len()) && number.bytes().all(|byte| byte.is_ascii_digit());
+        is_number.then(|| &self.comment[..number.len() + 2])
+    }
+}
+
 impl fmt::Display for ExpectedMessage {
     /// Formats the message without its comment.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -92,13 +102,29 @@ pub(crate) fn parse_segments(text: &str) -> Result<Vec<Vec<ExpectedMessage>>, St
     Ok(segments)
 }
 
-/// Matches `segments`, in order, against the message lines in `run`. The first segment must match
-/// at the start of the run, and the last segment at the end. If a segment is missing, returns its
-/// index and the position in `run` at which the search for it began.
+/// A segment that a run lacks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MissingSegment {
+    index: usize,
+    /// The position in the run at which the search for the segment began.
+    search_from: usize,
+}
+
+/// If a segment is missing from `run`, returns its index and the position at which the search for it began.
 pub(crate) fn find_missing_segment(
     segments: &[Vec<ExpectedMessage>],
     run: &[String],
 ) -> Option<(usize, usize)> {
+    locate_segments(segments, run).err().map(|missing| (missing.index, missing.search_from))
+}
+
+/// Matches `segments`, in order, against the message lines in `run`, and returns the position of each.
+/// The first segment must match at the start of the run, and the last segment at the end.
+pub(crate) fn locate_segments(
+    segments: &[Vec<ExpectedMessage>],
+    run: &[String],
+) -> Result<Vec<usize>, MissingSegment> {
+    let mut starts = Vec::new();
     let mut search_from = 0;
     for (index, segment) in segments.iter().enumerate() {
         let segment: Vec<_> = segment.iter().map(ToString::to_string).collect();
@@ -113,11 +139,14 @@ pub(crate) fn find_missing_segment(
         match last_start
             .and_then(|last_start| (search_from..=last_start).find(|start| matches_at(*start)))
         {
-            Some(start) => search_from = start + segment.len(),
-            None => return Some((index, search_from)),
+            Some(start) => {
+                starts.push(start);
+                search_from = start + segment.len();
+            }
+            None => return Err(MissingSegment { index, search_from }),
         }
     }
-    None
+    Ok(starts)
 }
 
 /// Parses one message. The caller fills in the line number.

@@ -1,5 +1,5 @@
-//! Repeats the first run of a study's alternatives for the chart of their backlogs, which no journal
-//! holds.
+//! Repeats the first run of a study's alternatives for the chart of their backlogs and for the
+//! animation, whose data no journal holds.
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::study::StudyRuns;
@@ -17,11 +17,12 @@ const MAX_LENGTH: Span = Span::from_secs(14 * 86_400);
 const MAX_FAXES: f64 = 200_000.0;
 
 /// Returns the first run of each of `members`. Returns none if any run is too long, cannot be made, or
-/// does not give its saved results again.
+/// does not give its saved results again. The runs of the `animated` members have their histories.
 pub(crate) fn repeat(
     runs: &mut StudyRuns<'_>,
     design: &Design,
     members: &[Alternative],
+    animated: &[Alternative],
 ) -> Result<Vec<FirstRun>, AnalysisError> {
     let mut scenarios =
         members.iter().map(|member| design.scenario(member.variation, member.policy));
@@ -32,7 +33,8 @@ pub(crate) fn repeat(
     let repeated = runs.store.map(
         "runs (queue chart)",
         members.len(),
-        &|index, should_continue| match design.first_run(members[index], should_continue) {
+        &|index, should_continue| match design.first_run(members[index], animated, should_continue)
+        {
             Err(RunStopped::Cancelled) => Err(RunStopped::Cancelled.into()),
             result => Ok(result.ok()),
         },

@@ -48,11 +48,11 @@ pub(in crate::cli) fn write_results(
     }
     let StudyResults { manifest, replications, warnings, revision, .. } = results;
     let first_runs = match report.and_then(|report| report.design) {
-        Some(design) if ranked.x_axis.is_none() => first_runs::repeat(
-            runs,
-            design,
-            &shown_members(ranked, ranked.detailed(ranked.subject)),
-        )?,
+        Some(design) if ranked.x_axis.is_none() => {
+            let ranking = ranked.detailed(ranked.subject);
+            let animated = ranking.baseline_and_best_rival(ranked.table);
+            first_runs::repeat(runs, design, &shown_members(ranked, ranking), &animated)?
+        }
         _ => Vec::new(),
     };
     let _deferral = interrupts::defer_exit();

@@ -492,6 +492,8 @@ impl Observer for CapacityObserver {
             | AnnotationKind::NotSubmitted
             | AnnotationKind::TimedFax { .. }
             | AnnotationKind::Backlog(_)
+            | AnnotationKind::Congestion(..)
+            | AnnotationKind::PeerCallOver(_)
             | AnnotationKind::TookOver(..)
             | AnnotationKind::Returned(..)
             | AnnotationKind::Referred(_) => {}

@@ -162,6 +162,13 @@ impl Ranking {
         order
     }
 
+    /// Returns the baseline, followed by the best of the other members if there is one.
+    pub(crate) fn baseline_and_best_rival(&self, table: FindingsTable<'_>) -> Vec<Alternative> {
+        let baseline = self.group.baseline;
+        let rival = self.order(table).into_iter().find(|&member| member != baseline);
+        [baseline].into_iter().chain(rival).collect()
+    }
+
     /// Returns the metrics that explain the top of the order, the most important first.
     pub(crate) fn deciding_metrics(&self) -> Vec<usize> {
         let mut metrics = Vec::new();

@@ -10,7 +10,7 @@ use maud::{PreEscaped, html};
 
 use super::map::{MapLayout, Point};
 use super::pacing::Pacing;
-use super::render::{MapOverlay, map_legend, render_map};
+use super::render::{map_legend, render_map};
 use super::{CaptionKind, Recording};
 use crate::ordering::CompactSet;
 use crate::report::chart::svg::standalone_svg;
@@ -28,7 +28,7 @@ const MIN_TRANSIT_MS: u64 = 1_700;
 const CAPTION_COLUMNS: usize = 92;
 
 /// Generates the SMIL elements that animate a recording.
-struct Animator<'f> {
+pub(super) struct Animator<'f> {
     recording: &'f Recording<'f>,
     pacing: Pacing,
 }
@@ -148,10 +148,16 @@ impl Animator<'_> {
         }
         svg
     }
-}
 
-impl MapOverlay for Animator<'_> {
-    fn usage_bar(&self, server: usize, is_storage: bool, full_width: i32) -> (i32, String) {
+    /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
+    /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
+    /// at full utilisation.
+    pub(super) fn usage_bar(
+        &self,
+        server: usize,
+        is_storage: bool,
+        full_width: i32,
+    ) -> (i32, String) {
         let config = &self.recording.network.servers[server];
         let capacity = if is_storage { config.storage } else { config.lines.into() };
         let steps = self.recording.server_states[server].iter().map(|state| {
@@ -165,7 +171,8 @@ impl MapOverlay for Animator<'_> {
         (0, if steps.len() < 2 { String::new() } else { self.animate_attribute("width", &steps) })
     }
 
-    fn server_status(&self, server: usize, [x, y]: Point) -> String {
+    /// Returns the status text of `server`, at the given position.
+    pub(super) fn server_status(&self, server: usize, [x, y]: Point) -> String {
         let states =
             self.recording.server_states[server].iter().map(|state| (state.at, &*state.status));
         self.animate_status("opacity", &states.collect::<Vec<_>>(), |status, animation| {
@@ -175,7 +182,9 @@ impl MapOverlay for Animator<'_> {
         })
     }
 
-    fn link_status(&self, index: usize) -> String {
+    /// Returns the status text that follows the name of a link. `index` counts the LANs first, then
+    /// the bridges.
+    pub(super) fn link_status(&self, index: usize) -> String {
         self.animate_status(
             "fill-opacity",
             &self.recording.link_states[index],
@@ -185,7 +194,8 @@ impl MapOverlay for Animator<'_> {
         )
     }
 
-    fn congestion_elements(&self, lan: usize) -> String {
+    /// Returns the child elements that mark the drawn segment of `lan` while it is congested.
+    pub(super) fn congestion_elements(&self, lan: usize) -> String {
         let states = &self.recording.link_states[lan];
         // Any abnormal status of the LAN is drawn as congestion: a thick, dashed line.
         let congestion =

@@ -1,4 +1,4 @@
-//! Animates a run: faxes and messages move across a map of the network, and bars show each server's
+//! Animates a run in an SVG file: faxes and messages move across a map of the network, and bars show each server's
 //! line and disk usage. Works on plain names, indices and times in milliseconds, and does not
 //! depend on the simulator. A job is one fax, and a document is its pages.
 //!
@@ -6,31 +6,22 @@
 //! - `render` draws the map as SVG.
 //! - `pacing` maps simulated time to playback time.
 //! - `animated_svg` writes a self-playing SVG.
-//! - `script_data` serializes a recording for the player script of the HTML page.
 
 mod animated_svg;
 mod map;
 mod pacing;
 mod render;
-mod script_data;
 
 use std::borrow::Cow;
 
 pub(crate) use animated_svg::{MAX_TRANSFERS, render_animated_svg};
-pub(super) use render::map_legend;
-pub(super) use script_data::render_player_data;
 
 /// The events of a run, recorded for playback. Times are milliseconds of simulated time.
 #[derive(Debug)]
 pub(crate) struct Recording<'a> {
     pub(crate) title: &'a str,
-    pub(crate) policy: &'a str,
-    /// The start of the run, in seconds since Monday 00:00.
-    pub(crate) start_secs: u64,
     /// The time at which the recording ends.
     pub(crate) end: u64,
-    /// Whether the run continues after `end`.
-    pub(crate) is_truncated: bool,
     pub(crate) network: Topology<'a>,
     /// Sorted by start time.
     pub(crate) transfers: Vec<Transfer>,
@@ -83,7 +74,7 @@ impl Topology<'_> {
     }
 
     /// Returns the names of all nodes, in index order.
-    fn node_names(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn node_names(&self) -> impl Iterator<Item = &str> {
         let servers = self.servers.iter().map(|server| &*server.name);
         let terminals = self.terminals.iter().map(|(name, _)| *name);
         servers.chain(terminals).chain(self.facsimiles.iter().copied())
@@ -122,7 +113,6 @@ pub(crate) struct ServerSnapshot {
 pub(crate) struct Caption {
     pub(crate) at: u64,
     pub(crate) text: String,
-    pub(crate) job: Option<u32>,
     pub(crate) kind: CaptionKind,
 }
 
@@ -167,10 +157,7 @@ fn test_topology(server_count: usize, lan_count: usize) -> Topology<'static> {
 fn empty_recording() -> Recording<'static> {
     Recording {
         title: "",
-        policy: "seed",
-        start_secs: 0,
         end: 1_000,
-        is_truncated: false,
         transfers: Vec::new(),
         captions: Vec::new(),
         server_states: vec![Vec::new(); 3],

@@ -18,7 +18,7 @@ const LEAD_OUT_MS: u64 = 2_500;
 
 /// Keyframes of `[simulated time, playback time]` in milliseconds. Both times increase, and are
 /// interpolated linearly between keyframes.
-pub(super) struct Pacing(pub(super) Vec<[u64; 2]>);
+pub(super) struct Pacing(Vec<[u64; 2]>);
 
 impl Pacing {
     pub(super) fn new(recording: &Recording<'_>) -> Self {
@@ -79,7 +79,7 @@ mod tests {
     #[test]
     fn playback_stretches_milliseconds_and_compresses_hours() {
         let mut recording = empty_recording();
-        let caption = |at| Caption { at, text: String::new(), job: None, kind: CaptionKind::Plain };
+        let caption = |at| Caption { at, text: String::new(), kind: CaptionKind::Plain };
         recording.captions = [1_000, 1_002, 36_000_000].map(caption).into();
         recording.end = 40_000_000;
         let pacing = Pacing::new(&recording);

@@ -1,4 +1,4 @@
-//! Renders the network map as SVG. A [`MapOverlay`] supplies the elements that depend on the state
+//! Renders the network map as SVG. An [`Animator`] supplies the elements that depend on the state
 //! of the run. A card is the box for a server, and a chip is the smaller box for client PCs or
 //! remote fax machines.
 //!
@@ -12,12 +12,13 @@ use std::fmt::Write as _;
 use maud::html;
 
 use super::Topology;
-use super::map::{CHIP_SIZE, Chip, MapLayout, Point, WIRE_OFFSET};
+use super::animated_svg::Animator;
+use super::map::{CHIP_SIZE, Chip, MapLayout, WIRE_OFFSET};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::format::{abbreviate, escape_xml};
 
 /// Returns the legend for the symbols on a map.
-pub(in crate::report) fn map_legend() -> Vec<LegendEntry> {
+pub(super) fn map_legend() -> Vec<LegendEntry> {
     let wire = |class: &str| html! { path.(class) d="M0 4.5h14" {} };
     vec![
         LegendEntry::new(html! { path.l.ink d="M3 0h6l3 3v6H3z" {} }, "fax"),
@@ -30,62 +31,11 @@ pub(in crate::report) fn map_legend() -> Vec<LegendEntry> {
     ]
 }
 
-/// Supplies the state-dependent parts of a map as SVG fragments.
-pub(super) trait MapOverlay {
-    /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
-    /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
-    /// at full utilisation.
-    fn usage_bar(&self, server: usize, is_storage: bool, full_width: i32) -> (i32, String);
-
-    /// Returns the status text of `server`, positioned at `at`.
-    fn server_status(&self, server: usize, at: Point) -> String;
-
-    /// Returns the status text that follows the name of a link. `index` counts the LANs first, then
-    /// the bridges.
-    fn link_status(&self, index: usize) -> String;
-
-    /// Returns the child elements that mark the drawn segment of `lan` while it is congested. The
-    /// result is empty if no such elements are needed.
-    fn congestion_elements(&self, lan: usize) -> String;
-}
-
-/// An overlay of empty elements, which the player script of the HTML page (`animation.js`) fills
-/// in.
-struct ScriptPlaceholders;
-
-impl MapOverlay for ScriptPlaceholders {
-    fn usage_bar(&self, _: usize, _: bool, _: i32) -> (i32, String) {
-        (0, String::new())
-    }
-
-    fn server_status(&self, _: usize, [x, y]: Point) -> String {
-        format!("<text class=\"state b\" x=\"{x}\" y=\"{y}\"/>")
-    }
-
-    fn link_status(&self, index: usize) -> String {
-        format!("<tspan class=\"state b\" data-link=\"{index}\"/>")
-    }
-
-    fn congestion_elements(&self, _: usize) -> String {
-        String::new()
-    }
-}
-
-/// Renders the static map that the player script animates.
-pub(super) fn render_for_script(network: &Topology<'_>, map: &MapLayout) -> String {
-    let [width, height] = map.size;
-    format!(
-        "<svg viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"p\" \
-         role=\"group\"><title>Map of the network</title>{}<g class=\"tokens\"/></svg>",
-        render_map(network, map, &ScriptPlaceholders)
-    )
-}
-
 /// Renders all elements of the map, without an enclosing `<svg>` element.
 pub(super) fn render_map(
     network: &Topology<'_>,
     map: &MapLayout,
-    overlay: &dyn MapOverlay,
+    overlay: &Animator<'_>,
 ) -> String {
     let mut svg = String::new();
     let wires = map
@@ -132,7 +82,7 @@ fn write_link_labels(
     svg: &mut String,
     network: &Topology<'_>,
     map: &MapLayout,
-    overlay: &dyn MapOverlay,
+    overlay: &Animator<'_>,
 ) {
     let [x, y] = map.pstn_line.1;
     let _ = write!(svg, "<text x=\"{x}\" y=\"{}\" text-anchor=\"end\">PSTN</text>", y - 8);
@@ -166,7 +116,7 @@ fn write_server_card(
     network: &Topology<'_>,
     map: &MapLayout,
     index: usize,
-    overlay: &dyn MapOverlay,
+    overlay: &Animator<'_>,
 ) {
     let server = &network.servers[index];
     let ([x, y], [width, height]) = (map.cards[index], map.card_size);

@@ -1,7 +1,7 @@
 //! Self-contained HTML report pages, and the components that they share.
 //!
 //! Each page is a single file that loads no external resources, supports light and dark themes, and
-//! adapts to narrow screens. Only the animation and the what-if page (where readers try other input
+//! adapts to narrow screens. Only animations and the what-if page (where readers try other input
 //! values) need JavaScript.
 //!
 //! The abbreviated CSS classes of charts are explained in `chart::svg`. Outside charts, `n` marks a

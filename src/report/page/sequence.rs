@@ -1,5 +1,5 @@
-//! The report of a run's messages: the sequence chart and the event log. If the user supplied an
-//! expected sequence, its chart is shown beside the run's.
+//! The report of a run's messages: the sequence chart and the event log. If the run differs from
+//! an expected sequence, the chart of that sequence is shown beside the run's.
 
 use maud::html;
 
@@ -76,18 +76,23 @@ pub(crate) fn html_with_headline(
         span { "policy " (format::policy_name(policy)) @if let Some(job) = job { ", job " (job) " only" } }
         (animation::link(files))
     };
-    let caption =
-        "Times are from the start of the run. Each arrow is drawn at the time its message is sent.";
+    let mut caption =
+        "Times are from the start of the run. Each arrow is drawn at the time its message is sent."
+            .to_owned();
+    let differing = expected.filter(|expected| !expected.same);
+    if let Some(ExpectedChart { file, same: true, .. }) = expected {
+        caption = format!("The run matches {file}. {caption}");
+    }
+    let run_chart =
+        super::sequence_chart(chart, "Message sequence", &caption, &[MESSAGES_FILE, CHART_FILE]);
     let body = html! {
         (page_header(&context_line, result, cause, &[]))
-        div.beside[expected.is_some()] {
-            (super::sequence_chart(chart, "Message sequence", caption, &[MESSAGES_FILE, CHART_FILE]))
-            @if let Some(ExpectedChart { chart, file, same: is_match }) = expected {
-                (super::sequence_chart(chart, if *is_match { "Expected sequence" } else { "Expected sequence (differs)" }, &format!(
-                    "From {file}. {}", if *is_match { "The run matches it." } else { "The run does not match it." }
-                ), &[]))
+        @if let Some(ExpectedChart { chart, file, .. }) = differing {
+            div.beside {
+                (run_chart)
+                (super::sequence_chart(chart, "Expected sequence (differs)", &format!("From {file}. The run does not match it."), &[]))
             }
-        }
+        } @else { (run_chart) }
         @if let Some(diagram) = diagram { section { (super::site_figure(diagram, "")) } }
         section {
             (collapsible("Event log", "of the run", &html! { pre { @for line in story { (line) "\n" } } }))
@@ -102,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn expected_sequence_is_shown_beside_the_actual_one() {
+    fn expected_sequence_is_shown_only_if_the_run_differs() {
         let report = SequenceReport {
             title: "Two",
             rules: "seed",
@@ -126,12 +131,10 @@ mod tests {
             html(&SequenceReport { described: Some(expected), ..report }, origin)
         };
         let matching = page(&expected);
-        assert!(
-            matching.contains("class=\"beside\"") && matching.contains("<svg>text</svg>"),
-            "{matching}"
-        );
-        assert!(matching.contains("From two.letters. The run matches it."), "{matching}");
+        assert!(!matching.contains("<svg>text</svg>"), "{matching}");
+        assert!(matching.contains("The run matches two.letters."), "{matching}");
         let differing = page(&ExpectedChart { same: false, ..expected });
+        assert!(differing.contains("<svg>text</svg>"), "{differing}");
         assert!(differing.contains("The run does not match it."), "{differing}");
     }
 }

@@ -4,7 +4,8 @@
 use std::fmt::Write;
 
 use super::{
-    BarState, GAP_HEIGHT, Layout, NAME_BOX_WIDTH, Row, SequenceChart, StateBar, TOP_MARGIN,
+    BarState, CallBar, ChartLabels, GAP_HEIGHT, Layout, NAME_BOX_WIDTH, Row, SequenceChart,
+    StateBar, TOP_MARGIN,
 };
 use crate::report::format::escape_xml;
 
@@ -13,10 +14,18 @@ const LIFELINE_TOP: usize = TOP_MARGIN - 28;
 const BAR_WIDTH: usize = 8;
 /// Distance of an outage bar to the left of its lifeline.
 const OUTAGE_BAR_OFFSET: usize = 14;
+/// Further simultaneous calls of a lifeline share this lane.
+const LAST_LANE: usize = 3;
 const MIN_BAR_HEIGHT: f64 = 6.0;
 
 /// Draws the name boxes, lifelines and state bars.
-pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, roles: &[&str], layout: &Layout) {
+pub(super) fn draw(
+    svg: &mut String,
+    chart: &SequenceChart<'_>,
+    labels: &ChartLabels,
+    layout: &Layout,
+) {
+    let roles = &labels.roles;
     let box_height = if roles.is_empty() { 28 } else { 42 };
     let gaps = chart.rows.iter().zip(&layout.row_centres);
     let gaps = gaps.filter(|(row, _)| matches!(row, Row::Gap(_)));
@@ -41,11 +50,18 @@ pub(super) fn draw(svg: &mut String, chart: &SequenceChart<'_>, roles: &[&str], 
             );
         }
     }
-    for &StateBar { on: lifeline, state, from, to } in chart.bars {
-        let [top, bottom] = [from, to]
-            .map(|row_position| layout.row_y(row_position).min(layout.lifeline_bottom as f64));
-        let padding = (MIN_BAR_HEIGHT - (bottom - top)).max(0.0) / 2.0;
-        draw_bar(svg, state, layout.lifeline_x(lifeline), top - padding, bottom + padding);
+    for bar in chart.bars {
+        let x = layout.lifeline_x(bar.on);
+        // The CSS class `out` is the hatching for outages.
+        match bar.state {
+            BarState::Call => draw_bar(svg, bar, "call", x - BAR_WIDTH / 2, layout),
+            BarState::Broken => draw_bar(svg, bar, "out", x - OUTAGE_BAR_OFFSET, layout),
+        }
+    }
+    for CallBar { bar, lane, is_handover } in &labels.calls {
+        let left =
+            layout.lifeline_x(bar.on) - BAR_WIDTH / 2 + lane.min(&LAST_LANE) * (BAR_WIDTH + 1);
+        draw_bar(svg, bar, if *is_handover { "f help" } else { "call" }, left, layout);
     }
 }
 
@@ -63,14 +79,11 @@ fn draw_lifeline(svg: &mut String, x: usize, bottom_y: usize, gaps: &[(usize, us
     }
 }
 
-/// Draws a state bar for the lifeline at `x`.
-fn draw_bar(svg: &mut String, state: BarState, x: usize, top: f64, bottom: f64) {
-    // The CSS class `out` is the hatching for outages.
-    let (class, left) = match state {
-        BarState::Call => ("call", x - BAR_WIDTH / 2),
-        BarState::Broken => ("out", x - OUTAGE_BAR_OFFSET),
-    };
-    let height = bottom - top;
+fn draw_bar(svg: &mut String, bar: &StateBar, class: &str, left: usize, layout: &Layout) {
+    let [from_y, to_y] = [bar.from, bar.to]
+        .map(|row_position| layout.row_y(row_position).min(layout.lifeline_bottom as f64));
+    let height = (to_y - from_y).max(MIN_BAR_HEIGHT);
+    let top = (from_y + to_y - height) / 2.0;
     let _ = writeln!(
         svg,
         "<rect class=\"{class}\" x=\"{left}\" y=\"{top:.1}\" width=\"{BAR_WIDTH}\" height=\"{height:.1}\"/>"

@@ -3,12 +3,15 @@
 //!
 //! - `axis`: name boxes, lifelines and state bars (the periods of calls and outages).
 //! - `rows`: messages and other events.
+//! - `labels`: the additions to a [`SequenceChart`], such as notes on what a server has found.
 
 mod axis;
+mod labels;
 mod rows;
 
 use maud::{PreEscaped, html};
 
+pub(crate) use self::labels::{ArrowLabel, CallBar, ChartLabels, Note, NoteTone, Tint};
 use super::chart::svg::{self, standalone_svg};
 use super::format::Timestamp;
 use super::sequence::MarkKind;
@@ -28,15 +31,6 @@ pub struct SequenceChart<'a> {
     pub rows: &'a [Row],
     /// The state bars, in any order.
     pub bars: &'a [StateBar],
-}
-
-/// The labels of a chart's lifelines and messages. Either list may be empty.
-#[derive(Debug, Default)]
-pub(crate) struct ChartLabels {
-    /// The kind of each participant, such as "client".
-    pub(crate) roles: Vec<&'static str>,
-    /// The fax that each arrow concerns, from top to bottom.
-    pub(crate) jobs: Vec<Option<u32>>,
 }
 
 /// A row of a chart.
@@ -143,6 +137,10 @@ const TOP_MARGIN: usize = 58;
 const ROW_HEIGHT: usize = 34;
 /// Height of a [`Row::Gap`].
 const GAP_HEIGHT: usize = 24;
+/// Extra height of a row whose arrow has a note.
+const NOTE_HEIGHT: usize = 28;
+/// Width of the margin for the numbers of paragraphs.
+const PARAGRAPH_WIDTH: usize = 44;
 const NAME_BOX_WIDTH: usize = 120;
 /// Approximate width of a character in an arrow's label.
 const LABEL_CHAR_WIDTH: usize = 6;
@@ -173,12 +171,18 @@ struct Layout {
 }
 
 impl Layout {
-    fn new(chart: &SequenceChart<'_>) -> Self {
+    fn new(chart: &SequenceChart<'_>, labels: &ChartLabels) -> Self {
         let SequenceChart { names, rows, .. } = chart;
         let is_untimed = |row: &Row| matches!(row, Row::Arrow(Arrow { at: None, .. }));
         let timestamp_width = if rows.iter().all(is_untimed) { 0 } else { TIMESTAMP_WIDTH };
         let mut bottom = TOP_MARGIN;
+        let mut arrow_labels = labels.arrows.iter();
         let row_centres = rows.iter().map(|row| {
+            if matches!(row, Row::Arrow(_))
+                && arrow_labels.next().is_some_and(|label| label.note.is_some())
+            {
+                bottom += NOTE_HEIGHT;
+            }
             let height = if matches!(row, Row::Gap(_)) { GAP_HEIGHT } else { ROW_HEIGHT };
             bottom += height;
             bottom - height / 2
@@ -195,10 +199,11 @@ impl Layout {
         let column_width = label_widths.fold(MIN_COLUMN_WIDTH, usize::max).min(MAX_COLUMN_WIDTH);
         let longest_name = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
         let narrowest = (longest_name * NAME_CHAR_WIDTH).max(NAME_BOX_WIDTH + 3);
-        let available = (PAGE_WIDTH - left - RIGHT_MARGIN) / (names.len().max(2) - 1);
+        let right_margin = RIGHT_MARGIN + if labels.has_paragraphs() { PARAGRAPH_WIDTH } else { 0 };
+        let available = (PAGE_WIDTH - left - right_margin) / (names.len().max(2) - 1);
         let column_width = column_width.min(available.max(narrowest));
         let layout = Self { left, column_width, row_centres, lifeline_bottom, bottom, width: 0 };
-        let lifelines_width = layout.lifeline_x(names.len().max(2) - 1) + RIGHT_MARGIN;
+        let lifelines_width = layout.lifeline_x(names.len().max(2) - 1) + right_margin;
         let width =
             rows.iter().map(|row| layout.required_width(row)).fold(lifelines_width, usize::max);
         Self { width, ..layout }
@@ -248,15 +253,14 @@ pub fn draw(chart: &SequenceChart<'_>) -> String {
     draw_labelled(chart, &ChartLabels::default())
 }
 
-/// Like [`draw`], with the roles of the lifelines. If there are several faxes, each arrow has the number
-/// and the colour of its own.
+/// Like [`draw`], with `labels`.
 pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> String {
-    let layout = Layout::new(chart);
-    let jobs = labels.jobs.iter().flatten();
-    let jobs = if jobs.clone().min() == jobs.max() { &[] } else { &labels.jobs[..] };
+    let layout = Layout::new(chart, labels);
     let mut svg = String::new();
-    axis::draw(&mut svg, chart, &labels.roles, &layout);
-    rows::draw(&mut svg, chart.rows, jobs, &layout);
+    labels.draw_tints(&mut svg, &layout);
+    axis::draw(&mut svg, chart, labels, &layout);
+    rows::draw(&mut svg, chart.rows, labels, &layout);
+    labels.draw_notes_and_paragraphs(&mut svg, chart.rows, &layout);
     let alt_text = format!("{}: sequence chart", chart.title);
     let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
     standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
@@ -278,6 +282,7 @@ pub(crate) fn legend(markup: &str) -> Vec<svg::LegendEntry> {
         ("lan", LegendEntry::new(line_sample("lan"), "over the LAN")),
         ("pstn", LegendEntry::new(line_sample("pstn"), "over the PSTN")),
         ("call", LegendEntry::swatch("work", "in a call")),
+        ("fax help", LegendEntry::swatch("help", "handover to a peer")),
         ("out", LegendEntry::hatched("down or partly failed")),
         ("timer", LegendEntry::centred(&timer, "timeout")),
         (

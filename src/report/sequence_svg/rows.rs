@@ -5,29 +5,43 @@
 
 use std::fmt::Write;
 
-use super::{Arrow, ArrowEnd, Layout, NAME_BOX_WIDTH, PADDING, ROW_HEIGHT, Row, TEXT_OFFSET};
+use super::{
+    Arrow, ArrowEnd, ChartLabels, Layout, NAME_BOX_WIDTH, PADDING, ROW_HEIGHT, Row, TEXT_OFFSET,
+};
 use crate::report::format::escape_xml;
 use crate::report::sequence::MarkKind;
 
 /// Half the width of the cross that marks a lost message.
 const CROSS_RADIUS: usize = 6;
 
-/// The CSS classes of the colours that faxes take in turn.
-const JOB_COLOURS: [&str; 5] = ["slow", "work", "help", "good", "other"];
+/// The CSS classes of the colours that faxes take in turn. Orange is kept for handovers.
+const JOB_COLOURS: [&str; 4] = ["slow", "work", "good", "other"];
 
-/// Draws all rows. `jobs` has the fax of each arrow, or is empty.
-pub(super) fn draw(svg: &mut String, rows: &[Row], jobs: &[Option<u32>], layout: &Layout) {
+/// Draws all rows. If there are several faxes, each arrow has the number and the colour of its own.
+pub(super) fn draw(svg: &mut String, rows: &[Row], labels: &ChartLabels, layout: &Layout) {
     // Slanted arrows cross other rows, so draw all arrows first, underneath the text.
-    let mut jobs = jobs.iter();
+    let has_several_faxes = labels.has_several_faxes();
+    let mut arrow_labels = labels.arrows.iter();
     for (row, &y) in rows.iter().zip(&layout.row_centres) {
         let Row::Arrow(arrow) = row else { continue };
-        let Some(&Some(job)) = jobs.next() else {
-            draw_arrow(svg, arrow, y, layout);
-            continue;
+        let label = arrow_labels.next().cloned().unwrap_or_default();
+        let shown_job = if has_several_faxes { label.job } else { None };
+        let colour = match shown_job {
+            _ if label.is_handover => "help",
+            Some(job) => JOB_COLOURS[job as usize % JOB_COLOURS.len()],
+            None => {
+                draw_arrow(svg, arrow, y, layout);
+                continue;
+            }
         };
-        let _ = write!(svg, "<g class=\"fax {}\">", JOB_COLOURS[job as usize % JOB_COLOURS.len()]);
+        let _ = write!(svg, "<g class=\"fax {colour}\">");
+        if label.is_handover && arrow.end == ArrowEnd::Level {
+            draw_highlight(svg, arrow, y, layout);
+        }
         draw_arrow(svg, arrow, y, layout);
-        draw_job_number(svg, job, layout.lifeline_x(arrow.from), y);
+        if let Some(job) = shown_job {
+            draw_job_number(svg, job, layout.lifeline_x(arrow.from), y);
+        }
         svg.push_str("</g>\n");
     }
     for (row, &y) in rows.iter().zip(&layout.row_centres) {
@@ -58,6 +72,16 @@ pub(super) fn draw(svg: &mut String, rows: &[Row], jobs: &[Option<u32>], layout:
 /// Returns the CSS class for the network that carries `arrow`.
 fn medium_class(arrow: &Arrow) -> &'static str {
     if arrow.pstn { "pstn" } else { "lan" }
+}
+
+/// Draws a band behind a level `arrow`, so that it also stands out without colour.
+fn draw_highlight(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
+    let from = layout.lifeline_x(arrow.from);
+    let to = layout.lifeline_x(arrow.to);
+    let _ = write!(
+        svg,
+        "<path class=\"l\" stroke-width=\"10\" opacity=\".3\" d=\"M{from},{y} H{to}\"/>"
+    );
 }
 
 /// Draws the number of a fax at the start of its arrow, and below the arrow's label.

@@ -365,6 +365,8 @@ pub(crate) struct JobTable {
     only_pinned: BTreeSet<JobId>,
     /// Reference counts, indexed by slot.
     references: JobRefCounts,
+    /// The jobs that may have changed since the last [`Self::take_changed`], once that has been called.
+    changed: Option<Vec<JobId>>,
 }
 
 /// Keeps jobs alive until a stopped server has replayed its journal, the durable log from which it
@@ -489,7 +491,22 @@ impl JobTable {
     #[inline]
     pub(crate) fn get_mut(&mut self, id: JobId) -> &mut Job {
         let slot = self.slot(id).expect("a referenced job is alive");
+        if let Some(changed) = &mut self.changed {
+            note_change(changed, id);
+        }
         &mut self.slots[slot]
+    }
+
+    /// Replaces the contents of `jobs` with those that may have changed since the previous call.
+    pub(crate) fn take_changed(&mut self, jobs: &mut Vec<JobId>) {
+        jobs.clear();
+        match &mut self.changed {
+            Some(changed) => std::mem::swap(changed, jobs),
+            None => {
+                jobs.extend(self.iter().map(|job| job.id));
+                self.changed = Some(Vec::new());
+            }
+        }
     }
 
     /// Returns a reference that keeps the job alive.
@@ -630,6 +647,14 @@ impl JobTable {
             .iter()
             .filter(|&&slot| slot != REMOVED)
             .map(move |&slot| &slots[slot as usize])
+    }
+}
+
+#[cold]
+#[inline(never)]
+fn note_change(changed: &mut Vec<JobId>, id: JobId) {
+    if changed.last() != Some(&id) {
+        changed.push(id);
     }
 }
 

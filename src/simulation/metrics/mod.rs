@@ -15,6 +15,7 @@ pub(crate) mod inspection;
 mod on_time;
 mod outcomes;
 pub(crate) mod service;
+pub(crate) mod state_recorder;
 mod takeovers;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
@@ -339,6 +340,8 @@ impl Observer for MetricsCollector {
             | AnnotationKind::CallSummary { .. }
             | AnnotationKind::Turnaround(_)
             | AnnotationKind::Backlog(_)
+            | AnnotationKind::Congestion(..)
+            | AnnotationKind::PeerCallOver(_)
             | AnnotationKind::Call(..)
             | AnnotationKind::PartChanged { .. }
             | AnnotationKind::V34Call(_) => {}

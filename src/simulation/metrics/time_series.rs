@@ -7,6 +7,7 @@
 use crate::ids::ServerId;
 use crate::ordering::CompactMap;
 use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
     LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
@@ -261,17 +262,44 @@ pub(crate) fn results_with_time_series(
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Option<(Results, TimeSeries)> {
+    run_sampled(scenario, observer, progress, None)
+}
+
+/// Like [`results_with_time_series`], with the history of the site's state unless the site is too large.
+pub(crate) fn results_with_state_history(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    progress: Progress,
+) -> Option<(Results, TimeSeries, Option<StateHistory>)> {
+    let mut history = None;
+    let (results, time_series) = run_sampled(scenario, observer, progress, Some(&mut history))?;
+    Some((results, time_series, history))
+}
+
+/// Also records the site's state into `history`, if that is given.
+fn run_sampled(
+    scenario: &Scenario,
+    observer: &mut dyn Observer,
+    progress: Progress,
+    history: Option<&mut Option<StateHistory>>,
+) -> Option<(Results, TimeSeries)> {
     let mut recorder = TimeSeriesRecorder::new(scenario);
     let mut simulation = Simulation::measured(scenario, (&mut recorder, observer));
-    let simulation = simulation.core_mut();
+    if history.is_some() {
+        simulation.record_state();
+    }
     let measured_nanos = scenario.length.as_nanos() - scenario.warm_up.as_nanos();
     let mut snapshots = Vec::with_capacity(INTERVAL_COUNT + 1);
     for boundary in 0..=INTERVAL_COUNT {
-        let until = simulation.context.end_of_interval(boundary, INTERVAL_COUNT);
-        keep_limit_error(simulation.run_until(until, progress))?;
-        snapshots.push(IntegralSnapshot::capture(simulation));
+        let run = simulation.core_mut();
+        let until = run.context.end_of_interval(boundary, INTERVAL_COUNT);
+        keep_limit_error(run.run_until(until, progress))?;
+        snapshots.push(IntegralSnapshot::capture(run));
     }
-    let finished = simulation.finish_measured();
+    if let Some(history) = history {
+        *history = simulation.take_state_history();
+    }
+    let finished = simulation.core_mut().finish_measured();
     let results = finished.results(scenario);
     let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
     let sites = scenario.sites();

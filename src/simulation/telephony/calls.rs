@@ -20,7 +20,7 @@ use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, Input, Message};
 use crate::record::causes::Cause;
-use crate::record::events::{AnnotationKind, Obstacle};
+use crate::record::events::{AnnotationKind, FinishedPeerCall, Obstacle};
 use crate::scenario::Scenario;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::jobs::ReadState;
@@ -256,6 +256,7 @@ impl Core<'_, '_> {
         remote: RemoteEnd,
         source: ChannelSource,
     ) -> u32 {
+        self.servers[server].lines.count_assignment();
         let is_dialled = !matches!(source, ChannelSource::Continued(_));
         let (stage, first_stage_time) = if is_dialled {
             first_stage(&self.servers, self.context.scenario, (server, line), remote)
@@ -307,15 +308,11 @@ impl Core<'_, '_> {
                 times = times.spread_over_pages(page_count);
             }
         }
-        let timing = match kind {
-            CallKind::Incoming | CallKind::Outgoing => self.servers[server].behaviour.call_timing,
-            _ => CallTiming::Minimal,
-        };
         let call_id = self.telephony.calls.add(Call {
             kind,
             job: job.map(|job| self.faxes.reference(job)),
             times,
-            timing,
+            timing: self.call_timing(kind, server),
             batch: None,
             is_continued: false,
             encoding,
@@ -361,6 +358,13 @@ impl Core<'_, '_> {
             self.telephony.schedule_call_step(&mut self.context, call_id, first_stage_time);
         }
         call_id
+    }
+
+    fn call_timing(&self, kind: CallKind, server: ServerId) -> CallTiming {
+        match kind {
+            CallKind::Incoming | CallKind::Outgoing => self.servers[server].behaviour.call_timing,
+            _ => CallTiming::Minimal,
+        }
     }
 
     /// Seizes the trunk channels for a new call of `server`, and those of a called peer.
@@ -523,6 +527,16 @@ impl Core<'_, '_> {
         }
         if let Some(participants) = call.participants() {
             self.emit_for_job(participants.job, TraceEvent::CallEnds(participants));
+        }
+        if let RemoteEnd::Server(peer, peer_line) = call.remote {
+            self.emit_annotation(AnnotationKind::PeerCallOver(FinishedPeerCall {
+                server: call.server,
+                line: call.line,
+                peer,
+                peer_line,
+                job: call.try_job(),
+                dialled_at: call.dialled_at,
+            }));
         }
         if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
             && call.answered_at.is_some()

@@ -1,51 +1,70 @@
-// Uses a film as a user does, and writes down what is seen.
+// Uses an animation as a reader does, and writes down what is drawn. MOMENTS are seconds of the run.
 (async () => {
   const find = selector => document.querySelector(selector);
-  const all = selector => [...document.querySelectorAll(selector)];
+  const findAll = (selector, root = document) => [...root.querySelectorAll(selector)];
   const wait = time => new Promise(done => setTimeout(done, time));
-  const seen = { levels: [], most: 0 };
+  const position = () => Number(find('.timeline').getAttribute('aria-valuenow'));
+  const number = element => Number(element?.textContent.replace(/\D/g, '') ?? 0);
 
-  const begun = +find('#at').value;
+  function readCard(card) {
+    return {
+      waiting: number(card.querySelector('.count')),
+      sheets: findAll('.sheet', card).length,
+      isStopped: card.querySelector('.down:not(.slot)') !== null,
+      slots: findAll('.slot', card).map(slot => ({ kind: slot.classList[1], tooltip: slot.textContent })),
+    };
+  }
+
+  function readFrame(frame) {
+    return {
+      name: frame.querySelector('h3').firstChild.textContent.trim(),
+      summary: frame.querySelector('.now').textContent,
+      cards: findAll('.server-card', frame).map(readCard),
+      outside: number(frame.querySelector('.at-clients .count')) + number(frame.querySelector('.at-callers .count')),
+      arcs: findAll('.arc', frame).length,
+      messages: findAll('.message', frame).length,
+    };
+  }
+
+  async function goTo(seconds) {
+    const hasChanged = new Promise(done => addEventListener('hashchange', done, { once: true }));
+    location.hash = seconds;
+    await hasChanged;
+  }
+
+  const seen = { moments: [], steps: [] };
+  seen.openedAt = position();
+  seen.opening = findAll('.frame').map(readFrame);
+  seen.faxesPerSheet = number(find('#film .legend li')) || 1;
+  await wait(300);
+  seen.isPaused = position() === seen.openedAt;
+
+  while (find('.next') && seen.steps.at(-1)?.at !== position()) {
+    seen.steps.push({ at: position(), frame: readFrame(find('.frame')) });
+    find('.next').click();
+  }
+  for (const seconds of MOMENTS) {
+    await goTo(seconds);
+    seen.moments.push(findAll('.frame').map(readFrame));
+  }
+
+  await goTo('1.5');
+  const picture = find('.site').innerHTML;
+  find('.play').click();
   await wait(500);
-  const later = +find('#at').value;
-  find('#play').click();
-  await wait(100);
-  const stopped = +find('#at').value;
-  await wait(100);
-  seen.plays = later > begun && +find('#at').value === stopped;
+  find('.play').click();
+  const stoppedAt = position();
+  await wait(200);
+  seen.playsAndPauses = stoppedAt > 1.5 && position() === stoppedAt;
 
-  for (const instant of INSTANTS) {
-    const there = new Promise(done => addEventListener('hashchange', done, { once: true }));
-    if (location.hash !== '#' + instant / 1000) {
-      location.hash = instant / 1000;
-      await there;
-    }
-    seen.levels.push(all('#servers tbody tr').map(row =>
-      [parseInt(row.cells[1].textContent), +row.cells[2].textContent, +row.cells[3].dataset.octets]));
-  }
+  const chart = find('.timeline .lane').getBoundingClientRect();
+  find('.timeline').dispatchEvent(new PointerEvent('pointerdown', { buttons: 1, clientX: chart.left + chart.width / 2 }));
+  seen.middle = position();
+  await goTo('1.50');
+  seen.dependsOnlyOnTime = find('.site').innerHTML === picture;
 
-  all('#marks button').find(mark => mark.title.includes(' over to ')).click();
-  seen.takeover = find('#now').textContent;
-  const fax = find('.of:not([hidden]) .document');
-  seen.followed = +fax.textContent;
-  fax.dispatchEvent(new MouseEvent('click'));
-  seen.story = all('#story li').map(line => line.textContent);
-  find('#all').click();
-
-  find('.of:not([hidden]) .server').dispatchEvent(new MouseEvent('click'));
-  seen.server = find('#whom').textContent;
-
-  const slider = find('#at');
-  find('#speed').value = all('#speed option').at(-1).value;
-  find('#speed').dispatchEvent(new Event('change'));
-  for (let part = 0; part <= 100; part++) {
-    slider.value = slider.max * part / 100;
-    slider.dispatchEvent(new Event('input'));
-    seen.most = Math.max(seen.most, find('.of:not([hidden]) .tokens').childElementCount);
-  }
-
-  const said = document.createElement('pre');
-  said.id = 'seen';
-  said.textContent = JSON.stringify(seen);
-  document.body.append(said);
+  const output = document.createElement('pre');
+  output.id = 'seen';
+  output.textContent = JSON.stringify(seen);
+  document.body.append(output);
 })();

@@ -7,7 +7,7 @@
 //!
 //! In paths and options, `seed` stands for the patent's policy, not for a random seed.
 
-mod animation;
+pub(crate) mod animation;
 #[cfg(all(feature = "what-if", unix))]
 mod what_if;
 

@@ -158,12 +158,8 @@ fn first_command_fits_one_screen_and_prints_report_path() {
     assert!(printed.lines().count() <= 24, "{printed}");
     let page = folder.path().join("index.html");
     assert!(page.is_file() && printed.contains(&page.display().to_string()), "{printed}");
-    assert!(folder.path().join(FIRST_CHART).is_file());
+    assert!(fs::read_to_string(page).expect("the page is readable").contains("id=\"film\""));
 }
-
-/// The file name of a chart in the report of the README's first command.
-#[cfg(target_os = "linux")]
-const FIRST_CHART: &str = "load-balance.svg";
 
 #[test]
 #[ignore = "makes thousands of runs"]

@@ -95,6 +95,28 @@ fn published_capacity_plan_for_an_office() {
     browser::assert_printed_sheets(&report, 1);
 }
 
+/// `reports/regenerate` takes the README's first picture from this page, at the same moment.
+#[test]
+#[ignore = "compares a published report"]
+fn published_first_picture_matches_its_caption() {
+    let command = ["compare", "scenarios/failed-modem.toml", "--policy", "conventional,patent"];
+    let report = generate_and_publish(&command, 0, "reports/failed-modem");
+    let Some(observed) = browser::animation::observe(&report.path().join("index.html"), &[8_840.0])
+    else {
+        return;
+    };
+    let [alone, together] = &observed.moments[0][..] else { panic!("{observed:?}") };
+    let caption = format!(
+        "{} faxes wait while {} lines are idle. With the patent's takeover, {} wait.",
+        alone.backlog(),
+        alone.count_slots("idle"),
+        together.backlog()
+    );
+    let readme =
+        fs::read_to_string(repository().join("README.md")).expect("the README is readable");
+    assert!(readme.contains(&caption), "the caption should end with: {caption}");
+}
+
 #[test]
 #[ignore = "compares a published report"]
 fn published_study_of_neighbours() {

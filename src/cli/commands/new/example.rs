@@ -61,6 +61,7 @@ const EXAMPLES: &[Example] = &[
     example!("two-data-centres"),
     example!("three-offices"),
     example!("three-departments"),
+    example!("failed-modem"),
     example!("hospital-2026"),
     example!("office-1993"),
     Example {

@@ -15,12 +15,11 @@ use crate::cli::runner::ConsoleDriver;
 use crate::cli::{ScenarioArguments, help_footer};
 use crate::ids::JobId;
 use crate::report::headline::pluralise;
-use crate::report::sequence_mermaid;
 use crate::simulation::{Outcome, Settlement};
 use crate::systems::Rules;
 use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::animation::{self, AnimatedSvg};
-use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS, RenderFn};
+use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS};
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{ScenarioRun, TraceError, TraceSource, chrome, story, text};
 use crate::verify::fuzz::scenario_trial::{self, Scope};
@@ -228,10 +227,8 @@ pub(super) fn print_trace<P: TraceSource>(
             text::write_chart(source, job, width, &mut screen::stream())?
         }
         TraceFormat::Story => story::write(source, job, &mut screen::stream())?,
-        TraceFormat::Svg => print_chart(source, job, chart_image::render_svg)?,
-        TraceFormat::Mermaid => print_chart(source, job, |chart, _, omitted| {
-            sequence_mermaid::write_truncated(chart, omitted)
-        })?,
+        TraceFormat::Svg => print_chart::<P>(&chart_image::draw_svg(source, job)?)?,
+        TraceFormat::Mermaid => print_chart::<P>(&chart_image::draw_mermaid(source, job)?)?,
         TraceFormat::Letters => text::write_letters(source, job, &mut screen::stream())?,
         TraceFormat::Json => text::write_json(source, job, &mut screen::stream())?,
     })
@@ -246,17 +243,12 @@ pub(super) fn animate(run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, 
     screen::print(&svg).map(|()| transfer_count)
 }
 
-fn print_chart<P: TraceSource>(
-    source: &P,
-    job: Option<JobId>,
-    render: RenderFn,
-) -> Result<u64, Failure> {
-    let ChartImage { total_rows, text } = chart_image::draw_with(source, job, render)?;
-    if total_rows > 0 {
-        screen::print(&text)?;
-        warn_if_truncated::<P>(total_rows);
+fn print_chart<P: TraceSource>(chart: &ChartImage) -> Result<u64, Failure> {
+    if chart.total_rows > 0 {
+        screen::print(&chart.text)?;
+        warn_if_truncated::<P>(chart.total_rows);
     }
-    Ok(total_rows)
+    Ok(chart.total_rows)
 }
 
 /// Prints a note to standard error if a chart cannot show all of its `total_rows`.

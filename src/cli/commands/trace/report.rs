@@ -1,7 +1,7 @@
 //! `faxsim trace --report`: writes a page with a run's sequence chart and its story (the events in
 //! sentences). The chart and the story are also written as separate files, and the messages as CSV.
-//! If `NAME.letters` exists next to `NAME.toml`, the page also charts the expected message sequence
-//! from that file.
+//! If `NAME.letters` exists next to `NAME.toml`, the page says whether the run matches it, and
+//! charts its sequence if not.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -16,9 +16,9 @@ use crate::report::{csv, page};
 use crate::scenario::LoadedScenario;
 use crate::study_store::fingerprint::fingerprint;
 use crate::test_runner::LETTERS_EXTENSION;
-use crate::trace::chart_image::{ChartImage, draw_svg};
+use crate::trace::chart_image::{ChartImage, draw_svg_with_paragraphs};
 use crate::trace::report::{
-    collect_messages, csv_row, expected_sequence_svg, headline, mismatch_headline,
+    collect_messages, csv_row, expected_sequence_svg, headline, match_paragraphs, mismatch_headline,
 };
 use crate::trace::{ScenarioRun, animation, story};
 use crate::verify::letters::{self, ExpectedMessage, parse};
@@ -45,30 +45,32 @@ impl Trace {
         }
         let Some(mut report) = self.report.start(&command)? else { return Ok(0) };
         let (run, job) = (ScenarioRun::new(scenario, &ConsoleDriver), self.job.map(JobId));
-        let ChartImage { total_rows, text: chart } = draw_svg(&run, job)?;
+        let messages = collect_messages(&run, job)?;
+        let actual: Vec<_> = messages
+            .iter()
+            .map(|(_, departure)| letters::format_line(scenario, departure))
+            .collect();
+        // The file may have gaps, which match any messages. The segments are the parts between
+        // the gaps.
+        let segments = expected.as_ref().and_then(|file| letters::parse_segments(&file.text).ok());
+        let paragraphs = segments.as_ref().and_then(|segments| match_paragraphs(segments, &actual));
+        let ChartImage { total_rows, text: chart } =
+            draw_svg_with_paragraphs(&run, job, paragraphs.as_deref().unwrap_or_default())?;
         if total_rows == 0 {
             return Ok(0);
         }
         warn_if_truncated::<ScenarioRun<'_>>(total_rows);
-        let messages = collect_messages(&run, job)?;
         let story = story::lines(&run, job, None)?;
-        let mut headline = headline(&run, job)?;
-        let expected_chart = expected.map(|expected| {
-            let actual =
-                messages.iter().map(|(_, departure)| letters::format_line(scenario, departure));
-            let actual: Vec<_> = actual.collect();
-            // The file may have gaps, which match any messages. The segments are the parts between
-            // the gaps.
-            let segments = letters::parse_segments(&expected.text).unwrap_or_default();
-            let is_match = letters::find_missing_segment(&segments, &actual).is_none();
-            if !is_match {
-                headline = mismatch_headline(&expected.name, &segments, &actual);
+        let headline = match expected.as_ref().zip(segments) {
+            Some((file, segments)) if paragraphs.is_none() => {
+                mismatch_headline(&file.name, &segments, &actual)
             }
-            ExpectedChart {
-                chart: expected_sequence_svg(scenario, &expected.messages),
-                same: is_match,
-                file: expected.name,
-            }
+            _ => headline(&run, job)?,
+        };
+        let expected_chart = expected.map(|expected| ExpectedChart {
+            chart: expected_sequence_svg(scenario, &expected.messages),
+            same: paragraphs.is_some(),
+            file: expected.name,
         });
         report.add_text(sequence::CHART_FILE, &chart)?;
         let rows: Vec<_> = messages.iter().map(|(at, it)| csv_row(scenario, *at, it)).collect();

@@ -1,5 +1,6 @@
 //! The report of a study. It opens with the result and a few charts; its tables are folded.
 
+mod first_run;
 mod opening;
 mod overview;
 mod scoreboard;
@@ -94,8 +95,29 @@ pub(crate) struct StudyPage<'a> {
     pub(crate) provenance: &'a StudyProvenance,
 }
 
+/// A page that would be larger has no animation.
+const MAX_ANIMATED_PAGE_BYTES: usize = 1_000_000;
+
 impl StudyPage<'_> {
     pub(crate) fn render(&self) -> String {
+        let chart = self.chart(Topic::FirstRun, Width::Full);
+        if let Some(animation) =
+            first_run::render_animated(self.study, &self.details.first_runs, &chart)
+        {
+            let page = self.render_with(&animation);
+            if page.len() <= MAX_ANIMATED_PAGE_BYTES {
+                return page;
+            }
+        }
+        self.render_with(&chart)
+    }
+
+    /// `first_run` is the content for [`Topic::FirstRun`].
+    fn render_with(&self, first_run: &Markup) -> String {
+        let render_topic = |&(topic, width): &(Topic, Width)| match topic {
+            Topic::FirstRun => first_run.clone(),
+            _ => self.chart(topic, width),
+        };
         let study = self.study;
         let title = if self.provenance.title.is_empty() { "Study" } else { &self.provenance.title };
         let Summary { headline, lead, remarks } = Summary::new(study, self.changes);
@@ -120,12 +142,12 @@ impl StudyPage<'_> {
             @if let Some(duel) = Duel::of(study) { (duel.tiles()) }
             div.overview {
                 @for board in first_boards { (scoreboard::render(board, boards.len() > 1)) }
-                @for &(topic, width) in first_row { (self.chart(topic, width)) }
+                @for topic in first_row { (render_topic(topic)) }
                 @if !remarks.is_empty() { p.lead.full-width { (prose(&remarks)) } }
                 @if let Some(collapse) = study.describe_collapse() { p.harm.full-width { (prose(&collapse)) } }
                 @if !warnings.is_empty() { div.full-width #warnings { @for warning in &warnings { (render_warning(warning)) } } }
                 @for board in further_boards { (scoreboard::render(board, boards.len() > 1)) }
-                @for &(topic, width) in further_rows { (self.chart(topic, width)) }
+                @for topic in further_rows { (render_topic(topic)) }
                 (self.notes())
             }
             section {

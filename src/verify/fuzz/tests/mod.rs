@@ -6,5 +6,6 @@ mod metamorphic;
 mod offices;
 mod relations;
 mod sites;
+mod state_history;
 mod valid_plans;
 mod waste;

@@ -1,5 +1,6 @@
 //! Tests of what the commands print and write.
 
+mod animation;
 mod causes;
 mod edited_files;
 mod first_screen;

@@ -295,6 +295,69 @@ fn an_animation_plays_the_run_on_a_map() {
     );
 }
 
+/// Returns a directory with the patent's fourth embodiment, in which a fax is handed over by a call.
+fn handover_by_call() -> TestDir {
+    let example = crate::support::repository().join("scenarios/seed/embodiment-4.toml");
+    let dir = TestDir::new(&fs::read_to_string(&example).unwrap());
+    fs::copy(example.with_extension("letters"), dir.path("office.letters")).unwrap();
+    dir
+}
+
+#[test]
+fn chrome_trace_has_a_call_between_servers_on_both_lines() {
+    let trace = handover_by_call().faxsim("trace office.toml --format chrome").json();
+    let events = trace.as_array().unwrap();
+    let end =
+        |call: &serde_json::Value| call["ts"].as_f64().unwrap() + call["dur"].as_f64().unwrap();
+    let calls: Vec<_> = events.iter().filter(|event| event["ph"] == "X").collect();
+    let [incoming, calling, called] = calls[..] else { panic!("{calls:?}") };
+    assert_eq!((&calling["pid"], &called["pid"]), (&incoming["pid"], &2.into()));
+    assert_ne!(calling["tid"], incoming["tid"]);
+    assert_eq!((&calling["ts"], &calling["dur"]), (&called["ts"], &called["dur"]));
+    // The last page is passed on only after it has arrived.
+    assert!(end(calling) > end(incoming) + 5e6, "{calls:?}");
+}
+
+#[test]
+fn sequence_chart_shows_what_triggers_each_request_and_answer() {
+    let dir = handover_by_call();
+    dir.faxsim("trace office.toml --report out").expect_success();
+    let chart = fs::read_to_string(dir.path("out/chart.svg")).unwrap();
+    let notes: Vec<_> = chart.split("Self-diagnosis: ").skip(1).collect();
+    let findings =
+        ["disk low, ", "20.0 MiB free", "no disk space to spare", "1 line free", "a line is free"];
+    assert_eq!(notes.len(), findings.len(), "{chart}");
+    assert!(notes.iter().zip(findings).all(|(note, finding)| note.starts_with(finding)), "{chart}");
+    assert_eq!(chart.matches("<rect class=\"tint").count(), 1);
+    assert_eq!(chart.matches("<g class=\"fax help\">").count(), 1, "only the handover is orange");
+    let cited = fs::read_to_string(dir.path("office.letters")).unwrap().matches("# [00").count();
+    assert_eq!(chart.matches(">[00").count(), cited);
+    let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
+    assert!(page.contains("through the PSTN.") && page.contains("and lan11 was congested."));
+    assert!(!page.contains("Expected sequence"));
+    for format in ["mermaid", "text", "json"] {
+        let other = dir.faxsim(&format!("trace office.toml --format {format}")).expect_success();
+        assert!(!other.contains("diagnosis") && !other.contains("is congested"), "{other}");
+    }
+}
+
+#[test]
+fn comparison_has_an_animation_unless_the_page_would_be_too_large() {
+    let dir = TestDir::new(
+        "length = \"8 h\"\n[servers.fax]\ncount = 2\nlines = 40\n[[traffic]]\nrate = \"100 /h\"\n",
+    );
+    for (load, is_animated) in [(1, true), (24, false)] {
+        let options = format!("--policy conventional,patent --replications 2 --set load={load}");
+        dir.faxsim(&format!("compare office.toml {options} --report out{load}")).expect_success();
+        let page = fs::read_to_string(dir.path(&format!("out{load}/index.html"))).unwrap();
+        assert_eq!(page.contains("id=\"film\""), is_animated, "load {load}");
+        assert!(
+            page.len() <= 1_000_000 && page.contains("id=\"first-run-backlog\""),
+            "load {load}"
+        );
+    }
+}
+
 #[test]
 fn long_run_is_rejected_for_animation() {
     let dir = TestDir::new(OFFICE);
@@ -473,15 +536,13 @@ fn report_shows_the_chart_and_the_expected_sequence() {
     assert!(stderr.contains("from before its input was edited"), "{stderr}");
     dir.faxsim("trace office.toml --report page --force").expect_success();
     let with_expected = read("page/index.html");
-    assert!(
-        with_expected.contains("An office, expected sequence")
-            && with_expected.contains("at first"),
-        "{with_expected}"
-    );
-    assert!(with_expected.contains("The run matches it."), "{with_expected}");
+    assert!(!with_expected.contains("expected sequence"), "{with_expected}");
+    assert!(with_expected.contains("The run matches office.letters."), "{with_expected}");
     let mismatching = "trace office.toml --report other --set out.active=false";
     dir.faxsim(mismatching).expect_success();
-    assert!(read("other/index.html").contains("The run does not match it."));
+    let differing = read("other/index.html");
+    assert!(differing.contains("The run does not match it."));
+    assert!(differing.contains("An office, expected sequence") && differing.contains("at first"));
 }
 
 #[test]

@@ -1,0 +1,51 @@
+//! The first run of a study: the animation of two alternatives, and the chart of all backlogs.
+
+use maud::{Markup, html};
+
+use crate::record::ranking::RankedStudy;
+use crate::record::run_details::FirstRun;
+use crate::report::file_names::{FIRST_RUN_FILE, FIRST_RUN_NAME};
+use crate::report::film::{self, FilmRun};
+
+/// Renders the animation of the baseline beside its best rival, together with the `chart` of all
+/// backlogs. Returns `None` unless both runs have their whole history.
+pub(super) fn render_animated(
+    study: &RankedStudy<'_>,
+    first_runs: &[FirstRun],
+    chart: &Markup,
+) -> Option<Markup> {
+    let ranking = study.detailed(study.subject);
+    let mut runs = Vec::new();
+    let mut from_ms = u64::MAX;
+    for member in ranking.baseline_and_best_rival(study.table) {
+        let run = first_runs.iter().find(|run| run.alternative == member)?;
+        let history = run.history.as_ref().filter(|history| !history.is_truncated)?;
+        let name = study.name(&ranking.group, member);
+        let summary = study.policy_summary(&ranking.group, member);
+        runs.push(FilmRun { name, summary, history, messages: None });
+        from_ms = from_ms.min(run.measured.from.ceil_millis());
+    }
+    let heading = match &runs[..] {
+        [baseline, rival] => format!("The first run: {} and {}", baseline.name, rival.name),
+        _ => "The first run".to_owned(),
+    };
+    let caption = if runs.len() > 1 {
+        "One example, with the same random numbers for both. It opens where the backlogs differ most."
+    } else {
+        "One example. It opens at the largest backlog."
+    };
+    let has_further_runs = first_runs.len() > runs.len();
+    Some(html! {
+        @if !has_further_runs { div.film-fallback.full-width { (chart) } }
+        figure.film-figure.full-width hidden {
+            h2 { (heading) (study.condition(&ranking.group)) }
+            p { (caption) " Drag the chart of waiting faxes, or press Play." }
+            (film::render(&runs, from_ms))
+            @if !has_further_runs { div.get {
+                a href=(FIRST_RUN_FILE) { "data" }
+                a href={ (FIRST_RUN_NAME) ".svg" } { "SVG" }
+            } }
+        }
+        @if has_further_runs { (chart) }
+    })
+}

@@ -1,0 +1,323 @@
+//! Records the [`StateHistory`] of a run, from the true state after each event. The cost of an event does
+//! not depend on the number of waiting faxes.
+
+use crate::engine::FastMap;
+use crate::ids::parts::Part;
+use crate::ids::{JobId, LanId, ServerId};
+use crate::network::pstn::LineState;
+use crate::record::state_history::{
+    DiskLevel, ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, StateHistory,
+    Track,
+};
+use crate::scenario::Scenario;
+use crate::simulation::faxes::jobs::{Direction, Job, SubmissionState};
+use crate::simulation::observer::Observer;
+use crate::simulation::servers::site::Site;
+use crate::simulation::telephony::calls::CallKind;
+use crate::simulation::{Core, Simulation};
+use crate::units::{Span, Time};
+
+/// The history ends after this many changes, which take about 1.5 MB in a page.
+const MAX_CHANGES: usize = 400_000;
+
+/// A site with more servers gets no history, because its picture would be unreadable.
+pub(crate) const MAX_DRAWN_SERVERS: usize = 200;
+
+/// The place at which a fax of the backlog waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Place {
+    Server(ServerId),
+    Client,
+    Caller,
+}
+
+#[derive(Debug)]
+pub(crate) struct StateRecorder {
+    history: StateHistory,
+    change_count: usize,
+    places: FastMap<JobId, Place>,
+    /// The faxes whose place the current event may have changed.
+    changed_jobs: Vec<JobId>,
+    /// For each server, a summary of its lines that changes whenever the use of one does.
+    line_summaries: Vec<Option<[u32; 4]>>,
+    /// The present impairments, each with its index in the history.
+    open_impairments: Vec<(Impairment, usize)>,
+}
+
+impl StateRecorder {
+    fn new(scenario: &Scenario) -> Self {
+        let mut servers = Vec::new();
+        for site in scenario.sites() {
+            servers.push(ServerHistory {
+                lan: site.lan.id().index(),
+                capacity: site.storage,
+                low_water: site.low_water,
+                waiting: Track::default(),
+                disk: Track::default(),
+                lines: vec![Track::default(); site.lines as usize],
+                name: site.name,
+            });
+        }
+        let mut bridges = Vec::new();
+        for bridge in &scenario.bridges {
+            let joined_lans = bridge.joins.iter().map(|lan| lan.id().index());
+            bridges.push((bridge.name.clone(), joined_lans.collect()));
+        }
+        Self {
+            line_summaries: vec![None; servers.len()],
+            history: StateHistory {
+                start: scenario.known_start(),
+                end: (Time::ZERO + scenario.length).ceil_millis(),
+                is_truncated: false,
+                fax_count: 0,
+                lans: scenario.lans.iter().map(|lan| lan.name.clone()).collect(),
+                bridges,
+                servers,
+                at_clients: Track::default(),
+                at_callers: Track::default(),
+                impairments: Vec::new(),
+            },
+            change_count: 0,
+            places: FastMap::default(),
+            changed_jobs: Vec::new(),
+            open_impairments: Vec::new(),
+        }
+    }
+
+    fn sample(&mut self, run: &Core<'_, '_>) {
+        if self.history.is_truncated {
+            return;
+        }
+        let now = run.context.now.ceil_millis();
+        self.sample_impairments(run, now);
+        while let Some(id) = self.changed_jobs.pop() {
+            let place = if run.faxes.is_alive(id) { place_of(run.faxes.get(id)) } else { None };
+            self.move_fax(id, place, now);
+        }
+        for server in run.servers.ids() {
+            self.sample_server(run, server, now);
+        }
+        self.history.fax_count = run.faxes.newest_id().0;
+        if self.change_count >= MAX_CHANGES {
+            self.history.end = now;
+            self.history.is_truncated = true;
+        }
+    }
+
+    fn move_fax(&mut self, id: JobId, place: Option<Place>, now: u64) {
+        let previous = match place {
+            Some(place) => self.places.insert(id, place),
+            None => self.places.remove(&id),
+        };
+        if previous == place {
+            return;
+        }
+        if let Some(previous) = previous {
+            self.add_to_pile(previous, -1, now);
+        }
+        if let Some(place) = place {
+            self.add_to_pile(place, 1, now);
+        }
+    }
+
+    fn add_to_pile(&mut self, place: Place, faxes: i32, now: u64) {
+        let pile = match place {
+            Place::Server(server) => &mut self.history.servers[server.index()].waiting,
+            Place::Client => &mut self.history.at_clients,
+            Place::Caller => &mut self.history.at_callers,
+        };
+        let earlier_changes = pile.changes().len();
+        pile.set(now, pile.latest().saturating_add_signed(faxes));
+        self.change_count = self.change_count + pile.changes().len() - earlier_changes;
+    }
+
+    fn sample_server(&mut self, run: &Core<'_, '_>, server: ServerId, now: u64) {
+        let site = &run.servers[server];
+        let history = &mut self.history.servers[server.index()];
+        let used = site.station.storage.used();
+        let level = DiskLevel {
+            percent_used: (100.0 * used.get() as f64 / history.capacity.get().max(1) as f64).round()
+                as u8,
+            is_low: history.capacity.saturating_sub(used) <= history.low_water,
+        };
+        self.change_count += usize::from(history.disk.set(now, level));
+        let lines = &site.lines;
+        let summary = Some([lines.busy(), lines.idle(), lines.in_service(), lines.assignments()]);
+        if std::mem::replace(&mut self.line_summaries[server.index()], summary) == summary {
+            return;
+        }
+        for (line, track) in (0..).zip(&mut history.lines) {
+            self.change_count += usize::from(track.set(now, line_use(run, site, line)));
+        }
+    }
+
+    fn sample_impairments(&mut self, run: &Core<'_, '_>, now: u64) {
+        let present = impairments(run);
+        let periods = &mut self.history.impairments;
+        let is_over = |(impairment, _): &mut (Impairment, usize)| !present.contains(impairment);
+        for (_, index) in self.open_impairments.extract_if(.., is_over) {
+            periods[index].until = now;
+        }
+        for impairment in present {
+            if self.open_impairments.iter().all(|(open, _)| *open != impairment) {
+                self.open_impairments.push((impairment, periods.len()));
+                let owner = impairment.part.owner(run.context.scenario).to_owned();
+                periods.push(ImpairedPeriod { impairment, owner, from: now, until: u64::MAX });
+                self.change_count += 2;
+            }
+        }
+    }
+}
+
+/// Returns where `job` waits, or `None` if it is not part of the backlog.
+fn place_of(job: &Job) -> Option<Place> {
+    if !job.is_in_backlog {
+        return None;
+    }
+    let must_be_submitted =
+        !matches!(job.submission(), SubmissionState::ReceivedBy(_) | SubmissionState::Released);
+    let responsible = job.attribution.server;
+    let holder = if job.holders.contains(&responsible) {
+        Some(responsible)
+    } else {
+        job.holders.first().copied().or(job.handovers().first().map(|handover| handover.from))
+    };
+    Some(match holder {
+        _ if job.direction == Direction::Incoming && job.stored_at.is_none() => Place::Caller,
+        Some(server) if job.accepted || !must_be_submitted => Place::Server(server),
+        None if job.accepted => Place::Server(responsible),
+        _ if job.direction == Direction::Incoming => Place::Caller,
+        _ => Place::Client,
+    })
+}
+
+fn line_use(run: &Core<'_, '_>, site: &Site, line: u32) -> LineUse {
+    let token = match site.lines.line(line) {
+        LineState::Idle => return LineUse::Idle,
+        LineState::Stuck | LineState::OutOfService | LineState::Hangs => return LineUse::Down,
+        LineState::Busy(token) => token,
+    };
+    // A line in turnaround has a token that is no call's.
+    let Some(call) = run.telephony.call(token) else { return LineUse::Overhead };
+    match call.kind {
+        CallKind::Outgoing => {
+            LineUse::Outgoing { job: call.job(), home: run.faxes.get(call.job()).home }
+        }
+        CallKind::Incoming => LineUse::Incoming { job: call.job() },
+        CallKind::Handover(_) => LineUse::Handover { job: call.job(), from: call.server },
+        CallKind::Control(_) | CallKind::Heartbeat | CallKind::Held => LineUse::Overhead,
+    }
+}
+
+/// Returns the present impairments. One may appear twice.
+fn impairments(run: &Core<'_, '_>) -> Vec<Impairment> {
+    let mut present = Vec::new();
+    let mut add = |part, kind| present.push(Impairment { part, kind });
+    for &part in run.outages.down() {
+        match part {
+            Part::Server(server) if run.servers[server].is_responsive() => {
+                add(part, ImpairmentKind::Draining);
+            }
+            Part::Server(server) if run.servers[server].is_up() => {
+                add(part, ImpairmentKind::Paused);
+            }
+            _ => add(part, ImpairmentKind::Down),
+        }
+    }
+    let has_outage = !run.outages.down().is_empty();
+    for server in (0..run.context.scenario.servers.len()).map(ServerId::from) {
+        if !run.servers[server].slowed_by.is_empty() {
+            add(Part::Imaging(server), ImpairmentKind::Slow);
+        }
+        if run.servers.is_idle_standby(server) {
+            add(Part::Server(server), ImpairmentKind::OnStandby);
+        } else if has_outage && run.telephony.trunks().cut_off_by(server).is_some() {
+            add(Part::Server(server), ImpairmentKind::WithoutTrunk);
+        }
+    }
+    for lan in (0..run.context.scenario.lans.len()).map(LanId::from) {
+        if run.is_congested_by_load(lan) {
+            add(Part::Lan(lan), ImpairmentKind::Congested);
+        }
+    }
+    present
+}
+
+impl Core<'_, '_> {
+    /// Returns whether `lan` is congested for another reason than its failure. A failed LAN counts as
+    /// congested until `clear-after` has passed since its repair.
+    pub(crate) fn is_congested_by_load(&self, lan: LanId) -> bool {
+        if !self.lans.model().is_congested(lan) {
+            return false;
+        }
+        let clear_after = self.context.scenario.lans[lan.index()].clear_after;
+        let since = self.context.now.as_nanos().saturating_sub(clear_after.as_nanos());
+        !self.outages.was_impaired_since(Part::Lan(lan), Time::ZERO + Span::from_nanos(since))
+    }
+
+    #[inline(never)]
+    pub(crate) fn sample_state(&mut self) {
+        if let Some(mut recorder) = self.state_recorder.take() {
+            self.faxes.take_changed(&mut recorder.changed_jobs);
+            recorder.sample(self);
+            self.state_recorder = Some(recorder);
+        }
+    }
+}
+
+impl<O: Observer> Simulation<'_, O> {
+    /// Starts to record the state, unless the site has more than [`MAX_DRAWN_SERVERS`].
+    pub(crate) fn record_state(&mut self) {
+        let run = self.core_mut();
+        if run.servers.len() <= MAX_DRAWN_SERVERS {
+            run.state_recorder = Some(Box::new(StateRecorder::new(run.context.scenario)));
+            run.is_observed = true;
+            run.sample_state();
+        }
+    }
+
+    /// Returns whether further events would add to the history.
+    pub(crate) fn is_recording_state(&self) -> bool {
+        self.state.state_recorder.as_ref().is_some_and(|recorder| !recorder.history.is_truncated)
+    }
+
+    /// Ends the recording that [`Self::record_state`] has started.
+    pub(crate) fn take_state_history(&mut self) -> Option<StateHistory> {
+        let mut history = self.state.state_recorder.take()?.history;
+        for period in &mut history.impairments {
+            period.until = period.until.min(history.end + 1);
+        }
+        Some(history)
+    }
+
+    pub(crate) fn is_congested_by_load(&self, lan: LanId) -> bool {
+        self.core().is_congested_by_load(lan)
+    }
+}
+
+#[cfg(test)]
+impl<O: Observer> Simulation<'_, O> {
+    /// Asserts that the recorder has missed no change, by looking at every fax and line.
+    pub(crate) fn assert_history_is_current(&self) {
+        let run = self.core();
+        let recorder = run.state_recorder.as_ref().expect("the state is being recorded");
+        for job in run.faxes.iter() {
+            assert_eq!(
+                recorder.places.get(&job.id).copied(),
+                place_of(job),
+                "at {:?}: {job:?}",
+                run.context.now
+            );
+        }
+        for (site, history) in run.servers.iter().zip(&recorder.history.servers) {
+            for (line, track) in (0..).zip(&history.lines) {
+                assert_eq!(
+                    track.latest(),
+                    line_use(run, site, line),
+                    "line {line} of {}",
+                    history.name
+                );
+            }
+        }
+    }
+}
