@@ -20,10 +20,7 @@ pub(crate) struct StateHistory {
     pub(crate) bridges: Vec<(String, Vec<usize>)>,
     /// The servers, followed by the shared queue if there is one.
     pub(crate) servers: Vec<ServerHistory>,
-    /// The waiting faxes that no server has taken from their clients.
-    pub(crate) at_clients: Track<u32>,
-    /// The waiting faxes that no server has received from their callers.
-    pub(crate) at_callers: Track<u32>,
+    pub(crate) trunks: Vec<TrunkHistory>,
     /// Sorted by their start.
     pub(crate) impairments: Vec<ImpairedPeriod>,
 }
@@ -38,8 +35,20 @@ pub(crate) struct ServerHistory {
     pub(crate) low_water: Octets,
     /// The server's part of the backlog.
     pub(crate) waiting: Track<u32>,
+    /// The waiting faxes of the server's clients that no server has taken from them.
+    pub(crate) at_clients: Track<u32>,
+    /// The waiting faxes for the server's clients that no server has received from their callers.
+    pub(crate) at_callers: Track<u32>,
     pub(crate) disk: Track<DiskLevel>,
     pub(crate) lines: Vec<Track<LineUse>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct TrunkHistory {
+    pub(crate) name: String,
+    pub(crate) channels: u32,
+    /// The channels that carry a call, be it a fax or other traffic.
+    pub(crate) busy: Track<u32>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -134,8 +143,10 @@ impl StateHistory {
     pub(crate) fn mean_backlog(&self, count: usize) -> Vec<f64> {
         let interval = self.end.max(1) as f64 / count as f64;
         let mut means = vec![0.0; count];
-        let at_servers = self.servers.iter().map(|server| &server.waiting);
-        for pile in at_servers.chain([&self.at_clients, &self.at_callers]) {
+        let servers = self.servers.iter();
+        for pile in
+            servers.flat_map(|server| [&server.waiting, &server.at_clients, &server.at_callers])
+        {
             for (index, &(at, level)) in pile.changes.iter().enumerate() {
                 let next_at = pile.changes.get(index + 1).map_or(self.end, |&(next, _)| next);
                 let from = at as f64 / interval;

@@ -54,8 +54,9 @@ pub(crate) fn html_page(
         summary: systems::summary_of(scenario.rules).unwrap_or_default(),
         history: &history,
         messages: recording.as_ref(),
+        followed_job: job.map(|job| job.0),
     };
-    let page = FilmPage { title: &scenario.title, run: film_run, job: job.map(|job| job.0) };
+    let page = FilmPage { title: &scenario.title, run: film_run };
     Ok(Some(page.render(&Diagram::of_site(scenario))))
 }
 

@@ -57,6 +57,16 @@ class Card {
     return this.box.x + this.box.width / 2;
   }
 
+  /** Returns where the arcs of this server's faxes start. That is between two slots, at whose middles arcs end. */
+  get arcStartX() {
+    return this.hasLabelledSlots && this.state.lines.length === 3 ? this.slotBox(1).x - 2.5 : this.centreX;
+  }
+
+  /** @param {LineState} line */
+  carriesFollowedFax({ kind, fax }) {
+    return fax === this.run.followed && CELL_ORDER.indexOf(kind) < CELL_ORDER.indexOf('overhead');
+  }
+
   /** @param {number} position */
   slotBox(position) {
     const { x, y, width, height } = this.slotArea;
@@ -101,13 +111,15 @@ class Card {
    * @param {LineState} line
    * @param {Box} box
    */
-  drawSlotLabel({ kind, home }, box) {
+  drawSlotLabel(line, box) {
+    const { kind, home } = line;
     const maxWidth = box.width - 4;
     const homeName = this.run.servers[home].name;
     const forPeer = textWidth(`for ${homeName}`, { size: 10 }) <= maxWidth ? `for ${homeName}` : homeName;
     const labels = { idle: 'idle', own: 'own', peer: forPeer, incoming: 'incoming', handover: 'handover', overhead: 'busy', down: 'down' };
     const classes = kind === 'down' ? 'm alarm' : `m slot-label on-${kind}`;
-    return drawText({ x: box.x + box.width / 2, y: box.y + box.height / 2 + 4 }, labels[kind], { classes, size: 11, maxWidth });
+    const label = this.carriesFollowedFax(line) ? `fax ${line.fax}` : labels[kind];
+    return drawText({ x: box.x + box.width / 2, y: box.y + box.height / 2 + 4 }, label, { classes, size: 11, maxWidth });
   }
 
   drawSlots() {
@@ -131,7 +143,7 @@ class Card {
     let svg = '';
     for (const [position, line] of lines.entries()) {
       const box = this.slotBox(position);
-      svg += drawBox(box, `slot ${line.kind}`, this.hasLabelledSlots ? 4 : 1, this.describeLine(line));
+      svg += drawBox(box, `slot ${line.kind}${this.carriesFollowedFax(line) ? ' followed' : ''}`, this.hasLabelledSlots ? 4 : 1, this.describeLine(line));
       if (this.hasLabelledSlots) svg += this.drawSlotLabel(line, box);
     }
     return svg;

@@ -5,6 +5,8 @@ const MESSAGE_DISPLAY_TIME = 5000;
 const MAX_CHIP_WIDTH = 150;
 /** More arcs are drawn thin and pale. */
 const MAX_BOLD_ARCS = 12;
+const OUTSIDE_COUNT_STYLE = { classes: 'count b', size: 14 };
+const OUTSIDE_PILE_GAP = 12;
 
 /**
  * @param {number} count
@@ -46,12 +48,24 @@ class Frame {
     const parts = [`<b>${waiting > 0 ? formatCount(waiting) : 'None'} waiting</b>`];
     if (helpers > 0) parts.push(countOf(helpers, 'line works for a peer', 'lines work for peers'));
     parts.push(countOf(countLines(this.state, 'idle'), 'line idle', 'lines idle'));
+    for (const { name } of this.fullTrunks()) parts.push(`trunk ${escapeMarkup(name)} is full`);
     return parts.join(' · ');
+  }
+
+  fullTrunks() {
+    return this.state.trunks.filter(trunk => trunk.busy >= trunk.channels);
+  }
+
+  /** Returns the label of the telephone network, with the use of its trunks if there is room. */
+  pstnLabel() {
+    const trunks = this.state.trunks.map(({ name, busy, channels }) => `${name}: ${busy} of ${channels} channels busy`);
+    const label = ['PSTN', ...trunks].join(' · ');
+    return textWidth(label, { size: 11 }) <= this.layout.width / 2 ? label : 'PSTN';
   }
 
   drawNetworks() {
     const { width, pstnLines, arcHeight, lanSegments, bridgeLinks, isNarrow } = this.layout;
-    let svg = drawText({ x: width, y: pstnLines[0] - 6 }, 'PSTN', { classes: 's e', size: 11 });
+    let svg = drawText({ x: width, y: pstnLines[0] - 6 }, this.pstnLabel(), { classes: 's e', size: 11 });
     for (const y of pstnLines) svg += drawPath(`M0 ${y}H${width}`, 'wire dashed');
     for (const { box, centreX, state } of this.cards) {
       if (state.lines.length > 0 && !isNarrow) svg += drawPath(`M${box.x + 12} ${box.y}v${-arcHeight}`, 'wire dashed');
@@ -83,24 +97,47 @@ class Frame {
     }
     if (labels.length === 0) return '';
     const left = this.run.messages.length > 0 ? this.chipWidth() + 8 : 0;
-    return drawText({ x: left, y: pstnLines[0] - 6 }, `▲ ${labels.join(', ')}`, { classes: 'alarm', maxWidth: width - left - 44 });
+    const maxWidth = width - left - textWidth(this.pstnLabel(), { size: 11 }) - 12;
+    return drawText({ x: left, y: pstnLines[0] - 6 }, `▲ ${labels.join(', ')}`, { classes: 'alarm', maxWidth });
+  }
+
+  /**
+   * Measures the pile at clients or at callers. Its place is below the server that has most of its faxes.
+   * @param {'clients' | 'callers'} place
+   */
+  measureOutsidePile(place) {
+    const { width, faxesPerSheet } = this.layout;
+    const shares = this.state.servers.map(server => place === 'clients' ? server.atClients : server.atCallers);
+    const faxes = shares.reduce((sum, share) => sum + share, 0);
+    const largestShare = Math.max(...shares);
+    const card = this.cards[shares.indexOf(largestShare)];
+    const owner = `${largestShare < faxes ? formatCount(largestShare) : 'all'} ${place === 'clients' ? 'of' : 'for'} ${card.server.name}`;
+    const count = `${formatCount(faxes)} ${width < 500 ? 'at' : 'waiting at'} ${place}`;
+    const stackPitch = (Math.min(150, width / 5) + 3) / stacksPerCard(false);
+    const stacks = Math.ceil(faxes / faxesPerSheet / SHEETS_PER_STACK);
+    const textOffset = stacks * stackPitch + 4;
+    const wantedWidth = textOffset + Math.max(textWidth(count, OUTSIDE_COUNT_STYLE), textWidth(owner));
+    return { place, faxes, owner, count, stacks, textOffset, left: card.box.x, width: Math.min(wantedWidth, width / 2 - 6) };
   }
 
   /** Draws the piles of the faxes that no server has yet. */
   drawOutsidePiles() {
-    const { width, outsideFloor, faxesPerSheet } = this.layout;
-    const piles = [{ place: 'clients', faxes: this.state.atClients }, { place: 'callers', faxes: this.state.atCallers }];
-    const stacks = stacksPerCard(false);
-    const pileWidth = Math.min(150, width / 5);
+    const { width, outsideFloor: floor } = this.layout;
+    const piles = [this.measureOutsidePile('clients'), this.measureOutsidePile('callers')].filter(pile => pile.faxes > 0);
+    piles.sort((first, second) => first.left - second.left);
+    let remainingWidth = piles.reduce((sum, pile) => sum + pile.width + OUTSIDE_PILE_GAP, -OUTSIDE_PILE_GAP);
+    let firstFree = 0;
     let svg = '';
-    for (const [position, { place, faxes }] of piles.entries()) {
-      if (faxes === 0) continue;
-      const left = position * width / 2;
-      const usedWidth = Math.ceil(faxes / faxesPerSheet / SHEETS_PER_STACK) * (pileWidth + 3) / stacks + 4;
-      const style = { classes: 'count b', size: 14, maxWidth: width / 2 - usedWidth - 6 };
-      svg += `<g class="at-${place}">` +
-        drawPile({ x: left, y: outsideFloor, width: pileWidth, height: 0 }, { faxes, stacks }, this.layout) +
-        drawText({ x: left + usedWidth, y: outsideFloor - 2 }, `${formatCount(faxes)} ${width < 500 ? 'at' : 'waiting at'} ${place}`, style) + '</g>';
+    for (const pile of piles) {
+      const left = Math.max(firstFree, Math.min(pile.left, width - remainingWidth));
+      const x = left + pile.textOffset;
+      const maxWidth = pile.width - pile.textOffset + 1;
+      svg += `<g class="at-${pile.place}">` +
+        drawPile({ x: left, y: floor, width: pile.textOffset - 7, height: 0 }, pile, this.layout) +
+        drawText({ x, y: floor - 15 }, pile.count, { ...OUTSIDE_COUNT_STYLE, maxWidth }) +
+        drawText({ x, y: floor - 1 }, pile.owner, { classes: 'owner', maxWidth }) + '</g>';
+      firstFree = left + pile.width + OUTSIDE_PILE_GAP;
+      remainingWidth -= pile.width + OUTSIDE_PILE_GAP;
     }
     return svg;
   }
@@ -115,10 +152,12 @@ class Frame {
       for (const line of card.state.lines) {
         const isHandover = line.kind === 'handover' && line.home !== index;
         if (line.kind !== 'peer' && !isHandover) continue;
+        // A page that follows one fax has only the arcs of that fax.
+        if (this.run.followed !== null && line.fax !== this.run.followed) continue;
         const key = [index, line.home, line.kind, card.hasLabelledSlots ? line.line : ''].join();
         const source = this.cards[line.home];
         const callingLine = source.state.lines.find(other => isHandover && other.kind === 'handover' && other.fax === line.fax);
-        const from = { x: callingLine ? source.slotAnchor(callingLine).x : source.centreX, y: source.box.y };
+        const from = { x: callingLine ? source.slotAnchor(callingLine).x : source.arcStartX, y: source.box.y };
         const to = card.slotAnchor(line);
         // An arc that arrives must not hide one that leaves.
         if (!card.hasLabelledSlots) to.x += (from.x <= to.x ? -1 : 1) * card.innerWidth / 4;
@@ -128,7 +167,7 @@ class Frame {
     return [...arcs.values()];
   }
 
-  /** Returns the curves, which pass behind the cards of other rows, and their ends. */
+  /** Returns the curves of the arcs, and their ends. */
   drawArcs() {
     const { arcHeight, width, isNarrow } = this.layout;
     /** @type {Map<string, {to: Point, count: number}>} */
@@ -227,13 +266,15 @@ class Frame {
 
   draw() {
     const arcs = this.drawArcs();
-    let svg = arcs.curves + this.drawNetworks() + this.cards.map(card => card.draw()).join('');
-    svg += arcs.ends + this.drawOtherImpairments() + this.drawOutsidePiles();
+    const site = this.drawNetworks() + this.cards.map(card => card.draw()).join('');
+    // An arc to another row would hide the number on a narrow card.
+    let svg = this.layout.isNarrow ? arcs.curves + site : site + arcs.curves;
+    svg += arcs.ends + this.drawOtherImpairments();
     if (this.run.messages.length > 0) {
       const sent = this.run.messages.filter(message => message.start <= this.time);
       svg += this.drawRemoteCall(sent) + this.drawStep(sent);
     }
-    return drawSvg(this.layout, `The servers under ${this.run.name}`, svg);
+    return drawSvg(this.layout, `The servers under ${this.run.name}`, svg + this.drawOutsidePiles());
   }
 }
 

@@ -15,8 +15,9 @@
  * @typedef {{start: number, end: number, from: Endpoint, to: Endpoint, viaPstn: boolean, isDocument: boolean, label: string}} Message
  *
  * @typedef {{name: string, lan: number, capacity: string, lowFrom: number}} ServerFacts
- * @typedef {ServerFacts & {waiting: string, disk: string, lines: string[]}} ServerData
- * @typedef {ServerFacts & {waiting: Track, disk: Track, lines: Track[]}} Server
+ * @typedef {ServerFacts & {waiting: string, atClients: string, atCallers: string, disk: string, lines: string[]}} ServerData
+ * @typedef {ServerFacts & {waiting: Track, atClients: Track, atCallers: Track, disk: Track, lines: Track[]}} Server
+ * @typedef {{name: string, channels: number}} TrunkFacts
  *
  * @typedef {object} RunFacts
  * @property {string} name
@@ -24,17 +25,27 @@
  * @property {number} end
  * @property {string[]} lans
  * @property {[string, number[]][]} bridges
+ * @property {number | null} followed
  * @property {Impairment[]} impairments
  * @property {Message[]} messages
  * @property {[number, string][]} captions
  *
- * @typedef {RunFacts & {servers: ServerData[], atClients: string, atCallers: string}} RunData
- * @typedef {RunFacts & {servers: Server[], atClients: Track, atCallers: Track, backlog: Track}} Run
+ * @typedef {RunFacts & {servers: ServerData[], trunks: (TrunkFacts & {busy: string})[]}} RunData
+ * @typedef {RunFacts & {servers: Server[], trunks: (TrunkFacts & {busy: Track})[], atClients: Track, atCallers: Track, backlog: Track}} Run
  *
  * @typedef {'idle' | 'own' | 'peer' | 'incoming' | 'handover' | 'overhead' | 'down'} LineKind
  * @typedef {{kind: LineKind, line: number, fax: number, home: number}} LineState
- * @typedef {{waiting: number, percentUsed: number, isLow: boolean, lines: LineState[], impairments: Impairment[]}} ServerState
- * @typedef {{servers: ServerState[], atClients: number, atCallers: number, impairments: Impairment[]}} SiteState
+ *
+ * @typedef {object} ServerState
+ * @property {number} waiting
+ * @property {number} atClients
+ * @property {number} atCallers
+ * @property {number} percentUsed
+ * @property {boolean} isLow
+ * @property {LineState[]} lines
+ * @property {Impairment[]} impairments
+ *
+ * @typedef {{servers: ServerState[], trunks: (TrunkFacts & {busy: number})[], impairments: Impairment[]}} SiteState
  */
 
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
@@ -144,13 +155,16 @@ function decodeRun(data) {
   const servers = data.servers.map(server => ({
     ...server,
     waiting: Track.decode(server.waiting, 2),
+    atClients: Track.decode(server.atClients, 2),
+    atCallers: Track.decode(server.atCallers, 2),
     disk: Track.decode(server.disk, 2),
     lines: server.lines.map(line => Track.decode(line, 4)),
   }));
-  const atClients = Track.decode(data.atClients, 2);
-  const atCallers = Track.decode(data.atCallers, 2);
+  const trunks = data.trunks.map(trunk => ({ ...trunk, busy: Track.decode(trunk.busy, 2) }));
+  const atClients = Track.sum(servers.map(server => server.atClients));
+  const atCallers = Track.sum(servers.map(server => server.atCallers));
   const backlog = Track.sum([atClients, atCallers, ...servers.map(server => server.waiting)]);
-  return { ...data, servers, atClients, atCallers, backlog };
+  return { ...data, servers, trunks, atClients, atCallers, backlog };
 }
 
 /**
@@ -171,13 +185,16 @@ function stateAt(run, time) {
     const disk = server.disk.rowAt(time)[1];
     servers.push({
       waiting: server.waiting.rowAt(time)[1],
+      atClients: server.atClients.rowAt(time)[1],
+      atCallers: server.atCallers.rowAt(time)[1],
       percentUsed: Math.floor(disk / 2),
       isLow: disk % 2 === 1,
       lines,
       impairments: impairments.filter(period => period.scope === 'server' && period.owner === server.name),
     });
   }
-  return { servers, impairments, atClients: run.atClients.rowAt(time)[1], atCallers: run.atCallers.rowAt(time)[1] };
+  const trunks = run.trunks.map(trunk => ({ ...trunk, busy: trunk.busy.rowAt(time)[1] }));
+  return { servers, trunks, impairments };
 }
 
 /**

@@ -172,7 +172,7 @@ function layOutSite(run, width, scale) {
     }
     pstnY = lanY + 26;
   }
-  layout.outsideFloor = pstnY - 4 + Math.max(16, scale.outsideSheets * layout.sheetPitch);
+  layout.outsideFloor = pstnY - 4 + Math.max(28, scale.outsideSheets * layout.sheetPitch);
   layout.messagesTop = layout.outsideFloor + 8;
   layout.height = layout.messagesTop + (run.messages.length > 0 ? (MESSAGE_LANES + 1) * LANE_HEIGHT + 8 : 0);
   return layout;

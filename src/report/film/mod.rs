@@ -37,6 +37,8 @@ pub(crate) struct FilmRun<'a> {
     pub(crate) history: &'a StateHistory,
     /// The messages to show, if any.
     pub(crate) messages: Option<&'a Recording<'a>>,
+    /// The fax to which the messages belong, if the page follows one.
+    pub(crate) followed_job: Option<u32>,
 }
 
 /// Renders the player of `runs`, whose slider starts at `from_ms`. It stays hidden without scripts.
@@ -50,16 +52,18 @@ pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64) -> Markup {
                 p.now {}
                 div.site {}
             } } }
-            div.timeline role="slider" tabindex="0" aria-label="Time" {}
-            div.controls {
-                button.play { "Play" }
-                @if runs.iter().any(|run| run.messages.is_some()) {
-                    button.previous { "Previous" }
-                    button.next { "Next message" }
+            div.control-panel {
+                div.timeline role="slider" tabindex="0" aria-label="Time" {}
+                div.controls {
+                    button.play { "Play" }
+                    @if runs.iter().any(|run| run.messages.is_some()) {
+                        button.previous { "Previous" }
+                        button.next { "Next message" }
+                    }
+                    output.clock {}
+                    select.speed aria-label="Speed" {}
+                    ul.legend {}
                 }
-                output.clock {}
-                select.speed aria-label="Speed" {}
-                ul.legend {}
             }
         }
         script #film-data type="application/json" { (PreEscaped(script_data::to_json(runs, from_ms))) }

@@ -1,6 +1,6 @@
 // Connects the frames to the controls. An address such as film.html#7300 opens that second of the run.
 
-/** Two sites stand side by side if each gets this width, and room for wide cards. */
+/** Two sites stand side by side if each gets this width, and has wide cards. */
 const MIN_FRAME_WIDTH = 400;
 const FRAME_GAP = 48;
 const SPEEDS = [1, 2, 5, 10, 20, 60, 180, 600, 1800, 7200, 28800];
@@ -84,7 +84,7 @@ class Player {
   layOut() {
     const width = control('frames').clientWidth || 2 * MIN_FRAME_WIDTH + FRAME_GAP;
     const halfWidth = Math.floor((width - FRAME_GAP) / 2);
-    const fitsHalf = this.runs.every(run => run.servers.length * (MIN_WIDE_CARD + 14) + (run.lans.length - 1) * BRIDGE_WIDTH <= halfWidth + 12);
+    const fitsHalf = this.runs.every(run => run.servers.length <= MAX_WRAPPED_WIDE_CARDS);
     const isSideBySide = this.runs.length === 2 && halfWidth >= MIN_FRAME_WIDTH && fitsHalf;
     control('frames').classList.toggle('side-by-side', isSideBySide);
     const frameWidth = isSideBySide ? halfWidth : width;

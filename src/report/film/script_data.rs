@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::FilmRun;
 use crate::ids::parts::Part;
 use crate::record::state_history::{
-    ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, Track,
+    ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, Track, TrunkHistory,
 };
 use crate::report::animation::{CaptionKind, Recording};
 use crate::report::format;
@@ -32,8 +32,9 @@ struct RunData<'a> {
     lans: &'a [String],
     bridges: &'a [(String, Vec<usize>)],
     servers: Vec<ServerData<'a>>,
-    at_clients: String,
-    at_callers: String,
+    trunks: Vec<TrunkData<'a>>,
+    /// The fax that the page follows.
+    followed: Option<u32>,
     impairments: Vec<ImpairmentData<'a>>,
     messages: Vec<MessageData<'a>>,
     captions: Vec<(u64, &'a str)>,
@@ -47,12 +48,22 @@ struct ServerData<'a> {
     capacity: String,
     /// The used fraction of the disk from which it is low on space.
     low_from: f64,
-    /// Columns: time, faxes.
+    /// The three piles have the columns time and faxes.
     waiting: String,
+    at_clients: String,
+    at_callers: String,
     /// Columns: time, twice the used percentage plus 1 if space is low.
     disk: String,
     /// Columns: time, index in the script's `LINE_KINDS`, fax, the server for which the line works.
     lines: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct TrunkData<'a> {
+    name: &'a str,
+    channels: u32,
+    /// Columns: time, channels.
+    busy: String,
 }
 
 #[derive(Serialize)]
@@ -105,8 +116,8 @@ fn run_data<'a>(run: &'a FilmRun<'_>) -> RunData<'a> {
         lans: &history.lans,
         bridges: &history.bridges,
         servers: history.servers.iter().map(server_data).collect(),
-        at_clients: encode_pile(&history.at_clients),
-        at_callers: encode_pile(&history.at_callers),
+        trunks: history.trunks.iter().map(trunk_data).collect(),
+        followed: run.followed_job,
         impairments: history.impairments.iter().map(impairment_data).collect(),
         messages: run.messages.map(message_data).unwrap_or_default(),
         captions: run.messages.map(caption_data).unwrap_or_default(),
@@ -125,14 +136,20 @@ fn server_data(server: &ServerHistory) -> ServerData<'_> {
         lan: server.lan,
         capacity: format::octets(capacity),
         low_from: (1.0 - server.low_water.get() as f64 / capacity.max(1.0)).max(0.0),
-        waiting: encode_pile(&server.waiting),
+        waiting: encode_counts(&server.waiting),
+        at_clients: encode_counts(&server.at_clients),
+        at_callers: encode_counts(&server.at_callers),
         disk: encode_table(disk_rows),
         lines: server.lines.iter().map(encode_line).collect(),
     }
 }
 
-fn encode_pile(pile: &Track<u32>) -> String {
-    encode_table(pile.changes().iter().map(|&(at, faxes)| [at, faxes.into()]))
+fn trunk_data(trunk: &TrunkHistory) -> TrunkData<'_> {
+    TrunkData { name: &trunk.name, channels: trunk.channels, busy: encode_counts(&trunk.busy) }
+}
+
+fn encode_counts(counts: &Track<u32>) -> String {
+    encode_table(counts.changes().iter().map(|&(at, count)| [at, count.into()]))
 }
 
 fn encode_line(line: &Track<LineUse>) -> String {

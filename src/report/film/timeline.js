@@ -111,7 +111,7 @@ class Timeline {
         `V${(floor - mean * faxHeight).toFixed(1)}H${(lane.x + lane.width * (column + 1) / means.length).toFixed(1)}`);
       svg += drawPath(`M${lane.x} ${floor}${steps.join('')}V${floor}z`, 'sheet');
       const name = this.runs.length > 1 ? run.name : 'Waiting faxes';
-      const peak = `up to ${formatCount(peaks[index])}`;
+      const peak = `peak ${formatCount(peaks[index])}`;
       if (this.left > 0) {
         svg += drawText({ x: 0, y: lane.y + 15 }, name, { maxWidth: this.left - 8 });
         svg += drawText({ x: 0, y: lane.y + 30 }, peak, { classes: 's', size: 11 });

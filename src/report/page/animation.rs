@@ -26,15 +26,13 @@ pub(crate) struct FilmPage<'a> {
     /// The scenario's title, which may be empty.
     pub(crate) title: &'a str,
     pub(crate) run: FilmRun<'a>,
-    /// The fax whose messages are shown, if the page follows one.
-    pub(crate) job: Option<u32>,
 }
 
 impl FilmPage<'_> {
     pub(crate) fn render(&self, site: &Diagram) -> String {
         let title = if self.title.is_empty() { "Simulation run" } else { self.title };
         let context_line = html! { b { (title) } a href=(super::FILE) { "Back to the report" } };
-        let headline = match (self.job, self.run.messages) {
+        let headline = match (self.run.followed_job, self.run.messages) {
             (Some(job), _) => format!("Fax {job}, message by message"),
             (None, Some(_)) => "The run, message by message".to_owned(),
             (None, None) => "The run, moment by moment".to_owned(),
@@ -57,7 +55,8 @@ impl FilmPage<'_> {
             (film::render(std::slice::from_ref(&self.run), 0))
             @if self.run.messages.is_none() { p.pale.notes {
                 "Point at a busy line to see its fax. To follow that fax message by message, run "
-                samp { (format::command("trace")) " FILE --job NUMBER --report DIR" } "."
+                samp { (format::command("trace")) " FILE --job NUMBER --report DIR" }
+                " with the same " samp { "--policy" } ", " samp { "--seed" } " and " samp { "--set" } " as this run."
             } }
             section { figure #site { h2 { "The site" } (site.to_html()) } }
         };

@@ -178,10 +178,12 @@ fn draw_label(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
     let (from, to) = (layout.lifeline_x(arrow.from), layout.lifeline_x(arrow.to));
     let half_width = arrow.label_width() / 2;
     // The label goes beside the sender, clear of the lifelines and bars that the arrow crosses.
+    // A label that is wider than its column starts at the left lifeline, so that no bar hides its letter.
+    let offset = half_width.max(layout.column_width / 2);
     let label_x = match arrow.end {
         ArrowEnd::Level if to == from => from,
-        _ if to > from => from + layout.column_width / 2,
-        _ => from - layout.column_width / 2,
+        _ if to > from => from + offset,
+        _ => from - layout.column_width + offset,
     };
     let label_x = label_x.clamp(half_width, (layout.width - half_width).max(half_width));
     let _ = writeln!(

@@ -500,12 +500,11 @@ impl JobTable {
     /// Replaces the contents of `jobs` with those that may have changed since the previous call.
     pub(crate) fn take_changed(&mut self, jobs: &mut Vec<JobId>) {
         jobs.clear();
-        match &mut self.changed {
-            Some(changed) => std::mem::swap(changed, jobs),
-            None => {
-                jobs.extend(self.iter().map(|job| job.id));
-                self.changed = Some(Vec::new());
-            }
+        if let Some(changed) = &mut self.changed {
+            std::mem::swap(changed, jobs);
+        } else {
+            jobs.extend(self.iter().map(|job| job.id));
+            self.changed = Some(Vec::new());
         }
     }
 

@@ -3,11 +3,11 @@
 
 use crate::engine::FastMap;
 use crate::ids::parts::Part;
-use crate::ids::{JobId, LanId, ServerId};
+use crate::ids::{JobId, LanId, ServerId, TrunkId};
 use crate::network::pstn::LineState;
 use crate::record::state_history::{
     DiskLevel, ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, StateHistory,
-    Track,
+    Track, TrunkHistory,
 };
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::{Direction, Job, SubmissionState};
@@ -27,8 +27,10 @@ pub(crate) const MAX_DRAWN_SERVERS: usize = 200;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Place {
     Server(ServerId),
-    Client,
-    Caller,
+    /// The client has this first server.
+    Client(ServerId),
+    /// The recipient has this first server.
+    Caller(ServerId),
 }
 
 #[derive(Debug)]
@@ -53,6 +55,8 @@ impl StateRecorder {
                 capacity: site.storage,
                 low_water: site.low_water,
                 waiting: Track::default(),
+                at_clients: Track::default(),
+                at_callers: Track::default(),
                 disk: Track::default(),
                 lines: vec![Track::default(); site.lines as usize],
                 name: site.name,
@@ -62,6 +66,14 @@ impl StateRecorder {
         for bridge in &scenario.bridges {
             let joined_lans = bridge.joins.iter().map(|lan| lan.id().index());
             bridges.push((bridge.name.clone(), joined_lans.collect()));
+        }
+        let mut trunks = Vec::new();
+        for trunk in &scenario.trunks {
+            trunks.push(TrunkHistory {
+                name: trunk.name.clone(),
+                channels: trunk.channels,
+                busy: Track::default(),
+            });
         }
         Self {
             line_summaries: vec![None; servers.len()],
@@ -73,8 +85,7 @@ impl StateRecorder {
                 lans: scenario.lans.iter().map(|lan| lan.name.clone()).collect(),
                 bridges,
                 servers,
-                at_clients: Track::default(),
-                at_callers: Track::default(),
+                trunks,
                 impairments: Vec::new(),
             },
             change_count: 0,
@@ -96,6 +107,11 @@ impl StateRecorder {
         }
         for server in run.servers.ids() {
             self.sample_server(run, server, now);
+        }
+        for (index, trunk) in self.history.trunks.iter_mut().enumerate() {
+            let used = run.telephony.trunks().channels_in_use(TrunkId::from(index));
+            let busy = used.incoming + used.outgoing + used.background;
+            self.change_count += usize::from(trunk.busy.set(now, busy));
         }
         self.history.fax_count = run.faxes.newest_id().0;
         if self.change_count >= MAX_CHANGES {
@@ -123,8 +139,8 @@ impl StateRecorder {
     fn add_to_pile(&mut self, place: Place, faxes: i32, now: u64) {
         let pile = match place {
             Place::Server(server) => &mut self.history.servers[server.index()].waiting,
-            Place::Client => &mut self.history.at_clients,
-            Place::Caller => &mut self.history.at_callers,
+            Place::Client(server) => &mut self.history.servers[server.index()].at_clients,
+            Place::Caller(server) => &mut self.history.servers[server.index()].at_callers,
         };
         let earlier_changes = pile.changes().len();
         pile.set(now, pile.latest().saturating_add_signed(faxes));
@@ -183,11 +199,13 @@ fn place_of(job: &Job) -> Option<Place> {
         job.holders.first().copied().or(job.handovers().first().map(|handover| handover.from))
     };
     Some(match holder {
-        _ if job.direction == Direction::Incoming && job.stored_at.is_none() => Place::Caller,
+        _ if job.direction == Direction::Incoming && job.stored_at.is_none() => {
+            Place::Caller(job.home)
+        }
         Some(server) if job.accepted || !must_be_submitted => Place::Server(server),
         None if job.accepted => Place::Server(responsible),
-        _ if job.direction == Direction::Incoming => Place::Caller,
-        _ => Place::Client,
+        _ if job.direction == Direction::Incoming => Place::Caller(job.home),
+        _ => Place::Client(job.home),
     })
 }
 

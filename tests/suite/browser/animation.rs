@@ -39,12 +39,15 @@ pub(crate) struct Step {
 }
 
 #[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct Frame {
     pub(crate) name: String,
     pub(crate) summary: String,
     pub(crate) cards: Vec<Card>,
     /// The faxes that wait at clients and callers.
     pub(crate) outside: u64,
+    /// The labels that say to which server those faxes belong.
+    pub(crate) outside_owners: Vec<String>,
     pub(crate) arcs: usize,
     pub(crate) messages: usize,
 }

@@ -21,6 +21,7 @@
       summary: frame.querySelector('.now').textContent,
       cards: findAll('.server-card', frame).map(readCard),
       outside: number(frame.querySelector('.at-clients .count')) + number(frame.querySelector('.at-callers .count')),
+      outsideOwners: findAll('.owner', frame).map(label => label.textContent),
       arcs: findAll('.arc', frame).length,
       messages: findAll('.message', frame).length,
     };

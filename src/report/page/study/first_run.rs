@@ -22,7 +22,7 @@ pub(super) fn render_animated(
         let history = run.history.as_ref().filter(|history| !history.is_truncated)?;
         let name = study.name(&ranking.group, member);
         let summary = study.policy_summary(&ranking.group, member);
-        runs.push(FilmRun { name, summary, history, messages: None });
+        runs.push(FilmRun { name, summary, history, messages: None, followed_job: None });
         from_ms = from_ms.min(run.measured.from.ceil_millis());
     }
     let heading = match &runs[..] {

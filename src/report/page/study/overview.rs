@@ -158,7 +158,8 @@ fn choose_for_pair(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
     if halves % 2 == 1 {
         chosen[halves - 1].1 = Width::Full;
     }
+    let first_row = chosen.len().min(if halves >= 2 { 2 } else { 1 });
+    chosen.insert(first_row, (Topic::FirstRun, Width::Full));
     chosen.extend(choose_causes(charts));
-    chosen.push((Topic::FirstRun, Width::Full));
     chosen
 }

@@ -57,8 +57,9 @@ fn piles_add_up_to_the_backlog_and_lines_carry_the_calls() {
         let mut witness = Witness::default();
         let history = record(&scenario, &mut witness);
         for &(at, backlog) in witness.backlog.changes() {
-            let at_servers = history.servers.iter().map(|server| &server.waiting);
-            let piles = at_servers.chain([&history.at_clients, &history.at_callers]);
+            let servers = history.servers.iter();
+            let piles = servers
+                .flat_map(|server| [&server.waiting, &server.at_clients, &server.at_callers]);
             let drawn: u64 = piles.map(|pile| u64::from(value_at(pile, at))).sum();
             assert_eq!(drawn, backlog, "at {at} ms of\n{}", site.0);
             checked_levels += 1;

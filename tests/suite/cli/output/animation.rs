@@ -201,6 +201,25 @@ fn piles_and_slots_match_the_run_under_every_policy() {
 
 #[test]
 #[ignore = "needs Chromium"]
+fn frames_name_the_server_of_waiting_clients_and_a_full_trunk() {
+    let dir =
+        TestDir::new(&format!("policy = \"conventional\"\n{SITE}[trunks.sip]\nchannels = 4\n"));
+    dir.faxsim("run office.toml --report report").expect_success();
+    let moments: Vec<_> = (1..72).map(|step| f64::from(step) * 10.0).collect();
+    let Some(observed) = observe(&dir.path("report/film.html"), &moments) else { return };
+    let frames = || observed.moments.iter().flatten();
+    for frame in frames() {
+        let slots = frame.cards.iter().flat_map(|card| &card.slots);
+        let calls = slots.filter(|slot| slot.kind == "own").count();
+        assert_eq!(frame.summary.contains("trunk sip is full"), calls == 4, "{frame:?}");
+        assert!(frame.outside < 2 || frame.outside_owners == ["all of fax3"], "{frame:?}");
+    }
+    assert!(frames().any(|frame| frame.outside >= 2));
+    assert!(frames().any(|frame| frame.summary.contains("is full")));
+}
+
+#[test]
+#[ignore = "needs Chromium"]
 fn comparison_opens_where_the_backlogs_differ_most() {
     let dir = TestDir::new(SITE);
     let policies = "conventional,static-proxy,shared-queue";
