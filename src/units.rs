@@ -8,6 +8,7 @@ use std::ops::{Add, AddAssign, Mul, Sub, SubAssign};
 
 mod date;
 mod dpi;
+pub(crate) mod spellings;
 pub mod text;
 
 pub use date::Date;

@@ -57,8 +57,16 @@ impl Settings {
     }
 }
 
+/// Returns whether `json` is a duration in the plain form. A node gets its settings as they are written,
+/// and need not know other spellings.
+fn is_duration(json: &Json) -> bool {
+    const UNITS: &str = "ns us ms s min h d second seconds minute minutes hour hours day days";
+    let Some(text) = json.as_str() else { return false };
+    let mut units = text.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
+    text.parse::<Span>().is_ok() && units.all(|unit| UNITS.split(' ').any(|plain| plain == unit))
+}
+
 fn check_kind(value: &Json, default: &Json) -> Result<(), String> {
-    let is_duration = |json: &Json| json.as_str().is_some_and(|text| text.parse::<Span>().is_ok());
     let (is_valid, kind) = match default {
         Json::Null => return Ok(()),
         Json::Bool(_) => (value.is_boolean(), "true or false"),

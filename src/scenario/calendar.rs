@@ -152,19 +152,27 @@ impl Moment {
 }
 
 /// A regular expression for times of day.
-pub(super) const TIME_PATTERN: &str = "([01]?[0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9])?";
+pub(super) const TIME_PATTERN: &str = "(([01]?[0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9])?|\
+    (0?[1-9]|1[0-2])(:[0-5][0-9]){0,2} ?[AaPp]\\.?[Mm]\\.?|noon|midnight)";
 /// A regular expression for weekdays.
-pub(super) const WEEKDAY_PATTERN: &str = "(Mon|Tue|Wed|Thu|Fri|Sat|Sun)";
+pub(super) const WEEKDAY_PATTERN: &str =
+    "([Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at|[Ss]un)[a-z]*,?";
+
+const FULL_WEEKDAYS: [&str; 7] =
+    ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
 impl FromStr for Moment {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.trim();
         if text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.contains(UNIT_SEPARATORS) {
             return text.parse().map(Self::Weekly);
         }
-        if text.contains(':') {
-            return parse_time_of_day(text).map(Self::Daily);
+        match parse_time_of_day(text) {
+            Ok(time) => return Ok(Self::Daily(time)),
+            Err(message) if text.contains(':') => return Err(message),
+            Err(_) => {}
         }
         text.parse().map(Self::Since).map_err(|error: QuantityError| match error {
             QuantityError::NoNumber => format!("invalid time; expected {}", Self::EXAMPLES),
@@ -178,42 +186,61 @@ impl FromStr for Clock {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let example = "such as \"Mon 08:00\"";
-        let Some((weekday, time)) = text.split_once(UNIT_SEPARATORS) else {
+        let parts = text.trim().split_once(UNIT_SEPARATORS);
+        let Some((weekday, time)) =
+            parts.filter(|(first, _)| first.starts_with(char::is_alphabetic))
+        else {
             return Err(format!("expected a weekday and a time of day, {example}"));
         };
-        let day =
-            self::parse_weekday(weekday).map_err(|message| format!("{message}, {example}"))?;
-        Ok(Self::new(DAY * day + parse_time_of_day(time)?))
+        let day = self::parse_weekday(weekday.trim_end_matches(','))
+            .map_err(|message| format!("{message}, {example}"))?;
+        Ok(Self::new(DAY * day + parse_time_of_day(time.trim_start())?))
     }
 }
 
-/// Parses a weekday name into its index, with 0 for Monday.
+/// Parses a weekday's name, or at least its first three letters, into its index, with 0 for Monday.
 pub(super) fn parse_weekday(name: &str) -> Result<u64, String> {
-    let day = WEEKDAYS.iter().position(|known| *known == name);
+    let lower_case = name.to_lowercase();
+    let day =
+        FULL_WEEKDAYS.iter().position(|full| name.len() >= 3 && full.starts_with(&lower_case));
     let error = || format!("`{name}` is not a weekday; use one of {}", WEEKDAYS.join(", "));
     day.map(|day| day as u64).ok_or_else(error)
 }
 
-/// Parses "09:30" or "09:30:15" into the time since midnight.
+/// Parses "09:30", "09:30:15", "2:30 PM", "2pm" or "noon" into the time since midnight.
 pub(super) fn parse_time_of_day(text: &str) -> Result<Span, String> {
-    let error = || format!("`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\"");
-    let parse_field = |digits: &str, exclusive_max: u64, min_digits: usize| {
+    let (digits, suffix) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let fields = parse_clock_fields(digits.trim_end()).unwrap_or_default();
+    let hour = match (&fields[..], &*suffix.to_lowercase().replace('.', "")) {
+        (&[hour @ 0..24, _, ..], "") => hour,
+        (&[hour @ 1..=12, ..], "am") => hour % 12,
+        (&[hour @ 1..=12, ..], "pm") => hour % 12 + 12,
+        (_, "noon") if digits.is_empty() => 12,
+        (_, "midnight") if digits.is_empty() => 0,
+        _ => {
+            return Err(format!(
+                "`{text}` is not a time of day; use the form \"09:30\" or \"09:30:15\""
+            ));
+        }
+    };
+    let [minute, second] = [1, 2].map(|index| fields.get(index).copied().unwrap_or(0));
+    Ok(Span::from_secs(hour * 3_600 + minute * 60 + second))
+}
+
+/// Parses an hour, which may be followed by minutes and by seconds.
+fn parse_clock_fields(text: &str) -> Option<Vec<u64>> {
+    let mut fields = Vec::new();
+    for digits in text.split(':') {
+        let min_digits = if fields.is_empty() { 1 } else { 2 };
         let is_number = (min_digits..=2).contains(&digits.len())
             && digits.bytes().all(|digit| digit.is_ascii_digit());
-        digits
-            .parse()
-            .ok()
-            .filter(|&value: &u64| is_number && value < exclusive_max)
-            .ok_or_else(error)
-    };
-    let mut fields = text.split(':');
-    let hour = parse_field(fields.next().unwrap_or_default(), 24, 1)?;
-    let minute = parse_field(fields.next().unwrap_or_default(), 60, 2)?;
-    let second = fields.next().map_or(Ok(0), |digits| parse_field(digits, 60, 2))?;
-    if fields.next().is_some() {
-        return Err(error());
+        let value: u64 = digits.parse().ok()?;
+        if !is_number || value >= 60 || fields.len() == 3 {
+            return None;
+        }
+        fields.push(value);
     }
-    Ok(Span::from_secs(hour * 3_600 + minute * 60 + second))
+    Some(fields)
 }
 
 #[cfg(test)]
@@ -284,9 +311,12 @@ mod tests {
             ":",
             "12:",
             "Tue",
-            "tue 09:30",
-            "Tue  09:30",
-            "Tuesday 09:30",
+            "Tu 09:30",
+            "Tuesdays 09:30",
+            "0 am",
+            "13:00 pm",
+            "9.30",
+            "1 noon",
             "30",
             "Tue 90 s",
             "+9:00",
@@ -297,6 +327,37 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn each_spelling_of_a_time_equals_its_plain_form(
+            day in 0..7_usize,
+            letters in 3..10_usize,
+            hour in 0..24_u64,
+            minute in prop_oneof![Just(0), 0..60_u64],
+            suffix in " ?(m|M|\\.m\\.)",
+        ) {
+            const NAMES: [&str; 7] =
+                ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
+            let (gap, ending) = suffix.split_at(usize::from(suffix.starts_with(' ')));
+            let half = if hour < 12 { 'a' } else { 'P' };
+            let dial_hour = (hour + 11) % 12 + 1;
+            let mut times = vec![format!("{hour}:{minute:02}"), format!("{dial_hour}:{minute:02}{gap}{half}{ending}")];
+            if minute == 0 {
+                times.push(format!("{dial_hour}{gap}{half}{ending}"));
+                times.extend([(0, "midnight"), (12, "noon")].iter().filter(|it| it.0 == hour).map(|it| it.1.to_owned()));
+            }
+            let plain = format!("{hour:02}:{minute:02}");
+            let weekly: Moment = format!("{} {plain}", WEEKDAYS[day]).parse().unwrap();
+            let name = &NAMES[day][..letters.min(NAMES[day].len())];
+            let pattern = regex_lite::Regex::new(&format!("^{WEEKDAY_PATTERN} {TIME_PATTERN}$")).unwrap();
+            for time in times {
+                prop_assert_eq!(time.parse(), Ok(Moment::Daily(Span::from_secs(hour * 3_600 + minute * 60))));
+                for text in [format!("{name} {time}"), format!("{}, {time}", name.to_lowercase())] {
+                    prop_assert_eq!(text.parse(), Ok(weekly));
+                    prop_assert!(pattern.is_match(&text), "{}", text);
+                }
+            }
+        }
+
         #[test]
         fn clock_round_trips_through_text(seconds in 0..7 * 86_400_u64) {
             let clock = Clock::new(Span::from_secs(seconds));

@@ -112,6 +112,8 @@ impl FromStr for WeeklyHours {
     /// Days without a time range share the next range in the list, or are whole days if none
     /// follows. In HylaFAX they are always whole days.
     fn from_str(text: &str) -> Result<Self, String> {
+        // Word processors turn a hyphen into a dash.
+        let text = text.replace('\u{2013}', "-");
         let mut windows = Vec::new();
         // The days read so far that have no time range yet. They share the next range; if none
         // follows, they are covered in full.
@@ -235,7 +237,7 @@ impl ValueParser for HoursParser {
     type Output = WeeklyHours;
 
     fn schema(&self) -> Json {
-        json!({ "type": "string", "pattern": "^[A-Za-z0-9:, -]+$" })
+        json!({ "type": "string", "pattern": "^[A-Za-z0-9:,. \u{2013}-]+$" })
     }
 
     fn expected(&self) -> String {

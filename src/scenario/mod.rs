@@ -79,7 +79,7 @@ pub use sections::trunks::{OtherCalls, TrunkSpec, WhenFull};
 pub(crate) use symmetry::NetworkGraph;
 pub use syntax::error::ScenarioError;
 pub(crate) use syntax::file::{decode_record, is_device};
-pub(crate) use syntax::hints::{hint, quoted_list};
+pub(crate) use syntax::hints::{hint, quoted_list, search_term};
 pub use syntax::keys::{ScenarioKey, keys};
 pub use syntax::names::{Name, Named};
 pub use syntax::overrides::Overrides;
@@ -98,14 +98,13 @@ use sections::page_files::PageSizeTables;
 use sections::root::RootTable;
 use sections::{
     custom_strategies, defaults, expect, lan_load, page_files, policy_names, queues,
-    server_behaviour, v34,
+    server_behaviour, shorthands, v34,
 };
 use syntax::error::ScenarioSource;
-use syntax::parsers::ValueParser;
 use syntax::reader::ScenarioReader;
 use syntax::section::{Section, SectionDescription};
 use syntax::tree::Table;
-use syntax::{explain, file, groups, names, overrides, parsers, spelling, tree};
+use syntax::{explain, file, groups, mistakes, names, overrides, parsers, spelling, tree};
 
 #[doc(hidden)]
 #[deprecated]
@@ -237,24 +236,36 @@ pub fn parse(
     text: &str,
     overrides: &Overrides,
 ) -> Result<LoadedScenario, ScenarioError> {
-    parse_file(&ScenarioFile::new(name, text), overrides)
+    let file = ScenarioFile::new(name, text);
+    parse_file(&file, overrides).map_err(|error| {
+        let read = |source: &ScenarioSource, root| {
+            read_tree(&file, overrides, source.clone(), root).map(drop)
+        };
+        mistakes::find_all(file.source(overrides), error, &read)
+    })
 }
 
+/// Like [`parse`], but stops at the first mistake that it meets.
 fn parse_file(
     file: &ScenarioFile<'_>,
     overrides: &Overrides,
 ) -> Result<LoadedScenario, ScenarioError> {
-    let ScenarioFile { name, text, .. } = *file;
-    let source = ScenarioSource {
-        name: name.to_owned(),
-        text: text.to_owned(),
-        set_options: overrides.set.clone(),
-    };
-    let mut root = tree::parse(&source)?;
+    let source = file.source(overrides);
+    let root = tree::parse(&source)?;
     if root.entries.is_empty() {
         let message = "the scenario is empty; `faxsim new` creates a starter scenario";
-        return Err(ScenarioError::new(format!("{name}:1:1"), message));
+        return Err(ScenarioError::new(format!("{}:1:1", file.name), message));
     }
+    read_tree(file, overrides, source, root)
+}
+
+/// Reads the scenario from `root`, the tree of `file`.
+fn read_tree(
+    file: &ScenarioFile<'_>,
+    overrides: &Overrides,
+    source: ScenarioSource,
+    mut root: Table,
+) -> Result<LoadedScenario, ScenarioError> {
     spelling::use_older_keys(&mut root, &DESCRIPTION, &source)?;
     policy_names::rename_patent_settings_to_seed(&mut root, &source)?;
     names::assign_default_names(&mut root);
@@ -270,7 +281,10 @@ fn parse_file(
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
     lan_load::add_default_thresholds(&mut root);
-    defaults::infer_keys(&mut root);
+    defaults::infer_part_keys(&mut root);
+    shorthands::replace_servers_with_clients(&mut root, &source)?;
+    defaults::infer_traffic_keys(&mut root);
+    shorthands::add_documents_for_pages(&mut root);
     defaults::assume_default_lan_redundant(&mut root);
     v34::upgrade_default_facsimile(&mut root);
     let mut page_notes = Vec::new();
@@ -308,8 +322,8 @@ fn build_reader<'a>(
     let names = names::NameTable::collect(root, groups, &keys, source)?;
     let mut reader =
         ScenarioReader { source, root, names, start: Clock::default(), logs, start_date: None };
-    if let Some(node) = root.get("start") {
-        reader.start = parsers::clock().read(node, &reader)?;
+    if let Some(start) = reader.optional(root, "start", &parsers::clock())? {
+        reader.start = start;
     }
     let first_date = logs.first_date(root, source);
     reader.start_date = first_date.map(|(date, _)| logs::cache::start_of_run(date, reader.start));

@@ -3,6 +3,7 @@
 
 use super::logs::cache::{LogCache, SharedLogs};
 use super::sections::root::RootTable;
+use super::syntax::error::ScenarioSource;
 use super::syntax::groups;
 use super::syntax::section::Section as _;
 use super::syntax::tree::{Node, quote_string};
@@ -27,6 +28,14 @@ impl<'a> ScenarioFile<'a> {
     pub(crate) const fn read_as_released(mut self) -> Self {
         self.logs.keeps_first_client = true;
         self
+    }
+
+    pub(super) fn source(&self, overrides: &Overrides) -> ScenarioSource {
+        ScenarioSource {
+            name: self.name.to_owned(),
+            text: self.text.to_owned(),
+            set_options: overrides.set.clone(),
+        }
     }
 
     /// Loads the scenario with the `--set` options in `set`.

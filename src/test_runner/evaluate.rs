@@ -125,7 +125,7 @@ fn find_crash(
 /// a golden record is enough for a scenario to be discovered.
 fn invalid_scenario_result(suite: &TestSuite, problem: &ScenarioError) -> CaseResult {
     if suite.path.exists() {
-        return CaseResult::invalid_file(problem.to_string());
+        return CaseResult::invalid_file(problem.to_full_text());
     }
     CaseResult::invalid_file(format!(
         "a golden record exists, but {} does not; delete the record, or rename it to match its scenario",

@@ -1,5 +1,6 @@
 //! Parses and formats quantities as a decimal number, a space and a unit ("1.5 s", "64 KiB", "10
-//! Mbit/s", "20 /h"). A duration may have several parts ("1 min 30 s").
+//! Mbit/s", "20 /h"). A duration may have several parts ("1 min 30 s"). Input may spell a unit in
+//! other ways too, which `spellings` lists.
 //!
 //! Parsing is exact: a value that is not a whole number of the type's base unit, such as the
 //! nanosecond, is rejected, never rounded. Formatting uses the unit that gives the shortest exact
@@ -13,6 +14,7 @@ use std::str::FromStr;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 
+use super::spellings::{explain_comma, find_unit, unit_pattern};
 use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
 use crate::ordering::StableSort as _;
 
@@ -20,8 +22,7 @@ use crate::ordering::StableSort as _;
 #[deprecated]
 pub use crate::compat::units_text::*;
 
-/// The maximum number of decimals parsed or printed. With this limit, arithmetic stays within 128
-/// bits even for the largest unit.
+/// The maximum number of decimals parsed or printed.
 const MAX_DECIMALS: usize = 24;
 
 /// The characters allowed between a number and its unit: a space, and the no-break and thin spaces
@@ -30,22 +31,6 @@ pub(crate) const UNIT_SEPARATORS: [char; 4] = [' ', '\u{a0}', '\u{2009}', '\u{20
 
 /// A regular expression that matches one of [`UNIT_SEPARATORS`].
 pub(crate) const SEPARATOR_PATTERN: &str = "[ \u{a0}\u{2009}\u{202f}]";
-
-/// The words for units that faxsim prints, each with its symbol.
-const UNIT_WORDS: [(&str, &str); 12] = [
-    ("second", "s"),
-    ("seconds", "s"),
-    ("minute", "min"),
-    ("minutes", "min"),
-    ("hour", "h"),
-    ("hours", "h"),
-    ("day", "d"),
-    ("days", "d"),
-    ("/second", "/s"),
-    ("/minute", "/min"),
-    ("/hour", "/h"),
-    ("/day", "/d"),
-];
 
 /// A quantity that is written as a decimal number and a unit.
 pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
@@ -132,7 +117,7 @@ pub enum QuantityError {
     NoNumber,
     /// The number, given here, has no unit.
     NoUnit(String),
-    /// The unit, given here, is not valid for this quantity.
+    /// The unit, given here, is not valid for this quantity. If the number has a comma, it is given too.
     WrongUnit(String),
     /// The value is negative.
     Negative,
@@ -168,6 +153,9 @@ impl QuantityError {
                 )
             }
             Self::WrongUnit(unit) => {
+                if let Some(message) = explain_comma(unit) {
+                    return message;
+                }
                 let units = units_by_size::<Q>().join(", ");
                 format!(
                     "`{unit}` is not a valid unit for {quantity}; use one of {units}, as in \
@@ -211,15 +199,8 @@ impl std::error::Error for QuantityError {}
 
 /// Returns a regular expression that matches the text form of `Q`.
 pub fn pattern<Q: Quantity>() -> String {
-    let mut units = units_by_size::<Q>();
-    for (word, symbol) in UNIT_WORDS {
-        if units.contains(&symbol) {
-            units.push(word);
-        }
-    }
-    let units = units.join("|");
-    let part = format!(r"[0-9]+(\.[0-9]+)?{SEPARATOR_PATTERN}?({units})");
-    if Q::IN_PARTS { format!("^{part}({SEPARATOR_PATTERN}{part})*$") } else { format!("^{part}$") }
+    let part = format!(r"([0-9]*\.)?[0-9]+{SEPARATOR_PATTERN}?{}", unit_pattern::<Q>());
+    if Q::IN_PARTS { format!("^({part}{SEPARATOR_PATTERN}?)+$") } else { format!("^{part}$") }
 }
 
 /// Returns the unit symbols, smallest unit first.
@@ -236,43 +217,50 @@ pub fn format_range<Q: Quantity>(range: &RangeInclusive<Q>) -> String {
 
 /// Parses `text` into base units of `Q`.
 fn parse<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
-    let text = &*text.replace(UNIT_SEPARATORS, " ");
-    let (text, negative) = match text.strip_prefix('-') {
+    let text = &*text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let (mut rest, negative) = match text.strip_prefix('-') {
         Some(rest) => (rest, true),
         None => (text, false),
     };
     let mut base_units = 0_u64;
-    let mut rest = Some(text);
-    while let Some(text) = rest {
-        let starts_next_part = |&(index, _): &(usize, &str)| {
-            text[index + 1..].starts_with(|c: char| c.is_ascii_digit())
-        };
-        let next_separator = text.match_indices(' ').find(starts_next_part).filter(|_| Q::IN_PARTS);
-        let part = next_separator.map_or(text, |(index, _)| &text[..index]);
-        base_units =
-            base_units.checked_add(parse_part::<Q>(part)?).ok_or(QuantityError::TooLarge)?;
-        rest = next_separator.map(|(index, _)| &text[index + 1..]);
+    loop {
+        let (part, following) =
+            rest.split_at(if Q::IN_PARTS { part_length(rest) } else { rest.len() });
+        let value = parse_part::<Q>(part.trim_end())?;
+        base_units = base_units.checked_add(value).ok_or(QuantityError::TooLarge)?;
+        if following.is_empty() {
+            break;
+        }
+        rest = following;
     }
     if negative && base_units > 0 { Err(QuantityError::Negative) } else { Ok(base_units) }
 }
 
+/// Returns the length of the first number in `text` together with its unit.
+fn part_length(text: &str) -> usize {
+    let Some(unit_start) = text.find(char::is_alphabetic) else { return text.len() };
+    let unit_length = text[unit_start..].find(|c: char| c.is_ascii_digit() || c == '.');
+    unit_length.map_or(text.len(), |length| unit_start + length)
+}
+
 /// Parses one number and its unit into base units.
 fn parse_part<Q: Quantity>(text: &str) -> Result<u64, QuantityError> {
+    if explain_comma(text).is_some() {
+        return Err(QuantityError::WrongUnit(text.to_owned()));
+    }
     let number_len = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
     let (number, rest) = text.split_at(number_len);
     let (integer_part, decimals) = number.split_once('.').unwrap_or((number, "0"));
-    if integer_part.is_empty() || decimals.is_empty() || decimals.contains('.') {
+    if number.is_empty() || decimals.is_empty() || decimals.contains('.') {
         return Err(QuantityError::NoNumber);
     }
-    let unit = rest.strip_prefix(' ').unwrap_or(rest);
+    let unit = rest.trim_start();
     if unit.is_empty() {
         return Err(QuantityError::NoUnit(number.to_owned()));
     }
-    let symbol =
-        UNIT_WORDS.iter().find(|(word, _)| *word == unit).map_or(unit, |(_, symbol)| symbol);
-    let Some(&(_, unit_size)) = Q::UNITS.iter().find(|(name, _)| *name == symbol) else {
-        return Err(QuantityError::WrongUnit(unit.to_owned()));
-    };
+    let (_, unit_size) =
+        find_unit::<Q>(unit).ok_or_else(|| QuantityError::WrongUnit(unit.to_owned()))?;
+    let integer_part = if integer_part.is_empty() { "0" } else { integer_part };
     to_base_units(integer_part, decimals.trim_end_matches('0'), unit_size)
 }
 
@@ -284,11 +272,11 @@ fn to_base_units(integer_part: &str, decimals: &str, unit_size: u64) -> Result<u
     let integer_part: u64 = integer_part.parse().map_err(|_| QuantityError::TooLarge)?;
     let numerator = decimals.bytes().fold(0, |sum, digit| sum * 10 + u128::from(digit - b'0'));
     let scale = 10_u128.pow(decimals.len() as u32);
-    if !(numerator * u128::from(unit_size)).is_multiple_of(scale) {
+    let fraction = numerator.checked_mul(unit_size.into()).ok_or(QuantityError::TooFine)?;
+    if !fraction.is_multiple_of(scale) {
         return Err(QuantityError::TooFine);
     }
-    let base_units = u128::from(integer_part) * u128::from(unit_size)
-        + numerator * u128::from(unit_size) / scale;
+    let base_units = u128::from(integer_part) * u128::from(unit_size) + fraction / scale;
     u64::try_from(base_units).map_err(|_| QuantityError::TooLarge)
 }
 
@@ -384,6 +372,7 @@ mod tests {
     fn quantities_are_parsed_exactly() {
         assert_eq!("30 s".parse(), Ok(Span::from_secs(30)));
         assert_eq!("1.5 min".parse(), Ok(Span::from_secs(90)));
+        assert_eq!(".5 min".parse(), Ok(Span::from_secs(30)));
         assert_eq!("0.000000001 s".parse(), Ok(Span::from_nanos(1)));
         assert_eq!("0.1 us".parse(), Ok(Span::from_nanos(100)));
         assert_eq!("2d".parse(), Ok(Span::from_secs(172_800)));
@@ -418,16 +407,14 @@ mod tests {
     #[test]
     fn invalid_text_gives_the_matching_error() {
         let error = |text: &str| text.parse::<Span>().unwrap_err();
-        for text in ["", "s", "soon", ".5 s", "1. s", "1.2.3 s", "+5 s", "inf s", "NaN s", " 5 s"] {
+        for text in ["", "s", "soon", ". s", "1. s", "1.2.3 s", "+5 s", "inf s", "NaN s"] {
             assert_eq!(error(text), QuantityError::NoNumber, "{text}");
         }
         assert_eq!(error("30"), QuantityError::NoUnit("30".to_owned()));
-        assert_eq!(error("30 sec"), QuantityError::WrongUnit("sec".to_owned()));
+        assert_eq!(error("30 sek"), QuantityError::WrongUnit("sek".to_owned()));
         assert_eq!(error("30 KiB"), QuantityError::WrongUnit("KiB".to_owned()));
-        assert_eq!(error("30  s"), QuantityError::WrongUnit(" s".to_owned()));
-        assert_eq!(error("1e3 s"), QuantityError::WrongUnit("e3 s".to_owned()));
+        assert_eq!(error("1e3 s"), QuantityError::WrongUnit("e".to_owned()));
         assert_eq!(error("1 min 58"), QuantityError::NoUnit("58".to_owned()));
-        assert_eq!(error("1 min  58 s"), QuantityError::WrongUnit("min ".to_owned()));
         assert_eq!(error("200000 d 200000 d"), QuantityError::TooLarge);
         assert_eq!(
             "1 MiB 5 B".parse::<Octets>(),

@@ -7,6 +7,7 @@ use super::unusable::{self, UnusablePart};
 use crate::scenario::hours::hylafax_difference;
 use crate::scenario::sections::custom_strategies::truncation_warnings;
 use crate::scenario::sections::deadline::expiry_warnings;
+use crate::scenario::sections::load_balancers::weight_warnings;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::trunk_quality::TrunkWarnings;
 use crate::scenario::sections::v34::V34Effect;
@@ -28,6 +29,7 @@ pub(in crate::scenario) struct Notes {
     truncations: Vec<ScenarioError>,
     trunks: TrunkWarnings,
     early_expiries: Vec<ScenarioError>,
+    ignored_weights: Vec<ScenarioError>,
 }
 
 /// The keys of released searches hash this output, so it has only the fields of their time.
@@ -74,6 +76,7 @@ impl Notes {
             truncations: truncation_warnings(scenario, reader),
             trunks: TrunkWarnings::collect(scenario, reader),
             early_expiries: expiry_warnings(scenario, reader),
+            ignored_weights: weight_warnings(reader),
         }
     }
 }
@@ -105,6 +108,12 @@ pub(crate) fn warnings<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError
     let mut warnings: Vec<_> =
         unusable.into_iter().map(|part| &part.warning).chain(truncations).collect();
     warnings.extend(all().flat_map(|notes| &notes.early_expiries));
+    // A study of the routing ignores the weights in some variations on purpose.
+    for warning in all().take(1).flat_map(|notes| &notes.ignored_weights) {
+        if all().all(|notes| notes.ignored_weights.contains(warning)) {
+            warnings.push(warning);
+        }
+    }
     for trunks in all().map(|notes| &notes.trunks) {
         warnings.extend(&trunks.unmeasured);
         for (name, warning) in &trunks.ineffective {

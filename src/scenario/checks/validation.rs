@@ -231,9 +231,11 @@ fn check_connectivity(
         return Ok(());
     };
     let lan = &scenario.lans[lan.index()].name;
+    let server_lan = &server.lan;
     let message = format!(
-        "`{name}` on `{lan}` cannot reach `{}` on `{}`; add a bridge that joins these LANs",
-        server.name, server.lan
+        "`{name}` on `{lan}` cannot reach `{}` on `{server_lan}`; add a bridge that joins these LANs, such as \
+         `[bridges.link]` with `joins = [\"{lan}\", \"{server_lan}\"]`",
+        server.name
     );
     let entity_table =
         table.table(section).and_then(|entities| entities.table(name)).unwrap_or(table);

@@ -54,6 +54,11 @@ pub(super) fn resolve_traffic(
         let message = format!("`{second}` and `{first}` both set the arrival times; keep only one");
         return Err(reader.error_at_keys(table, &[second], &message));
     }
+    // In any other case, a document type has taken the place of `pages`.
+    if keys.pages.is_some() {
+        let message = "the pages are already given by `documents` or by the log; remove `pages`";
+        return Err(reader.error_at_keys(table, &["pages"], message));
+    }
     if keys.every.is_some() && keys.stages.is_none() {
         let message = "`every` repeats `stages`; add `stages` or remove `every`";
         return Err(reader.error_at_keys(table, &["every"], message));

@@ -31,6 +31,9 @@ const DEFAULT_FACSIMILE: (&str, &str) =
 const DEFAULT_DOCUMENT: (&str, &str) =
     ("letter", r#"{ pages = ["itu1", "itu4", "itu5"], count = { geometric = 2 } }"#);
 
+/// The page types of [`DEFAULT_DOCUMENT`].
+pub(super) const ORDINARY_PAGES: &str = r#"["itu1", "itu4", "itu5"]"#;
+
 /// Adds a default entity of each kind that the scenario needs but does not define. Runs before the
 /// command-line overrides are applied.
 pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
@@ -58,7 +61,8 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
         values.any(|node| names_in(&node.value).into_iter().any(predicate))
     };
     let endpoint_keys = ["from", "to"];
-    let uses_clients = refers_to(&endpoint_keys, |name| name.ends_with(CLIENTS_NAME));
+    let uses_clients = refers_to(&endpoint_keys, |name| name.ends_with(CLIENTS_NAME))
+        || super::shorthands::has_server_as_endpoint(root);
     let uses_facsimile = refers_to(&endpoint_keys, |name| name == DEFAULT_FACSIMILE.0);
     let uses_document = refers_to(&["documents"], |name| name == DEFAULT_DOCUMENT.0);
     if (lacks_endpoints || uses_clients) && has_none(root, EntityKind::Terminal) {
@@ -162,7 +166,13 @@ fn add_clients(root: &mut Table) {
 }
 
 /// Adds an entity defined by `table_toml`. If `name` is taken, a numeric suffix is appended.
-fn add_entity(root: &mut Table, kind: EntityKind, name: &str, table_toml: &str) {
+/// Returns the name that the entity has got.
+pub(super) fn add_entity(
+    root: &mut Table,
+    kind: EntityKind,
+    name: &str,
+    table_toml: &str,
+) -> String {
     let is_taken = |name: &str| {
         EntityKind::ALL
             .into_iter()
@@ -177,16 +187,16 @@ fn add_entity(root: &mut Table, kind: EntityKind, name: &str, table_toml: &str) 
     if let Some(entities) = root.table_or_insert(kind.key(), &SourceLocation::Default) {
         entities.set(&unique_name, Node::parse_default(table_toml));
     }
+    unique_name
 }
 
-/// Adds the keys of servers, terminals and traffic that can be inferred from the rest of the file.
+/// Adds the keys of servers and terminals that can be inferred from the rest of the file.
 /// Runs after the overrides are applied and group members have inherited their group's keys.
-pub(in crate::scenario) fn infer_keys(root: &mut Table) {
+pub(in crate::scenario) fn infer_part_keys(root: &mut Table) {
     let only_lan = sole_name(root, EntityKind::Lan);
     entities_mut(root, EntityKind::Server)
         .for_each(|server| set_if_absent(server, "lan", only_lan.as_ref()));
     infer_terminal_keys(root);
-    infer_traffic_keys(root);
 }
 
 /// Defaults each terminal's `server` to the only server, and its `lan` to the LAN of its server.
@@ -257,7 +267,7 @@ fn infer_terminal_keys(root: &mut Table) {
 /// Defaults `documents` to the only document type, `from` to all terminals and `to` to all
 /// facsimiles. If `from` names a facsimile or `to` names a terminal, the traffic is taken to be
 /// incoming, and the defaults of `from` and `to` are swapped.
-fn infer_traffic_keys(root: &mut Table) {
+pub(in crate::scenario) fn infer_traffic_keys(root: &mut Table) {
     let only_document = sole_name(root, EntityKind::Document);
     let [terminals, facsimiles] =
         [EntityKind::Terminal, EntityKind::Facsimile].map(|kind| EndpointSet::new(root, kind));
@@ -349,7 +359,7 @@ fn sole_name(root: &Table, kind: EntityKind) -> Option<Value> {
 }
 
 /// Returns the names in a value: a string itself, the names in a list, or the keys of a table.
-fn names_in(value: &Value) -> Vec<&str> {
+pub(super) fn names_in(value: &Value) -> Vec<&str> {
     match value {
         Value::Text(name) => vec![name],
         Value::List(nodes) => nodes.iter().flat_map(|node| names_in(&node.value)).collect(),
@@ -359,7 +369,7 @@ fn names_in(value: &Value) -> Vec<&str> {
 }
 
 /// Returns a string value, or the first name in a list.
-fn first_name(value: &Value) -> Option<&str> {
+pub(super) fn first_name(value: &Value) -> Option<&str> {
     match value {
         Value::Text(name) => Some(name),
         Value::List(nodes) => first_name(&nodes.first()?.value),

@@ -50,9 +50,9 @@ pub struct PageSpec {
 section! {
     /// A type of document that clients and remote fax machines send.
     pub(in crate::scenario) struct DocumentKeys => DocumentSpec, resolve_document {
-        /// Page types: itu1 to itu8, or a name under `pages`.
+        /// Page types: itu1 to itu8, or a name under `pages`. Default if there is a `count`: itu1, itu4 and itu5.
         pages: Vec<String> = list(page_name()).at_least(1)
-            .with_number_advice("the number of pages is `count`"), required;
+            .with_number_advice("the number of pages is `count`"), filled;
         /// Number of pages (rounded, at least 1), each drawn from `pages`. Default: the listed
         /// pages, in order.
         count: Option<Distribution> = count_distribution(), optional;

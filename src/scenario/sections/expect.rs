@@ -472,10 +472,8 @@ fn parse_limit(unit: &str, text: &str) -> Result<f64, String> {
     if text.is_empty() {
         return Err("the limit is missing; add one after the operator".to_owned());
     }
-    if text.contains(',') && parse_limit(unit, &text.replace(',', ".")).is_ok() {
-        return Err(format!(
-            "`{text}` has a comma; write decimals with a point, and thousands without a separator"
-        ));
+    if let Some(message) = crate::units::spellings::explain_comma(text) {
+        return Err(message);
     }
     match unit {
         "s" => parse_quantity::<Span>(text).map(Span::as_secs_f64),

@@ -200,3 +200,20 @@ fn check_weights(
     }
     Ok(balancer)
 }
+
+/// Returns a warning for each load balancer with weights that its routing does not use.
+pub(in crate::scenario) fn weight_warnings(reader: &ScenarioReader) -> Vec<ScenarioError> {
+    let mut warnings = Vec::new();
+    for (name, table) in named_tables(reader.root, EntityKind::HuntGroup) {
+        let routing = table.get("routing").map(|node| &node.value);
+        let is_weighted =
+            matches!(routing, Some(Value::Text(text)) if text.starts_with("weighted"));
+        if table.get("weights").is_some() && !is_weighted {
+            let message = format!(
+                "the routing of `{name}` ignores `weights`; set `routing = \"weighted\"`, or remove `weights`"
+            );
+            warnings.push(reader.error_at_keys(table, &["weights"], &message));
+        }
+    }
+    warnings
+}

@@ -35,6 +35,7 @@ pub(super) mod root;
 mod sequence;
 pub(super) mod server_behaviour;
 pub(super) mod settings;
+pub(super) mod shorthands;
 pub(super) mod site_faults;
 mod slow_imaging;
 pub(super) mod standby;

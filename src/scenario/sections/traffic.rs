@@ -28,7 +28,7 @@ section! {
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
         /// The senders, drawn at random per arrival: clients, or remote fax machines for incoming
-        /// traffic. Default: all clients, or all remote fax machines if `to` names clients.
+        /// traffic. Here and in `to`, a server stands for the clients whose first server it is. Default: all clients, or all remote fax machines if `to` names clients.
         from: Option<Vec<Endpoint>> = one_or_many(endpoint()), optional;
         /// The recipients: remote fax machines (outgoing traffic) or clients. Default with `send`:
         /// all remote fax machines, or all clients if `from` names fax machines.
@@ -54,6 +54,8 @@ section! {
         expires_after: Option<Span> = quantity("1 s", "36525 d"), optional;
         /// A document type, or a table of types and weights. Default: the only one.
         documents: Option<Vec<(usize, f64)>> = document_weights(), optional;
+        /// The number of pages of each fax, which are ordinary pages. Use this or `documents`.
+        pages: Option<Distribution> = count_distribution(), optional;
         /// One fax at each of these times.
         at: Option<Vec<Time>> = ascending_instants(), optional;
         /// Rate of random (Poisson) arrivals. A daily rate is spread evenly over 24 hours; for a working day, use `stages`.

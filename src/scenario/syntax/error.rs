@@ -14,7 +14,9 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 /// An error in a scenario. An error in the file is displayed as `FILE:LINE:COLUMN: description;
 /// suggested fix`, followed by the offending line. An error in a command-line option starts with
 /// that option instead.
-#[derive(Clone, Debug, PartialEq, Eq)]
+///
+/// If a file has several independent mistakes, this is the first, and [`Self::further`] has the others.
+#[derive(Clone, PartialEq, Eq)]
 pub struct ScenarioError {
     /// The text before the message, such as `a.toml:2:9` or `--set x=y`.
     location: String,
@@ -22,9 +24,65 @@ pub struct ScenarioError {
     message: String,
     /// The offending line, with carets under the error.
     excerpt: Option<String>,
+    /// Set if the error points into the scenario file.
+    pub(super) context: Option<Box<FileContext>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct FileContext {
+    /// The bytes that the error points at.
+    pub(super) span: Range<usize>,
+    pub(super) scope: ErrorScope,
+    pub(super) further: Vec<ScenarioError>,
+    /// Whether the file has more mistakes than those that are listed.
+    pub(super) has_unlisted: bool,
+}
+
+/// The part of a file from which an error follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ErrorScope {
+    /// One key or its value, and the names that the value refers to.
+    OneKey,
+    SeveralKeys,
+}
+
+/// The keys of released searches hash this output, so it has only the fields of their time.
+#[expect(clippy::missing_fields_in_debug)]
+impl fmt::Debug for ScenarioError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ScenarioError")
+            .field("location", &self.location)
+            .field("line", &self.line)
+            .field("message", &self.message)
+            .field("excerpt", &self.excerpt)
+            .finish()
+    }
 }
 
 impl ScenarioError {
+    /// Returns up to nine further mistakes of the file that do not follow from this one, in the file's order.
+    pub fn further(&self) -> &[Self] {
+        self.context.as_ref().map_or(&[], |context| &context.further)
+    }
+
+    /// Formats this error and the further ones, one below the other.
+    pub(crate) fn to_full_text(&self) -> String {
+        let mut texts: Vec<_> =
+            [self].into_iter().chain(self.further()).map(Self::to_string).collect();
+        if self.context.as_ref().is_some_and(|context| context.has_unlisted) {
+            texts.push("The file has more mistakes than these.".to_owned());
+        }
+        texts.join("\n")
+    }
+
+    /// Marks the error as one that follows from a single key or value.
+    pub(super) fn about_one_key(mut self) -> Self {
+        if let Some(context) = &mut self.context {
+            context.scope = ErrorScope::OneKey;
+        }
+        self
+    }
+
     /// Returns the message without its location.
     pub fn message(&self) -> &str {
         &self.message
@@ -35,7 +93,7 @@ impl ScenarioError {
     pub(crate) fn new(location: impl Into<String>, message: impl Into<String>) -> Self {
         let (location, message) =
             (shorten_message(location.into()), shorten_message(message.into()));
-        Self { location, line: None, message, excerpt: None }
+        Self { location, line: None, message, excerpt: None, context: None }
     }
 
     /// Returns the 1-based line number, if the error points into the scenario file.
@@ -108,6 +166,12 @@ impl ScenarioSource {
                     line: Some(line),
                     message: shorten_message(message.into()),
                     excerpt: self.excerpt(line, column, span),
+                    context: Some(Box::new(FileContext {
+                        span: span.clone(),
+                        scope: ErrorScope::SeveralKeys,
+                        further: Vec::new(),
+                        has_unlisted: false,
+                    })),
                 }
             }
             SourceLocation::SetOption(index) => {

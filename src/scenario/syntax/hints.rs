@@ -1,6 +1,10 @@
 //! Text helpers for error messages: "did you mean" suggestions, lists of valid names, and the
 //! spelling of keys.
 
+use super::section::SectionDescription;
+use crate::ordering::StableSort as _;
+use crate::record::synonyms::WordKind;
+
 /// The maximum number of items that [`quoted_list`] prints.
 const MAX_LISTED: usize = 12;
 
@@ -36,16 +40,49 @@ pub(crate) fn hint<S: AsRef<str>>(
     }
 }
 
-/// Returns where to put an unknown `key` that people often try, in a table with these valid `keys`.
+/// Returns what people often mean by an unknown `key`, in a table with these valid `keys`.
 pub(in crate::scenario) fn key_advice(key: &str, keys: &[String]) -> Option<&'static str> {
     let (right_key, advice) = match key {
         "failure" | "failures" | "outage" | "outages" => ("faults", "did you mean `faults`?"),
-        "pages" => {
-            ("documents", "the number of pages is the `count` of a `[documents.NAME]` table")
+        "name" => ("title", "did you mean `title`?"),
+        "speed" | "baud" => ("modem", "did you mean `modem`?"),
+        "duration" | "length" | "for" | "down-for" => {
+            ("repair-after", "did you mean `repair-after`?")
+        }
+        "direction" => {
+            ("from", "the direction follows from `from`; `from = \"remote\"` makes faxes incoming")
         }
         _ => return None,
     };
     keys.iter().any(|valid| valid == right_key).then_some(advice)
+}
+
+/// Returns `word` in the case and the terms of the documentation, to search that.
+pub(crate) fn search_term(word: &str) -> String {
+    let word = word.to_lowercase().replace("router", "bridge");
+    word.replace("inbound", "incoming").replace("outbound", "outgoing")
+}
+
+/// Suggests the keys of `section` that have every word of the `unknown` key in their name, or in the first
+/// sentence of their description. The earlier the words appear, the more likely the key.
+pub(super) fn suggest_by_meaning(unknown: &str, section: &SectionDescription) -> Option<String> {
+    const MAX_SUGGESTIONS: usize = 2;
+    let term = search_term(unknown);
+    let mut matches = Vec::new();
+    for key in &section.keys {
+        let name = WordKind::Key.preferred(&key.name);
+        let text =
+            format!("{name} {}", key.doc.split(". ").next().unwrap_or_default()).to_lowercase();
+        let words: Vec<_> = text.split(|c: char| !c.is_alphanumeric()).collect();
+        let position_of = |part: &str| words.iter().position(|word| word.starts_with(part));
+        let positions: Option<Vec<_>> = term.split(['-', '_']).map(position_of).collect();
+        matches.extend(positions.map(|positions| (positions[0], format!("`{name}`"))));
+    }
+    matches.stable_sort_by_key(|(position, _)| *position);
+    let names: Vec<_> =
+        matches.iter().take(MAX_SUGGESTIONS).map(|(_, name)| name.as_str()).collect();
+    (term.len() >= 3 && !names.is_empty())
+        .then(|| format!("did you mean {}?", join_with_or(&names)))
 }
 
 /// Returns the candidate with the smallest edit distance to `word`, ignoring case. Candidates that

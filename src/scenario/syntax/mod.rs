@@ -4,7 +4,7 @@
 //!   source locations. `overrides` applies the command line to the tree, and `groups` expands each
 //!   table with a `count` into its members. `spelling` resolves the synonyms of keys.
 //! - `section` declares a table's keys. `parsers` reads single values, with the context in `reader`
-//!   and `names`. `error`, `hints` and `shorten` describe mistakes.
+//!   and `names`. `error`, `hints` and `shorten` describe mistakes, and `mistakes` finds all of a file.
 //! - `writer` writes a commented file, and `source_edits` changes values in an existing one, and `relocation` its paths.
 //!   `explain` prints a scenario with every key, and `keys` lists all valid keys.
 //! - `equivalence` decides whether two files differ only in wording and layout, and `entity_tables`
@@ -19,6 +19,7 @@ pub(super) mod groups;
 pub(super) mod hints;
 pub(super) mod keys;
 pub(super) mod kind;
+pub(super) mod mistakes;
 pub(super) mod names;
 pub(super) mod overrides;
 pub(super) mod parsers;

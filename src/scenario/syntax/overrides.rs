@@ -4,7 +4,7 @@
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::groups;
-use super::hints::{hint, quoted_list};
+use super::hints::{hint, quoted_list, suggest_by_meaning};
 use super::kind::EntityKind;
 use super::names::declared_names;
 use super::section::{KeyContent, KeyDescription, SectionDescription};
@@ -138,7 +138,7 @@ fn apply_set_option(
     };
     Err(format!(
         "`{first}` is neither a key nor a name in the scenario; {}",
-        hint(first, &known, fallback)
+        hint(first, &known, || suggest_by_meaning(first, description).unwrap_or_else(fallback))
     ))
 }
 
@@ -168,7 +168,10 @@ fn set_in_section(
     };
     let Some(key) = description.key_in_any_spelling(first) else {
         let known = key_names(description);
-        let fallback = || format!("valid keys are {}", quoted_list(&known));
+        let fallback = || {
+            let suggestion = suggest_by_meaning(first, description);
+            suggestion.unwrap_or_else(|| format!("valid keys are {}", quoted_list(&known)))
+        };
         return Err(format!("unknown key `{first}`; {}", hint(first, &known, fallback)));
     };
     set_under_key(table, key, rest, value)

@@ -4,16 +4,19 @@
 use std::ops::Range;
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
-use super::hints::{hint, key_advice, key_for_field, quoted_list};
+use super::hints::{hint, key_advice, key_for_field, quoted_list, suggest_by_meaning};
 use super::kind::EntityKind;
 use super::names::NameTable;
 use super::parsers::ValueParser;
-use super::tree::{Node, Table};
+use super::section::KeyContent;
+use super::tree::{Node, Table, Value};
 use crate::ids::ServerId;
 use crate::record::synonyms::WordKind;
+use crate::scenario::DESCRIPTION;
 use crate::scenario::calendar::Clock;
 use crate::scenario::logs::cache::LogCache;
 use crate::units::Date;
+use crate::units::spellings::explain_comma;
 
 /// The context that sections and value parsers need to resolve names and times and to report
 /// errors.
@@ -71,7 +74,13 @@ impl ScenarioReader<'_> {
 
     /// Creates an error for a value of the wrong type.
     pub(in crate::scenario) fn type_error(&self, node: &Node, expected: &str) -> ScenarioError {
-        self.error_at(&node.location, format!("expected {expected}, found {}", node.type_name()))
+        let comma = match &node.value {
+            Value::Text(text) if expected.contains("number") => explain_comma(text),
+            _ => None,
+        };
+        let message =
+            comma.unwrap_or_else(|| format!("expected {expected}, found {}", node.type_name()));
+        self.error_at(&node.location, message)
     }
 
     /// Creates an error that points at the value of the first of `keys` that `table` contains. If
@@ -103,31 +112,49 @@ impl ScenarioReader<'_> {
         table: &Table,
         keys: &[String],
     ) -> Result<(), ScenarioError> {
-        match table.entries.iter().find(|entry| !keys.contains(&entry.key)) {
-            None => Ok(()),
-            Some(entry) if keys.is_empty() => Err(self.error_at(
-                &entry.location,
-                format!("unknown key `{}`; this table has no keys", entry.key),
-            )),
-            Some(entry) => {
-                let words: Vec<_> = keys.iter().map(|key| WordKind::Key.preferred(key)).collect();
-                let list_valid_keys = || format!("valid keys are {}", quoted_list(&words));
-                let both: Vec<_> =
-                    words.iter().copied().chain(keys.iter().map(String::as_str)).collect();
-                let is_top_level = !std::ptr::eq(table, self.root)
-                    && crate::scenario::DESCRIPTION.key_in_any_spelling(&entry.key).is_some_and(
-                        |key| matches!(key.content, super::section::KeyContent::Value),
-                    );
-                let mut hint = key_advice(&entry.key, keys)
-                    .map_or_else(|| hint(&entry.key, &both, list_valid_keys), str::to_owned);
-                if is_top_level {
-                    hint = format!(
-                        "if it is for the whole scenario, move it above the first table; otherwise {hint}"
-                    );
-                }
-                Err(self.error_at(&entry.location, format!("unknown key `{}`; {hint}", entry.key)))
-            }
+        let Some(entry) = table.entries.iter().find(|entry| !keys.contains(&entry.key)) else {
+            return Ok(());
+        };
+        let hint = match keys {
+            [] => "this table has no keys".to_owned(),
+            _ => self.hint_for_key(&entry.key, table, keys),
+        };
+        let message = format!("unknown key `{}`; {hint}", entry.key);
+        Err(self.error_at(&entry.location, message).about_one_key())
+    }
+
+    /// Says what may be meant by the `unknown` key of `table`, which may have these `keys`.
+    fn hint_for_key(&self, unknown: &str, table: &Table, keys: &[String]) -> String {
+        let words: Vec<_> = keys.iter().map(|key| WordKind::Key.preferred(key)).collect();
+        let both: Vec<_> = words.iter().copied().chain(keys.iter().map(String::as_str)).collect();
+        let fallback = || {
+            let section = DESCRIPTION.section_with_keys(keys);
+            let suggestion = section.and_then(|section| suggest_by_meaning(unknown, section));
+            suggestion.unwrap_or_else(|| format!("valid keys are {}", quoted_list(&words)))
+        };
+        let hint =
+            key_advice(unknown, keys).map_or_else(|| hint(unknown, &both, fallback), str::to_owned);
+        let is_top_level = DESCRIPTION
+            .key_in_any_spelling(unknown)
+            .is_some_and(|key| matches!(key.content, KeyContent::Value));
+        if is_top_level && !std::ptr::eq(table, self.root) {
+            format!(
+                "if it is for the whole scenario, move it above the first table; otherwise {hint}"
+            )
+        } else {
+            hint
         }
+    }
+
+    fn read_value<S: ValueParser>(
+        &self,
+        node: &Node,
+        parser: &S,
+    ) -> Result<S::Output, ScenarioError> {
+        parser.read(node, self).map_err(|error| match parser.content() {
+            KeyContent::Value => error.about_one_key(),
+            _ => error,
+        })
     }
 
     /// Reads a required key, given by its Rust `field` name.
@@ -139,7 +166,7 @@ impl ScenarioReader<'_> {
     ) -> Result<S::Output, ScenarioError> {
         let key = key_for_field(field);
         match table.get(&key) {
-            Some(node) => parser.read(node, self),
+            Some(node) => self.read_value(node, parser),
             None => Err(self.error_at(
                 &table.location,
                 format!("`{key}` is missing; add `{key} = ...` with {}", parser.expected()),
@@ -154,7 +181,7 @@ impl ScenarioReader<'_> {
         field: &str,
         parser: &S,
     ) -> Result<Option<S::Output>, ScenarioError> {
-        table.get(&key_for_field(field)).map(|node| parser.read(node, self)).transpose()
+        table.get(&key_for_field(field)).map(|node| self.read_value(node, parser)).transpose()
     }
 
     /// Reads a key, given by its Rust `field` name, falling back to the TOML value `default`.
@@ -166,7 +193,7 @@ impl ScenarioReader<'_> {
         default: &str,
     ) -> Result<S::Output, ScenarioError> {
         match table.get(&key_for_field(field)) {
-            Some(node) => parser.read(node, self),
+            Some(node) => self.read_value(node, parser),
             None => parser.read(&Node::parse_default(default), self),
         }
     }

@@ -126,6 +126,19 @@ impl SectionDescription {
         self.key(word).or_else(|| self.key(WordKind::Key.older(word)))
     }
 
+    /// Returns this section or a nested one, whichever has exactly these `keys`.
+    pub(super) fn section_with_keys(&self, keys: &[String]) -> Option<&Self> {
+        if self.keys.len() == keys.len() && keys.iter().all(|key| self.key(key).is_some()) {
+            return Some(self);
+        }
+        self.keys.iter().find_map(|key| match &key.content {
+            KeyContent::Value => None,
+            KeyContent::Table(inner)
+            | KeyContent::NamedTables(inner)
+            | KeyContent::TableArray(inner) => inner.section_with_keys(keys),
+        })
+    }
+
     /// Returns the JSON schema of the section.
     pub(in crate::scenario) fn schema(&self) -> Json {
         let mut properties = serde_json::Map::new();

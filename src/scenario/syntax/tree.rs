@@ -269,11 +269,20 @@ fn syntax_error(source: &ScenarioSource, error: &toml::de::Error) -> ScenarioErr
         typographic_character_hint(source.text.get(span.start..).unwrap_or_default())
     {
         hint.to_owned()
+    } else if let Some(hint) = comma_hint(&source.text, span.start) {
+        hint
     } else {
         let words: Vec<_> = error.message().split_whitespace().collect();
         format!("invalid TOML: {}", words.join(" "))
     };
     source.error_at(&SourceLocation::File(span), message)
+}
+
+/// Returns a hint if the line at `offset` sets a key to a number with a comma.
+fn comma_hint(text: &str, offset: usize) -> Option<String> {
+    let line_start = text.get(..offset)?.rfind('\n').map_or(0, |newline| newline + 1);
+    let (_, value) = text[line_start..].lines().next()?.split_once('=')?;
+    crate::units::spellings::explain_comma(value.trim_start())
 }
 
 /// Returns a hint if `text` starts with a typographic quote or a no-break space, as pasted from

@@ -7,6 +7,7 @@
 mod errors;
 mod groups;
 mod minimal;
+mod mistakes;
 mod options;
 mod schema;
 mod xferfaxlog;

@@ -164,7 +164,7 @@ fn schema_agrees_with_the_loader_on_edge_cases() {
         assert_eq!(parse_text(&text).map(drop), Ok(()), "{text}");
         assert_eq!(find_violation_in_toml(&schema, &text), None, "{text}");
     }
-    for snippet in ["length = \"3 weeks\"", "length = 3", "start = \"Monday\"", "storage = \"20\""]
+    for snippet in ["length = \"3 months\"", "length = 3", "start = \"Monday\"", "storage = \"20\""]
     {
         let text = scenario_with(snippet);
         assert!(

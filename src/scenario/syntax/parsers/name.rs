@@ -105,6 +105,14 @@ impl ValueParser for EndpointParser {
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Endpoint, ScenarioError> {
+        if let Value::Text(name) = &node.value
+            && matches!(reader.names.find(name), Some((EntityKind::Server, _)))
+        {
+            let message = format!(
+                "no client has `{name}` as its first server; name a client, or add one with `server = \"{name}\"`"
+            );
+            return Err(reader.error_at(&node.location, message));
+        }
         let kinds = [EntityKind::Terminal, EntityKind::Facsimile];
         match resolve_name(node, &kinds, &self.expected(), reader)? {
             (EntityKind::Terminal, index, _) => Ok(Endpoint::Terminal(index.into())),

@@ -57,6 +57,7 @@ const EXEMPT: &[Exemption] = &[
         ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),
+    ("[[traffic]]", "pages", "is a short form of a document, which plans already generate"),
     ("[bridges.NAME]", "", TOPOLOGY),
     ("[queues.NAME]", "", TOPOLOGY),
     ("[documents.NAME]", "count resolution holding-time", TIMING),

@@ -26,6 +26,7 @@ const EXEMPT: &[Exemption] = &[
     ("[study]", "", "describes many runs, not the site"),
     ("[full]", "", "describes checks, not the site"),
     ("[settings.hardened]", "mutant", "injects a bug"),
+    ("[[traffic]]", "pages", "is a short form of the documents that are generated"),
     ("[pages.NAME]", "file", "gives the four sizes that are generated directly"),
     (
         "[[traffic]]",
