@@ -189,6 +189,14 @@ const EXACT_NAMES: [(&str, CallField); 28] = [
     ("mode", CallField::Direction),
 ];
 
+/// Returns whether a column called `name` holds money.
+pub(super) fn is_price(name: &str) -> bool {
+    const PRICE_WORDS: &str = "price cost costs charge charges fee fees amount tariff total preis kosten \
+        betrag gebühr prix coût precio coste costo usd eur gbp";
+    name.contains(['$', '€', '£'])
+        || words::split(name).iter().any(|word| words::is_in(PRICE_WORDS, word))
+}
+
 /// Returns the field that a column called `name` holds, and whether `name` is one of the
 /// [`VENDOR_NAMES`].
 pub(crate) fn field_for_name(name: &str) -> Option<(CallField, bool)> {

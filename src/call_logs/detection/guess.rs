@@ -394,7 +394,8 @@ pub(crate) fn inspect_cells(
     }
 }
 
-/// Returns the next column after `date` that holds times of day. The search wraps around.
+/// Returns the next column after `date` that holds times of day. The search wraps around. A column whose
+/// heading names the same event as that of `date` is preferred.
 fn find_time_column(
     date: &Column,
     header: &[String],
@@ -408,13 +409,32 @@ fn find_time_column(
             || columns::field_for_name(heading(index)).is_some_and(|(field, _)| field.is_duration())
     };
     let search_order = (date.index + 1..sample.usual_width.max(header.len())).chain(0..date.index);
-    let times: Vec<_> = search_order.filter(|index| sample.mostly(*index, &is_time_only)).collect();
+    let mut times: Vec<_> =
+        search_order.filter(|index| sample.mostly(*index, &is_time_only)).collect();
+    let field_of = |index: usize| columns::field_for_name(heading(index)).map(|(field, _)| field);
+    times.retain(|&index| {
+        field_of(index).is_some_and(CallField::is_timestamp)
+            || !could_be_price(index, heading(index), sample)
+    });
+    times.stable_sort_by_key(|&index| field_of(index) != Some(date.field));
     let is_call_time = |index: &&usize| words::squeeze(heading(**index)) == "calltime";
     times
         .iter()
         .find(|index| !is_duration(**index))
         .or_else(|| times.iter().find(is_call_time))
         .copied()
+}
+
+/// Returns whether a column whose cells look like times of day may hold prices, such as `0.21`.
+fn could_be_price(index: usize, heading: &str, sample: &Sample) -> bool {
+    /// Prices of calls are mostly below this number, and the hours of calls are not.
+    const EARLY_HOUR: f64 = 5.0;
+    let amounts: Vec<f64> = sample.cells(index).filter_map(|cell| cell.parse().ok()).collect();
+    if amounts.is_empty() {
+        return false;
+    }
+    let low_count = amounts.iter().filter(|&&amount| amount < EARLY_HOUR).count();
+    columns::is_price(heading) || 2 * low_count >= amounts.len()
 }
 
 /// Returns the next column after `date` that holds `AM` or `PM`, unless the times have 24 hours.

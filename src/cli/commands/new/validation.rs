@@ -13,7 +13,7 @@ use crate::experiment::holdout::{
 use crate::report::capacity::verdict;
 use crate::report::{format, tables};
 use crate::scenario::{SiteLog, SiteSummary};
-use crate::units::Time;
+use crate::units::{Span, Time};
 
 /// The name that advice gives to a scenario that replays the log.
 pub(super) const REPLAY_FILE: &str = "replay.toml";
@@ -89,6 +89,10 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
         ),
         (is_timed(Direction::Outgoing), "durations of outgoing calls (estimated from page counts)"),
         (is_timed(Direction::Incoming), "durations of incoming calls (estimated from page counts)"),
+        (
+            !has_whole_minutes(site),
+            "exact durations (all are whole minutes; if a bill has rounded them up, the load is too high)",
+        ),
         (capabilities.has_submissions, "queueing time before the first attempt"),
         (false, "incoming calls blocked because all lines were busy"),
     ];
@@ -96,6 +100,14 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
         details.into_iter().filter(|(is_known, _)| !is_known).map(|(_, description)| description);
     let _ = write!(text, "Not in the log: {}\n\n", missing.collect::<Vec<_>>().join("; "));
     text
+}
+
+/// Returns whether the durations differ, but only by whole minutes.
+fn has_whole_minutes(site: &SiteLog) -> bool {
+    const MINUTE_NANOS: u64 = 60_000_000_000;
+    let durations = || site.log.calls.iter().filter_map(|call| call.duration).map(Span::as_nanos);
+    durations().min() != durations().max()
+        && durations().all(|nanos| nanos.is_multiple_of(MINUTE_NANOS))
 }
 
 /// The comparison of a model with its log.

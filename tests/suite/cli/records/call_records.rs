@@ -676,3 +676,52 @@ fn written_calls_give_the_same_model() {
     let stderr = dir.faxsim("new site.toml --from-log pbx --write-calls pbx").expect_error(2);
     assert!(stderr.contains("already exists") && !dir.path("site.toml").exists(), "{stderr}");
 }
+
+/// Returns a telephone bill with these `columns`, for ten working days of calls from 08:00 on.
+fn itemised_bill(columns: &[&str]) -> String {
+    let mut bill = columns.join(",") + ",Direction,To,Duration,Pages\n";
+    for day in [2, 3, 4, 5, 6, 9, 10, 11, 12, 13] {
+        for call in 0..20 {
+            let minute = 480 + call * 29 + day;
+            let pages = 1 + (call + day) % 5;
+            for &column in columns {
+                let _ = match column {
+                    "Date" => write!(bill, "2026-03-{day:02},"),
+                    "Time" => write!(bill, "{:02}:{:02}:00,", minute / 60, minute % 60),
+                    _ => write!(bill, "0.{:02},", 7 * pages),
+                };
+            }
+            let _ = writeln!(bill, "Outgoing,20255501{call:02},{},{pages}", 15 + 30 * pages);
+        }
+    }
+    bill
+}
+
+#[test]
+fn price_is_never_read_as_the_time_of_day() {
+    let settings = |columns: &[&str]| {
+        let (_, model) = fit_model(&itemised_bill(columns));
+        model.parse::<toml::Table>().unwrap()
+    };
+    let expected = settings(&["Date", "Time"]);
+    for price in ["Cost", "Extra"] {
+        for columns in [["Time", "Date", price], ["Date", price, "Time"], [price, "Time", "Date"]] {
+            assert_eq!(settings(&columns), expected, "{columns:?}");
+        }
+        let dir = TestDir::new("");
+        fs::write(dir.path("bill.csv"), itemised_bill(&["Date", price])).unwrap();
+        dir.faxsim("new site.toml --from-log bill.csv").expect_error(2);
+    }
+}
+
+#[test]
+fn durations_in_whole_minutes_are_pointed_out() {
+    let bill = itemised_bill(&["Date", "Time"]);
+    let mut rounded = bill.clone();
+    for seconds in [45_u32, 75, 105, 135, 165] {
+        rounded = rounded
+            .replace(&format!(",{seconds},"), &format!(",{},", seconds.next_multiple_of(60)));
+    }
+    assert!(fit_model(&rounded).0.contains("whole minutes"));
+    assert!(!fit_model(&bill).0.contains("whole minutes"));
+}
