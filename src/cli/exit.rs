@@ -179,7 +179,7 @@ impl From<ScenarioError> for Failure {
     /// Omits the `error:` prefix: the message starts with its source location, so that editors can
     /// jump to it.
     fn from(error: ScenarioError) -> Self {
-        Self { exit: Exit::Usage, message: error.to_string() }
+        Self { exit: Exit::Usage, message: error.to_full_text() }
     }
 }
 

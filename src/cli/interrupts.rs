@@ -46,10 +46,10 @@ fn state() -> MutexGuard<'static, State> {
 
 /// Makes Ctrl-C cancel the command instead of terminating the process. Only the first call has an
 /// effect.
-pub(super) fn install_handler() -> Result<(), ctrlc::Error> {
+pub(super) fn install_handler() -> io::Result<()> {
     static INSTALLED: Once = Once::new();
     let mut result = Ok(());
-    INSTALLED.call_once(|| result = ctrlc::set_handler(on_interrupt));
+    INSTALLED.call_once(|| result = super::signals::listen(on_interrupt));
     result
 }
 

@@ -10,6 +10,7 @@ mod interrupts;
 mod options;
 mod output;
 mod runner;
+mod signals;
 mod study;
 
 use std::ffi::OsString;
@@ -30,6 +31,7 @@ use options::help::help_footer;
 use options::{help, nodes, policy_option, spelling};
 use output::screen;
 
+use self::options::temporary_report::TemporaryReport;
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
 use crate::report::origin::{file_name, option_args};
@@ -125,7 +127,7 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     run_command_line(arguments.into_iter().collect())
 }
 
-fn run_command_line(arguments: Vec<OsString>) -> Exit {
+fn run_command_line(mut arguments: Vec<OsString>) -> Exit {
     #[cfg(windows)]
     if arguments.len() == 1 && output::window::is_sole_console_process() {
         return output::window::run_prompt();
@@ -134,7 +136,16 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
     if let Some(text) = help_for_words(&arguments) {
         return screen::print(&text).map_or_else(Failure::report, |()| Exit::Fine);
     }
-    let result = match parse(arguments) {
+    let mut parsed = parse(arguments.clone());
+    let mut temporary_report = None;
+    if parsed.as_ref().is_err_and(|error| TemporaryReport::is_needed(&arguments, error)) {
+        match TemporaryReport::add_to(&mut arguments) {
+            Ok(report) => temporary_report = Some(report),
+            Err(failure) => return failure.report(),
+        }
+        parsed = parse(arguments);
+    }
+    let result = match parsed {
         Ok((cli, matches)) => {
             let prepared =
                 if let Command::Test(test) = &cli.command { test.prepare() } else { Ok(()) };
@@ -143,6 +154,9 @@ fn run_command_line(arguments: Vec<OsString>) -> Exit {
         }
         Err(error) if error.use_stderr() => {
             print_usage_error(&error);
+            if temporary_report.is_some() {
+                screen::print_message("note: --open adds --report with a temporary folder");
+            }
             return Exit::Usage;
         }
         // Clap returns the text of `--help` and `--version` as an error.

@@ -241,8 +241,10 @@ fn in_smallest_unit<Q: Quantity>(texts: &[&str]) -> Option<(&'static str, Vec<f6
     let mut written = Vec::new();
     for text in texts {
         let (number, symbol) = split_number(text);
-        let unit = Q::UNITS.iter().find(|(known, _)| *known == symbol.trim())?;
-        written.push((number.parse::<f64>().ok()?, *unit));
+        let (symbol, size) = crate::units::spellings::find_unit::<Q>(symbol.trim())?;
+        // A spelling such as `TB` is a multiple of its symbol.
+        let unit = *Q::UNITS.iter().find(|(known, _)| *known == symbol)?;
+        written.push((number.parse::<f64>().ok()? * (size / unit.1) as f64, unit));
     }
     let (symbol, smallest) = written.iter().map(|&(_, unit)| unit).min_by_key(|&(_, size)| size)?;
     Some((

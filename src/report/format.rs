@@ -358,11 +358,41 @@ pub(super) fn decimals_for_three_digits(number: f64) -> usize {
     }
 }
 
-/// Splits `text` into lines of at most `width` characters, at spaces where possible.
+/// Returns the number of columns that `character` takes: two for an East Asian one.
+fn columns_of(character: char) -> usize {
+    // A control character is shown as a replacement.
+    unicode_width::UnicodeWidthChar::width(character).unwrap_or(1)
+}
+
+/// Returns the number of columns that `text` takes.
+pub(crate) fn display_width(text: &str) -> usize {
+    text.chars().map(columns_of).sum()
+}
+
+/// Returns the length in bytes of as many of `characters` as fit into `width` columns.
+fn fitting_length(characters: impl Iterator<Item = char>, width: usize) -> usize {
+    let mut columns = 0;
+    let mut length = 0;
+    for character in characters {
+        columns += columns_of(character);
+        if columns > width {
+            break;
+        }
+        length += character.len_utf8();
+    }
+    length
+}
+
+/// Splits `text` into lines of at most `width` columns, at spaces where possible.
 pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
-    let (mut lines, mut rest) = (Vec::new(), text);
-    while let Some((end, first_overflowing)) = rest.char_indices().nth(width.max(1)) {
-        let space_at = if first_overflowing == ' ' {
+    let mut lines = Vec::new();
+    let mut rest = text;
+    loop {
+        let end = fitting_length(rest.chars(), width).max(rest.ceil_char_boundary(1));
+        if end == rest.len() {
+            break;
+        }
+        let space_at = if rest[end..].starts_with(' ') {
             Some(end)
         } else {
             rest[..end].rfind(' ').filter(|at| *at > 0)
@@ -377,20 +407,64 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// Shortens `name` to `max_chars` characters with an ellipsis in the middle. The end is kept
-/// because similar names often differ there.
-pub(crate) fn abbreviate(name: &str, max_chars: usize) -> String {
-    let (count, tail_len) = (name.chars().count(), max_chars / 3);
-    if count <= max_chars {
+/// Shortens `name` to `width` columns with an ellipsis in the middle. The end is kept because similar
+/// names often differ there.
+pub(crate) fn abbreviate(name: &str, width: usize) -> String {
+    if display_width(name) <= width {
         return name.to_owned();
     }
-    let head = name.chars().take(max_chars - 1 - tail_len);
-    head.chain(['…']).chain(name.chars().skip(count - tail_len)).collect()
+    let tail_width = width / 3;
+    let head = &name[..fitting_length(name.chars(), width - 1 - tail_width)];
+    let tail = &name[name.len() - fitting_length(name.chars().rev(), tail_width)..];
+    format!("{head}…{tail}")
+}
+
+/// Replaces the control characters that a terminal would act on, except for line breaks, tabs and styles.
+pub(crate) fn sanitise_for_terminal(text: &str) -> String {
+    let mut clean = String::with_capacity(text.len());
+    for (index, character) in text.char_indices() {
+        let rest = &text[index + character.len_utf8()..];
+        let is_harmless = match character {
+            '\n' | '\t' => true,
+            '\r' => rest.starts_with('\n'),
+            '\u{1b}' => rest.strip_prefix('[').is_some_and(|parameters| {
+                parameters
+                    .trim_start_matches(|c: char| c.is_ascii_digit() || c == ';')
+                    .starts_with('m')
+            }),
+            _ => !character.is_control(),
+        };
+        clean.push(if is_harmless { character } else { '\u{fffd}' });
+    }
+    clean
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn wide_characters_take_two_columns() {
+        let name = "東京本社のファクスサーバー.toml";
+        let columns = |text: &str| {
+            text.chars().map(|c| if c.is_ascii() || c == '…' { 1 } else { 2 }).sum::<usize>()
+        };
+        for width in 2..40 {
+            let lines = wrap(name, width);
+            assert!(lines.iter().all(|line| columns(line) <= width), "{lines:?}");
+            assert_eq!(lines.concat(), name);
+            assert!(columns(&abbreviate(name, width)) <= width);
+        }
+    }
+
+    #[test]
+    fn terminal_gets_styles_but_no_other_controls() {
+        let text = "\u{1b}[1;31ma\u{1b}[2Jb\u{7}\r\u{9b}\tc\r\n";
+        assert_eq!(
+            sanitise_for_terminal(text),
+            "\u{1b}[1;31ma\u{fffd}[2Jb\u{fffd}\u{fffd}\u{fffd}\tc\r\n"
+        );
+    }
 
     #[test]
     fn values_get_enough_digits_to_differ_from_the_limit() {

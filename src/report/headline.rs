@@ -22,11 +22,26 @@ pub(crate) struct Headline {
 
 /// Returns the headline of a run.
 pub(crate) fn for_run(results: &Results) -> Headline {
+    let Headline { result, cause } = for_counts(results);
+    let mut sentences = main_findings(results);
+    if !cause.is_empty() {
+        sentences.insert(0, cause);
+    }
+    Headline { result, cause: sentences.join(" ") }
+}
+
+/// Returns the headline of a run without its findings.
+pub(crate) fn for_counts(results: &Results) -> Headline {
     let mut sentences = run_sentences(results);
-    sentences
-        .extend(describe_findings(results, SentenceLimits { harms: 2, outages: 1, reruns: 3 }).0);
-    sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     Headline { result: sentences.remove(0), cause: sentences.join(" ") }
+}
+
+/// Returns the main causes of harm, and the takeovers.
+pub(crate) fn main_findings(results: &Results) -> Vec<String> {
+    let (mut sentences, _) =
+        describe_findings(results, SentenceLimits { harms: 2, outages: 1, reruns: 3 });
+    sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
+    sentences
 }
 
 /// Returns the headline for the messages of a run. Unless faxes were harmed, it is about the takeovers.

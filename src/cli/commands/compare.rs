@@ -113,7 +113,7 @@ pub(in crate::cli) struct Compare {
     /// Write one CSV row for each fax of each run to this file, for a notebook. The runs are simulated a second time
     #[arg(long, value_name = "FILE", conflicts_with_all = ["shard", "list"])]
     fax_records: Option<PathBuf>,
-    /// Open the report in your browser
+    /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
     /// Run one shard of the study: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`

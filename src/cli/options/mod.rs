@@ -8,3 +8,4 @@ pub(super) mod policy_option;
 pub(super) mod search_terms;
 mod short_help;
 pub(super) mod spelling;
+pub(super) mod temporary_report;

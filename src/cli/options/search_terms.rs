@@ -3,7 +3,7 @@
 use clap::Args;
 
 use crate::cli::exit::{Exit, Failure};
-use crate::scenario::hint;
+use crate::scenario::{hint, search_term};
 
 /// Search terms that filter a list.
 #[derive(Debug, Args)]
@@ -22,14 +22,7 @@ impl SearchTerms {
         name: impl Fn(&T) -> String,
         description: impl Fn(&T) -> String,
     ) -> Result<Vec<T>, Failure> {
-        let words: Vec<_> = self
-            .words
-            .iter()
-            .map(|word| {
-                let word = word.to_lowercase().replace("router", "bridge");
-                word.replace("inbound", "incoming").replace("outbound", "outgoing")
-            })
-            .collect();
+        let words: Vec<_> = self.words.iter().map(|word| search_term(word)).collect();
         let mut name_segments = Vec::new();
         let mut matches = Vec::new();
         for entry in entries {

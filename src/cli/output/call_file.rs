@@ -41,7 +41,7 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
 impl<'r> CallLogWriter<'r, BufWriter<File>> {
     /// Creates an empty log in `folder`.
     pub(in crate::cli) fn new(
-        folder: &StagedFolder<'_>,
+        folder: &StagedFolder,
         scenario: &'r Scenario,
         error_slot: &'r ErrorSlot,
     ) -> std::result::Result<Self, Failure> {

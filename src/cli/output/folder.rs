@@ -2,9 +2,9 @@
 //!
 //! Files are written to a temporary directory first. A new folder is then renamed into place. An
 //! existing folder is kept and only its files are replaced, because it may be a mount point or a
-//! shell's working directory. Files that faxsim did not write are never overwritten: each output
-//! folder has an origin file, `origin.json`, which records the command that wrote it and lists its
-//! files with their hashes.
+//! shell's working directory. Only faxsim's own unedited files are replaced or removed, and any others
+//! stay. To tell them apart, each output folder has an origin file, `origin.json`, which records the
+//! command that wrote it and lists its files with their hashes.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
@@ -22,25 +22,19 @@ use crate::user_files::staging::{self, TEMP_PREFIX};
 use crate::user_files::{self, Signature, hashes, inputs};
 
 /// An output folder whose files are staged until [`Self::publish`] is called.
-pub(in crate::cli) struct StagedFolder<'c> {
+pub(in crate::cli) struct StagedFolder {
     destination: PathBuf,
     /// Holds the files until they are published. Removed on drop.
     staging: TempDir,
-    force: bool,
-    command: &'c Command,
 }
 
-impl<'c> StagedFolder<'c> {
-    /// Starts staging a folder for `destination`. If the destination has contents, they must be the
-    /// output of the same `command`, or of any faxsim command if `force` is set.
-    pub(in crate::cli) fn new(
-        destination: &Path,
-        force: bool,
-        command: &'c Command,
-    ) -> Result<Self, Failure> {
+impl StagedFolder {
+    /// Starts staging a folder for `destination`. Fails at once if a user's file is in the way of the
+    /// `certain_files`, which the command is going to write.
+    pub(in crate::cli) fn new(destination: &Path, certain_files: &[&str]) -> Result<Self, Failure> {
         // From here on, Ctrl-C must not skip the removal of the staging directory.
         runner::listen_for_interrupts()?;
-        check_replaceable(destination, force, command)?;
+        check_replaceable(destination, certain_files)?;
         let destination =
             absolute_path(destination).map_err(|error| Failure::writing(destination, error))?;
         // Stage in the destination or its nearest existing ancestor, because renaming works only
@@ -50,7 +44,7 @@ impl<'c> StagedFolder<'c> {
         let staging = tempfile::Builder::new().prefix(TEMP_PREFIX).tempdir_in(staging_parent);
         let staging = staging.map_err(|error| Failure::writing(staging_parent, error))?;
         interrupts::remove_on_exit(staging.path());
-        let folder = Self { destination, staging, force, command };
+        let folder = Self { destination, staging };
         fs::create_dir(folder.staged_path())
             .map_err(|error| Failure::writing(&folder.destination, error))?;
         Ok(folder)
@@ -86,7 +80,12 @@ impl<'c> StagedFolder<'c> {
     pub(in crate::cli) fn publish(self) -> Result<(), Failure> {
         self.record_hashes()?;
         let _deferral = interrupts::defer_exit();
-        check_replaceable(&self.destination, self.force, self.command)?;
+        let staged = file_names(&self.staged_path())
+            .map_err(|error| Failure::writing(&self.destination, error))?;
+        check_replaceable(
+            &self.destination,
+            &staged.iter().map(String::as_str).collect::<Vec<_>>(),
+        )?;
         if self.destination.exists() {
             return self.replace_files();
         }
@@ -158,9 +157,14 @@ fn read_origin(folder: &Path) -> Option<Origin> {
     Origin::from_json(&text)
 }
 
-/// Fails if `destination` contains files that faxsim did not write or, unless `force` is set, the
-/// output of a different command.
-fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Result<(), Failure> {
+/// Returns whether `folder` has the output of `command`, with the same input.
+pub(in crate::cli) fn is_output_of(folder: &Path, command: &Command) -> bool {
+    read_origin(folder).is_some_and(|origin| command.repeats(&origin.command))
+}
+
+/// Fails if writing `new_files` to `destination` would replace or remove a file that faxsim did not write,
+/// that was edited or that the command reads. Also fails for the folder of a study.
+fn check_replaceable(destination: &Path, new_files: &[&str]) -> Result<(), Failure> {
     let refuse = |reason: &str| {
         Err(Failure::new(Exit::Usage, format!("{} {reason}", destination.display())))
     };
@@ -172,49 +176,41 @@ fn check_replaceable(destination: &Path, force: bool, command: &Command) -> Resu
         }
         Err(error) => return Err(Failure::writing(destination, error)),
     };
+    if matches!(StudyManifest::read(destination), Ok(Some(_))) {
+        return refuse("holds the runs of a study; choose another folder");
+    }
     let origin = read_origin(destination);
-    let is_ours = |name: &String| {
-        origin.as_ref().is_some_and(|origin| name == origin::FILE || origin.files.contains(name))
-    };
-    if let Some(other) = names.iter().find(|name| !is_ours(name)) {
-        if matches!(StudyManifest::read(destination), Ok(Some(_))) {
-            return refuse("holds the runs of a study; choose another folder");
+    let old_files = origin.as_ref().map_or(&[][..], |origin| &origin.files);
+    let present_old_files =
+        names.iter().filter(|name| old_files.contains(name)).map(String::as_str);
+    let foreign_origin = if origin.is_none() { Some(origin::FILE) } else { None };
+    let new_files = new_files.iter().copied().filter(|name| *name != origin::FILE);
+    for name in present_old_files.chain(new_files).chain(foreign_origin) {
+        let path = destination.join(name);
+        let Ok(metadata) = path.symlink_metadata() else { continue };
+        if inputs::contains(&path) {
+            return refuse(&format!(
+                "contains {name}, which {}; move it, or choose another folder",
+                inputs::REFUSAL
+            ));
         }
-        return refuse(&format!(
-            "contains {other}, which faxsim did not write or which was edited, so it will not be overwritten; choose another folder"
-        ));
-    }
-    if let Some(input) = names.iter().find(|name| inputs::contains(&destination.join(name))) {
-        return refuse(&format!(
-            "contains {input}, which {}; move it, or choose another folder",
-            inputs::REFUSAL
-        ));
-    }
-    let is_changed = |name: &&String| {
-        let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(*name));
+        let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(name));
         let recorded = recorded.map_or(&[][..], std::slice::from_ref);
-        !user_files::is_replaceable(&destination.join(name), recorded, Signature::in_report(name))
-    };
-    if let Some(changed) = names.iter().find(is_changed) {
+        let problem = if !old_files.iter().any(|old| old == name) {
+            if metadata.is_file() && metadata.len() == 0 {
+                continue;
+            }
+            "faxsim did not write or which was edited"
+        } else if user_files::is_replaceable(&path, recorded, Signature::in_report(name)) {
+            continue;
+        } else {
+            "has been changed since faxsim wrote it"
+        };
         return refuse(&format!(
-            "contains {changed}, which has been changed since faxsim wrote it, so it will not be overwritten; move it, or choose another folder"
+            "contains {name}, which {problem}, so it will not be overwritten; move it, or choose another folder"
         ));
     }
-    // An empty command marks an unfinished folder, which any command may replace.
-    let earlier = origin.map(|origin| origin.command).filter(|earlier| !earlier.words.is_empty());
-    match earlier {
-        Some(earlier) if !force && !command.repeats(&earlier) => {
-            let source = if earlier.words == command.words {
-                "this command from before its input was edited"
-            } else {
-                "a different command"
-            };
-            refuse(&format!(
-                "contains the output of {source}; choose another folder or use --force"
-            ))
-        }
-        _ => Ok(()),
-    }
+    Ok(())
 }
 
 /// Returns the sorted names in `folder`, except for ignorable ones. Names of subfolders end in `/`.

@@ -27,7 +27,7 @@ pub(in crate::cli) struct JobCsvWriter<'r> {
 impl<'r> JobCsvWriter<'r> {
     /// Creates the file in `folder`, with only the header row.
     pub(in crate::cli) fn new(
-        folder: &StagedFolder<'_>,
+        folder: &StagedFolder,
         scenario: &'r Scenario,
         error_slot: &'r ErrorSlot,
     ) -> Result<Self, Failure> {

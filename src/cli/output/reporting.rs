@@ -21,11 +21,11 @@ pub(in crate::cli) struct ReportArguments {
     /// Write a report to this folder: index.html, its charts, and their data as CSV
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
-    /// Open the report in your browser
+    /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// Replace the folder even if a different faxsim command created it
-    #[arg(long, requires = "report")]
+    /// Has no effect; faxsim always replaces its own unedited report
+    #[arg(long, requires = "report", hide = true)]
     force: bool,
 }
 
@@ -41,7 +41,7 @@ impl ReportArguments {
         &self,
         command: &'c Command,
     ) -> Result<Option<ReportWriter<'c>>, Failure> {
-        self.folder().map(|path| ReportWriter::start(path, self.force, command)).transpose()
+        self.folder().map(|path| ReportWriter::start(path, command)).transpose()
     }
 
     /// Prints the path of the report's page, if a report was requested.
@@ -61,7 +61,7 @@ impl ReportArguments {
 /// Collects the files of a report in a staging folder, so that they appear at their final path
 /// together.
 pub(in crate::cli) struct ReportWriter<'c> {
-    folder: StagedFolder<'c>,
+    folder: StagedFolder,
     command: &'c Command,
     files: Vec<String>,
 }
@@ -69,12 +69,8 @@ pub(in crate::cli) struct ReportWriter<'c> {
 impl<'c> ReportWriter<'c> {
     /// Starts the report of `command` in the folder `path`. Fails if the folder may not be
     /// overwritten.
-    pub(in crate::cli) fn start(
-        path: &Path,
-        force: bool,
-        command: &'c Command,
-    ) -> Result<Self, Failure> {
-        let folder = StagedFolder::new(path, force, command)?;
+    pub(in crate::cli) fn start(path: &Path, command: &'c Command) -> Result<Self, Failure> {
+        let folder = StagedFolder::new(path, &[page::FILE])?;
         Ok(Self { folder, command, files: Vec::new() })
     }
 }

@@ -40,7 +40,8 @@ pub(in crate::cli) fn render_summary(mut summary: Summary, report: Option<&Path>
 /// Prints `message` to standard error, ignoring write errors. On a terminal its first line is wrapped.
 /// Further lines quote a file or a command.
 pub(in crate::cli) fn print_message(message: &str) {
-    let mut text = message.to_owned();
+    let message = format::sanitise_for_terminal(message);
+    let mut text = message.clone();
     if io::stderr().is_terminal() {
         let first = message.lines().next().unwrap_or_default();
         let lines = wrap(first, width().map_or(DEFAULT_WIDTH, usize::from));
@@ -68,7 +69,11 @@ pub(in crate::cli) fn with_program_name(text: &str) -> Cow<'_, str> {
 /// ignored, so that the command still finishes its remaining work.
 pub(in crate::cli) fn print(text: &str) -> Result<(), Failure> {
     let mut out = anstream::stdout().lock();
-    let printed = out.write_all(with_program_name(text).as_bytes()).and_then(|()| out.flush());
+    let mut text = with_program_name(text);
+    if io::stdout().is_terminal() {
+        text = format::sanitise_for_terminal(&text).into();
+    }
+    let printed = out.write_all(text.as_bytes()).and_then(|()| out.flush());
     match printed {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Failure::printing(&error)),
         _ => Ok(()),

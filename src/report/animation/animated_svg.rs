@@ -99,7 +99,7 @@ impl Animator<'_> {
         let [start_key, end_key] = [from, until].map(|at| at as f64 / duration as f64);
         let class = if transfer.via_pstn { "token pstn" } else { "token lan" };
         let shape = if let Some(label) = &transfer.label {
-            let width = 14 + 7 * label.chars().count() as i32;
+            let width = 14 + 7 * crate::report::format::display_width(label) as i32;
             let left = -width / 2;
             format!(
                 "<rect x=\"{left}\" y=\"-11\" width=\"{width}\" height=\"22\" rx=\"11\"/><text y=\"4\">{}</text>",

@@ -201,9 +201,9 @@ pub(in crate::report) fn fill_style(colour: RGBColor, opacity: f64) -> ShapeStyl
 }
 
 /// Estimates an upper bound on the width of `label` at font size `size`, allowing 0.6 times the
-/// font size per character.
+/// font size per column.
 pub(in crate::report) fn text_width(label: &str, size: u32) -> i32 {
-    (label.chars().count() as u32 * size * 6 / 10) as i32
+    (format::display_width(label) as u32 * size * 6 / 10) as i32
 }
 
 /// Wraps `text` into lines that fit into `width` at font size `size`. An empty text has no lines.
@@ -245,7 +245,8 @@ pub(in crate::report) fn draw_text(
     style: &TextStyle<'_>,
 ) {
     if !text.is_empty() {
-        area.draw(&Text::new(text, position, style)).expect(DRAWING_CANNOT_FAIL);
+        area.draw(&Text::new(format::sanitise_xml(text), position, style))
+            .expect(DRAWING_CANNOT_FAIL);
     }
 }
 

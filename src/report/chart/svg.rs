@@ -185,7 +185,7 @@ pub(crate) fn download_links(name: &str, data_file: &str) -> Markup {
 
 /// Estimates an upper bound on the width of `label` at font size `size`.
 pub(crate) fn text_width(label: &str, size: f64) -> f64 {
-    label.chars().count() as f64 * size * 0.6
+    format::display_width(label) as f64 * size * 0.6
 }
 
 /// Renders `labels`, each a horizontal position and a text, in a row at height `y`. Each label is

@@ -41,8 +41,9 @@ impl Strip {
     /// Draws the name to the left of `bounds`, in the space that is there.
     pub(super) fn draw_name(&self, area: &Canvas<'_>, bounds: Bounds) {
         let room = bounds.left - scaled(8);
-        let mut shorter =
-            (1..=self.name.chars().count()).rev().map(|length| abbreviate(&self.name, length));
+        let mut shorter = (1..=crate::report::format::display_width(&self.name))
+            .rev()
+            .map(|length| abbreviate(&self.name, length));
         let name = shorter.find(|name| scaled(text_width(name, 12)) <= room).unwrap_or_default();
         let style = text_style(12, INK, HPos::Left, VPos::Center);
         draw_text(area, &name, (scaled(4), bounds.middle()), &style);

@@ -322,7 +322,8 @@ impl RunReport<'_> {
             run: RunData { record, course: series }, results, figures, expectations, ..
         } = *self;
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
-        let Headline { result, cause } = headline::for_run(results);
+        let Headline { result, cause } = headline::for_counts(results);
+        let main_findings = headline::main_findings(results);
         let limits =
             SentenceLimits { harms: MAX_LIST_ROWS, outages: MAX_LIST_ROWS, reruns: MAX_LIST_ROWS };
         let (causes, _) = headline::describe_findings(results, limits);
@@ -333,6 +334,7 @@ impl RunReport<'_> {
             if has_undelivered { "Undelivered and slowest faxes" } else { "Slowest faxes" };
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
+            @if !main_findings.is_empty() { ul.findings { @for finding in &main_findings { li { (super::prose(finding)) } } } }
             @for caveat in &results.run.findings.caveats { (render_warning(caveat)) }
             @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }

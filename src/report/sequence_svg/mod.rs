@@ -13,7 +13,7 @@ use maud::{PreEscaped, html};
 
 pub(crate) use self::labels::{ArrowLabel, CallBar, ChartLabels, Note, NoteTone, Tint};
 use super::chart::svg::{self, standalone_svg};
-use super::format::Timestamp;
+use super::format::{Timestamp, display_width};
 use super::sequence::MarkKind;
 
 #[doc(hidden)]
@@ -82,7 +82,7 @@ impl Arrow {
     /// Returns the estimated width of the label, including padding at both ends.
     fn label_width(&self) -> usize {
         // The three extra characters are the message's letter and the two spaces after it.
-        (self.words.chars().count() + 3) * LABEL_CHAR_WIDTH + 16
+        (display_width(&self.words) + 3) * LABEL_CHAR_WIDTH + 16
     }
 }
 
@@ -245,7 +245,7 @@ impl Layout {
 }
 
 fn text_width(text: &str) -> usize {
-    text.chars().count() * MAX_CHAR_WIDTH + PADDING
+    display_width(text) * MAX_CHAR_WIDTH + PADDING
 }
 
 /// Renders a chart as an SVG document.

@@ -141,9 +141,8 @@ fn result_tables_keep_their_columns_and_metrics() {
 }
 
 #[test]
-fn only_the_same_command_replaces_a_folder_of_an_earlier_version() {
+fn folder_of_an_earlier_version_is_replaced() {
     for files in releases() {
-        files.faxsim("run site.toml --seed 2 --out run", 2);
         files.faxsim("run site.toml --out run", 0);
         assert_eq!(files.json("run/origin.json")["command"]["version"], env!("CARGO_PKG_VERSION"));
     }

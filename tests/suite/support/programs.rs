@@ -20,9 +20,28 @@ pub(crate) fn faxsim() -> Command {
 
 /// Returns the path of the `faxsim` executable.
 pub(crate) fn faxsim_path() -> &'static str {
-    static PATH: LazyLock<PathBuf> =
-        LazyLock::new(|| build("--bins").join("faxsim").with_extension(env::consts::EXE_EXTENSION));
+    static PATH: LazyLock<PathBuf> = LazyLock::new(|| {
+        #[cfg(target_os = "linux")]
+        stop_passing_on_ignored_signals();
+        build("--bins").join("faxsim").with_extension(env::consts::EXE_EXTENSION)
+    });
     PATH.to_str().expect("the path is UTF-8")
+}
+
+/// Catches the signals that this process ignores, as it does in the background or under `nohup`. A child
+/// inherits an ignored signal, but gets the default action for a caught one.
+#[cfg(target_os = "linux")]
+fn stop_passing_on_ignored_signals() {
+    use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+
+    let status = std::fs::read_to_string("/proc/self/status").unwrap();
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).unwrap();
+    let ignored = u128::from_str_radix(mask.trim(), 16).unwrap();
+    for signal in [SIGHUP, SIGINT, SIGTERM] {
+        if ignored & (1 << (signal - 1)) != 0 {
+            signal_hook::flag::register(signal, Default::default()).unwrap();
+        }
+    }
 }
 
 /// Returns the path of an example's executable, or that of a program in `tests/compat`.

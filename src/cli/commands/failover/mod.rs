@@ -71,7 +71,7 @@ pub(in crate::cli) struct Failover {
     report: Option<PathBuf>,
     #[command(flatten)]
     figures: FigureArguments,
-    /// Open the report in your browser
+    /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
     /// Run one shard of the failures: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`

@@ -10,6 +10,8 @@ use toml::{Table, Value};
 use crate::cli::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::ScenarioWriter;
+use crate::units::EventRate;
+use crate::units::spellings::{explain_comma, find_unit};
 
 /// The time from the start of a call until it is answered by a machine that picks up after one
 /// ring: the mean post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5
@@ -76,23 +78,29 @@ pub(super) struct SiteArguments {
 /// Parses a daily fax volume, such as `3000/day`.
 fn parse_daily_faxes(text: &str) -> Result<u64, String> {
     const MAX_FAXES: u64 = 10_000_000;
-    let (number, unit) = text.split_once('/').unwrap_or((text, "day"));
-    let number = number.trim().parse().ok().filter(|number| (1..=MAX_FAXES).contains(number));
-    match (number, unit.trim()) {
-        (Some(number), "day" | "d") => Ok(number),
-        (Some(number), _) => Err(format!(
-            "give the volume per day, such as {number}/day; the scenario spreads it over business hours"
-        )),
-        (None, _) => {
-            Err(format!("expected a whole number from 1 to {MAX_FAXES}, such as 3000/day"))
-        }
+    if let Some(message) = explain_comma(text) {
+        return Err(message);
+    }
+    let (number, unit) =
+        text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
+    let is_daily =
+        unit.is_empty() || matches!(find_unit::<EventRate>(unit.trim()), Some(("/d", _)));
+    match number.parse() {
+        Ok(number @ 1..=MAX_FAXES) if is_daily => Ok(number),
+        Ok(1..=MAX_FAXES) if !unit.starts_with('.') => Err(
+            "convert the volume to faxes per business day, and write it as in 3000/day; the scenario \
+             spreads it over business hours"
+                .to_owned(),
+        ),
+        _ => Err(format!("expected a whole number from 1 to {MAX_FAXES}, such as 3000/day")),
     }
 }
 
 /// Parses a mean number of pages.
 fn parse_pages(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|number| (1.0..=1_000.0).contains(number));
-    number.ok_or_else(|| "expected a number from 1 to 1000, such as 2.5".to_owned())
+    let expected = || "expected a number from 1 to 1000, such as 2.5".to_owned();
+    number.ok_or_else(|| explain_comma(text).unwrap_or_else(expected))
 }
 
 /// Returns the number of lines that the rule of thumb gives for `faxes` per day, of `pages` pages

@@ -16,7 +16,7 @@ use crate::cli::exit::{Failure, usage};
 use crate::cli::help_footer;
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::what_if::{self, SliderArguments};
-use crate::cli::output::{scenario_notes, screen};
+use crate::cli::output::{folder, scenario_notes, screen};
 use crate::cli::study::StudyArguments;
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::output::report_location;
@@ -94,7 +94,7 @@ pub(in crate::cli) struct Plan {
     report: Option<PathBuf>,
     #[command(flatten)]
     sliders: SliderArguments,
-    /// Open the report in your browser
+    /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
     /// On a terminal, show every situation, the method and the formulas, instead of one screen
@@ -118,13 +118,11 @@ impl Plan {
         let mut command = request.command_line(&analysis.files[0]);
         let saved = AnswerFile::of(&analysis, &command);
         command.blake3 = self.report.as_ref().map(|_| fingerprint(analysis.site(), ""));
-        let report = self
-            .report
-            .as_ref()
-            .map(|path| ReportWriter::start(path, self.study.force, &command))
-            .transpose()?;
-        // A report that could be started without --force is that of this command, if it exists.
-        if let Some(answer) = saved.of_other_revision(self.report.as_deref()) {
+        let report =
+            self.report.as_ref().map(|path| ReportWriter::start(path, &command)).transpose()?;
+        let needs_new_page =
+            self.report.as_ref().is_some_and(|path| !folder::is_output_of(path, &command));
+        if !needs_new_page && let Some(answer) = saved.of_other_revision(self.report.as_deref()) {
             return answers::print(answer, self.json);
         }
         let mut plan = analysis.plan_until_cancelled(&request)?;
@@ -161,16 +159,14 @@ impl Plan {
         plan.to_text() + &location.unwrap_or_default()
     }
 
-    /// A report replaces its whole folder, so the runs need another.
+    /// A search along a key keeps its runs as a study, whose folder takes no other report.
     fn check_folders(&self) -> Result<(), Failure> {
-        let folders =
+        let [report, out] =
             [&self.report, &self.study.out].map(|folder| path::absolute(folder.as_ref()?).ok());
-        match folders {
-            [Some(report), Some(out)] if report.starts_with(&out) || out.starts_with(&report) => {
-                Err(usage("--out and --report need separate folders"))
-            }
-            _ => Ok(()),
+        if report.is_some() && report == out && !self.choose.is_empty() {
+            return Err(usage("with --choose, --out and --report need separate folders"));
         }
+        Ok(())
     }
 
     fn request(&self) -> Result<PlanRequest, Failure> {

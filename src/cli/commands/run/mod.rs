@@ -69,8 +69,7 @@ pub(in crate::cli) struct Run {
     json: bool,
     // The clap group "place" holds the two alternative output folders, `--out` and `--report`.
     /// Write the results to this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, a call log in HylaFAX
-    /// format (xferfaxlog), and origin.json, which records the command. An existing folder is replaced only if
-    /// the same command created it
+    /// format (xferfaxlog), and origin.json, which records the command. Other files in the folder are kept
     #[arg(long, value_name = "DIR", group = "place")]
     out: Option<PathBuf>,
     /// Write the files of --out plus a report: index.html (summary and charts), film.html (an animation of the run),
@@ -79,11 +78,11 @@ pub(in crate::cli) struct Run {
     report: Option<PathBuf>,
     #[command(flatten)]
     sliders: SliderArguments,
-    /// Open the report in your browser
+    /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// Replace the folder even if a different faxsim command created it
-    #[arg(long, requires = "place")]
+    /// Has no effect; faxsim always replaces its own unedited files
+    #[arg(long, requires = "place", hide = true)]
     force: bool,
 }
 
@@ -161,7 +160,9 @@ impl Run {
         let scenario = &loaded.scenario;
         let mut command = self.scenario.command_line("run", loaded);
         command.words.extend(option_args("--vary", &self.sliders.vary));
-        let folder = StagedFolder::new(path, self.force, &command)?;
+        let page_file = self.report.as_ref().map(|_| page::FILE);
+        let certain_files: Vec<_> = RESULT_FILES.into_iter().chain(page_file).collect();
+        let folder = StagedFolder::new(path, &certain_files)?;
         let error_slot = ErrorSlot::default();
         let job_writer = JobCsvWriter::new(&folder, scenario, &error_slot)?;
         let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));

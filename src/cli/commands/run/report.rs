@@ -27,7 +27,7 @@ pub(super) const RESULT_FILES: [&str; 5] =
 /// Writes the report page, its supporting files and, if given, `extra_page` as `(file name, HTML)`.
 /// Returns the names of the files written.
 pub(super) fn write(
-    folder: &StagedFolder<'_>,
+    folder: &StagedFolder,
     scenario: &Scenario,
     results: &Results,
     (mut series, timeline): (TimeSeries, &RunTimeline),

@@ -37,12 +37,8 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
     assert_eq!(rows[0], "file,line,check,verdict,seen");
     assert!(rows[1].ends_with(",lost == 0,ok,0"), "{rows:?}");
     assert!(rows[2].ends_with(",delivered == 7,FAIL,3"), "{rows:?}");
-    // The same command may overwrite the report; a different command may not.
-    assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
-    let refused = dir.faxsim("test office.toml --filter lost --report page");
-    assert_eq!(refused.code, 2);
-    assert!(refused.stderr.contains("contains the output of a different command"), "{refused:?}");
-    assert_eq!(dir.faxsim("test office.toml --filter lost --report page --force").code, 0);
+    assert_eq!(dir.faxsim("test office.toml --filter lost --report page").code, 0);
+    assert!(!read("checks.csv").contains("FAIL"));
 }
 
 /// `--bless` stores a run's results as the scenario's golden record, with which later runs are

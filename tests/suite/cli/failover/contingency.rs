@@ -481,7 +481,7 @@ fn invalid_requests_get_one_clear_error() {
         ("--for|0 s", "at least 1 s"),
         ("--for|60", "--for 60: "),
         ("--at|9", "09:00"),
-        ("--at|noon", "--at noon: "),
+        ("--at|teatime", "--at teatime: "),
         ("--rules|hardend", "did you mean `hardened`?"),
         ("--target|lost == 0", "upper or lower limit"),
     ] {

@@ -53,8 +53,7 @@ fn existing_folder_keeps_its_inode() {
     assert_eq!((files.len(), files[1].as_str()), (7, "lost+found"), "{files:?}");
     fs::remove_file(dir.path("out/jobs.csv")).unwrap();
     run(&[]).expect_success();
-    dir.faxsim("trace office.toml --report out").expect_error(2);
-    dir.faxsim("trace office.toml --report out --force").expect_success();
+    dir.faxsim("trace office.toml --report out").expect_success();
     let files = file_names(&dir.path("out"));
     assert!(!files.contains(&"jobs.csv".to_owned()), "{files:?}");
     assert!(files.contains(&"chart.svg".to_owned()), "{files:?}");
@@ -84,6 +83,78 @@ fn a_killed_run_cleans_up() {
         assert_eq!(dir.file_names(), ["office.toml", "there"]);
         assert_eq!(file_names(&dir.path("there")), [""; 0]);
     }
+}
+
+#[test]
+fn other_files_in_a_report_folder_are_kept() {
+    let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
+    fs::create_dir_all(dir.path("artifacts/notes")).unwrap();
+    fs::write(dir.path("artifacts/.DS_Store"), "icons").unwrap();
+    for command in [
+        "test office.toml --junit artifacts/junit.xml",
+        "run office.toml",
+        "run office.toml --set length=15min",
+        "trace office.toml",
+    ] {
+        let output = dir.faxsim(&format!("{command} --report artifacts"));
+        assert_eq!(output.code, 0, "{command}: {output:?}");
+        assert_eq!(fs::read_to_string(dir.path("artifacts/.DS_Store")).unwrap(), "icons");
+        for name in ["index.html", "junit.xml", "notes"] {
+            assert!(dir.path("artifacts").join(name).exists(), "{command}: {name}");
+        }
+    }
+    fs::write(dir.path("artifacts/jobs.csv"), "my,own\n").unwrap();
+    let error = dir.faxsim("run office.toml --report artifacts --force").expect_error(2);
+    assert!(error.contains("jobs.csv"), "{error}");
+    assert_eq!(fs::read_to_string(dir.path("artifacts/jobs.csv")).unwrap(), "my,own\n");
+}
+
+/// The browser is a script that does nothing.
+#[test]
+#[cfg(target_os = "linux")]
+fn open_without_a_report_uses_a_temporary_folder() {
+    let dir = TestDir::new(OFFICE);
+    fs::create_dir(dir.path("temporary")).unwrap();
+    fs::create_dir(dir.path("programs")).unwrap();
+    std::os::unix::fs::symlink("/bin/true", dir.path("programs/xdg-open")).unwrap();
+    let run = |arguments: &str| {
+        let mut command = dir.command(arguments.split(' '));
+        command.env("TMPDIR", dir.path("temporary")).env("PATH", dir.path("programs"));
+        CommandOutput::from(command.output().unwrap())
+    };
+    run("run missing.toml --open").expect_error(2);
+    assert_eq!(file_names(&dir.path("temporary")), [""; 0]);
+    for command in ["run", "trace", "compare --replications 2"] {
+        let stdout = run(&format!("{command} office.toml --open")).expect_success();
+        let [folder] = &file_names(&dir.path("temporary"))[..] else { panic!("{stdout}") };
+        let folder = dir.path("temporary").join(folder);
+        assert!(stdout.contains(folder.to_str().unwrap()), "{stdout}");
+        assert!(folder.join("index.html").exists());
+        fs::remove_dir_all(folder).unwrap();
+    }
+    assert_eq!(dir.file_names(), ["office.toml", "programs", "temporary"]);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn signal_that_is_ignored_at_the_start_stays_ignored() {
+    /// The bit of SIGHUP in the masks of `proc_pid_status(5)`.
+    const SIGHUP_BIT: u64 = 1;
+    let dir = TestDir::new(&endless_office());
+    let arguments = [programs::faxsim_path(), "run", "office.toml", "--out", "results"];
+    let mut command = dir.command_for("nohup", arguments);
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let child = command.spawn().unwrap();
+    // The handlers are installed before the output is started.
+    while dir.file_names().len() == 1 {
+        std::thread::yield_now();
+    }
+    let status = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap();
+    let output = crate::cli::interrupt(child);
+    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).unwrap();
+    assert_eq!(u64::from_str_radix(ignored.trim(), 16).unwrap() & SIGHUP_BIT, SIGHUP_BIT);
+    assert_eq!(output.expect_error(130), "interrupted\n");
+    assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
 /// An archived study is read-only. If the tests run as root, the command runs as `nobody` so that

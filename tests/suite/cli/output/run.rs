@@ -258,19 +258,14 @@ fn output_folder_is_reproducible() {
 }
 
 #[test]
-fn another_command_needs_force_to_replace_a_folder() {
+fn another_command_replaces_the_files_of_the_first() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
-    let before = read_files(&dir, "out");
-    for options in ["--seed 2", "--set server14.lines=2"] {
-        let stderr = dir.faxsim(&format!("run office.toml {options} --out out")).expect_error(2);
-        assert!(stderr.contains("a different command"), "{stderr}");
-        assert_eq!(read_files(&dir, "out"), before);
+    for options in ["--seed 2", "--set server14.lines=2 --force"] {
+        let before = read_files(&dir, "out");
+        dir.faxsim(&format!("run office.toml {options} --out out")).expect_success();
+        assert_ne!(read_files(&dir, "out"), before);
     }
-    fs::write(dir.path("office.toml"), OFFICE.replace("20 min", "30 min")).unwrap();
-    dir.faxsim("run office.toml --out out").expect_error(2);
-    dir.faxsim("run office.toml --out out --force").expect_success();
-    assert_ne!(read_files(&dir, "out"), before);
     assert_eq!(dir.file_names(), ["office.toml", "out"]);
 }
 
@@ -278,11 +273,11 @@ fn another_command_needs_force_to_replace_a_folder() {
 fn foreign_files_are_never_replaced() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
-    fs::write(dir.path("out/notes.txt"), "mine").unwrap();
+    fs::write(dir.path("out/outages.csv"), "mine").unwrap();
     for force in ["", "--force"] {
-        let stderr = dir.faxsim(&format!("run office.toml --out out {force}")).expect_error(2);
-        assert!(stderr.contains("notes.txt, which faxsim did not write"), "{stderr}");
-        assert_eq!(fs::read(dir.path("out/notes.txt")).unwrap(), b"mine");
+        let stderr = dir.faxsim(&format!("run office.toml --report out {force}")).expect_error(2);
+        assert!(stderr.contains("outages.csv, which faxsim did not write"), "{stderr}");
+        assert_eq!(fs::read(dir.path("out/outages.csv")).unwrap(), b"mine");
     }
     let stderr = dir.faxsim("run office.toml --out office.toml --force").expect_error(2);
     assert!(stderr.contains("not a folder"), "{stderr}");

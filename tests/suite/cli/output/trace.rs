@@ -532,9 +532,7 @@ fn report_shows_the_chart_and_the_expected_sequence() {
     // it.
     let letters = dir.faxsim("trace office.toml --format letters").expect_success();
     fs::write(dir.path("office.letters"), letters.replacen('\n', " # at first\n", 1)).unwrap();
-    let stderr = dir.faxsim("trace office.toml --report page").expect_error(2);
-    assert!(stderr.contains("from before its input was edited"), "{stderr}");
-    dir.faxsim("trace office.toml --report page --force").expect_success();
+    dir.faxsim("trace office.toml --report page").expect_success();
     let with_expected = read("page/index.html");
     assert!(!with_expected.contains("expected sequence"), "{with_expected}");
     assert!(with_expected.contains("The run matches office.letters."), "{with_expected}");

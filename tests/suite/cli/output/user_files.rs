@@ -198,10 +198,10 @@ fn studies_of_earlier_releases_are_replaced() {
 }
 
 #[test]
-fn other_output_folders_are_refused_if_they_hold_a_users_file() {
+fn every_command_refuses_to_replace_or_remove_an_edited_file() {
     let dir = TestDir::new(&format!("{SITE}[[expect]]\nthat = \"lost == 0\"\n"));
     dir.faxsim("run office.toml --report out").expect_success();
-    fs::write(dir.path("out/2026-budget.pdf"), "mine").unwrap();
+    fs::write(dir.path("out/index.html"), "mine").unwrap();
     let before = contents(&dir.path("out"));
     for command in [
         "run office.toml --force --out",
@@ -218,7 +218,7 @@ fn other_output_folders_are_refused_if_they_hold_a_users_file() {
         "new --protocol mine",
     ] {
         let stderr = dir.faxsim(&format!("{command} out")).expect_error(2);
-        assert!(stderr.contains("; choose a"), "{command}: {stderr}");
+        assert!(stderr.contains(" choose a"), "{command}: {stderr}");
         assert!(contents(&dir.path("out")) == before, "{command}");
     }
 }

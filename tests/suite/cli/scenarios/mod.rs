@@ -2,6 +2,7 @@
 
 mod caveats;
 mod examples;
+mod first_drafts;
 mod limits;
 mod new;
 mod next_steps;

@@ -82,7 +82,7 @@ fn impossible_parameters_are_rejected() {
             "--lines 20001 --servers 2",
             "20001 lines exceed the limit of 10000 per server with --servers 2",
         ),
-        ("--faxes 200/h", "give the volume per day"),
+        ("--faxes 200/h", "faxes per business day"),
         ("--faxes 0/day", "expected a whole number from 1"),
         ("--pages 0.5", "expected a number from 1 to 1000"),
     ] {
