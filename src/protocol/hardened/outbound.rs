@@ -282,7 +282,6 @@ impl<O: Outbox> StepContext<'_, O> {
     /// processing it for a peer. Such a job is queued regardless.
     fn wait_for_line(&mut self, id: JobId) {
         let Server { setup, waiting_for_line, .. } = &*self.server;
-        let intervals_to_skip = self.intervals_to_skip();
         let uses_shortest_queue = self.is_shortest_queue_enabled();
         let is_full =
             setup.waiting_room.is_some_and(|capacity| waiting_for_line.len() >= capacity as usize);
@@ -292,10 +291,13 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let Some(outbound) = job.as_outbound() else { return };
         outbound.phase = SendPhase::WaitingFor(Part::Line);
-        (outbound.intervals_to_skip, outbound.has_queued) =
-            (intervals_to_skip, uses_shortest_queue);
+        outbound.has_queued = uses_shortest_queue;
         let priority = job.options.priority;
         self.server.waiting_for_line.insert(priority, id);
+        let intervals_to_skip = self.take_turn(id);
+        if let Some(outbound) = self.outbound(id) {
+            outbound.intervals_to_skip = intervals_to_skip;
+        }
     }
 
     pub(super) fn leave_queue(&mut self, id: JobId) {
@@ -407,6 +409,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 if let Some(id) = self.server.waiting_for_line.pop() {
                     self.send_locally(id);
                     self.review_job(id);
+                    self.trigger_inquiry_of_long_queue();
                 }
             }
             Part::Unit => {}

@@ -30,7 +30,8 @@ macro_rules! hardened_settings {
                 ask_again_after: Span = Span::from_secs(60), Time("1 s", "30 d");
                 /// Whether faxes queued for a line take turns asking the peers. The next fax asks as soon as a peer has
                 /// been found or has sent a fax; apart from that, the whole queue asks about as often as ten faxes
-                /// would. If false, each fax asks independently, every `ask-again-after`.
+                /// would. If false, each fax asks independently, every `ask-again-after`, until 100 faxes wait. They then
+                /// take turns until the queue is empty.
                 ask_in_turn: bool = false, Bool;
                 /// Load balancing when no server has an idle line: a fax queues at its own server (`home`) or at the
                 /// server with the shortest queue (`shortest-queue`). A custom selection strategy that uses `waiting`

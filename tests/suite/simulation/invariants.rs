@@ -359,6 +359,37 @@ fn queued_faxes_generate_no_extra_events() {
     }
 }
 
+/// One of four servers gets a mailing. Its calls take a minute, so four lines that are always busy send four
+/// faxes a minute. One peer is away for a while, and must be found again.
+#[test]
+fn long_queue_takes_turns_and_keeps_the_peers_busy() {
+    for copies in [1, 2] {
+        let events_per_fax = |faxes: u32| {
+            let record = simulate(&format!(
+                "rules = 'hardened'\nlength = '2 d'\nsettings.hardened.copies = {copies}\n\
+                 servers.fax = {{ count = 4, lines = 1, disk = '90 GiB' }}\nclients.pc.server = 'fax1'\n\
+                 documents.note = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
+                 traffic = [{{ at = '0 s', batch = {faxes}, expires-after = '2 d' }}]\n\
+                 faults = [{{ part = 'fax4.modem', at = '20 min', repair-after = '20 min' }}]"
+            ));
+            let least_seconds = 60.0 * f64::from(faxes + 20) / 4.0;
+            let seconds = record.delivery_time.outgoing.max;
+            assert_eq!(record.jobs().delivered, u64::from(faxes));
+            assert!(
+                seconds < 1.1 * least_seconds,
+                "{copies} copies: {seconds} s for {least_seconds} s"
+            );
+            record.events as f64 / f64::from(faxes)
+        };
+        let short = events_per_fax(400);
+        let long = events_per_fax(4_000);
+        assert!(
+            long < 1.5 * short,
+            "{copies} copies: {short} events per fax, and {long} in a long queue"
+        );
+    }
+}
+
 /// One of four servers gets all the faxes, more than it can send. Without `ask-in-turn`, each
 /// queued fax asks the peers for help on its own timer. With it, the next fax asks as soon as a
 /// peer has agreed to help or has finished sending a fax. This keeps the peers' lines busy.
