@@ -429,6 +429,8 @@ pub struct Assumptions {
     pub(crate) probes_need_trunk: bool,
     /// Even a fault that has ended can excuse a duplicate. Built-in protocols and their wrappers are judged so.
     pub(crate) faults_have_lasting_effects: bool,
+    /// Like [`Self::heartbeat`], for heartbeats that go only to the shared queue.
+    pub(crate) queue_heartbeat: Option<(Span, u32)>,
 }
 
 /// Invariants that are checked only for protocols that declare them.
@@ -513,6 +515,7 @@ impl Assumptions {
         skips_expired_dials: false,
         probes_need_trunk: false,
         faults_have_lasting_effects: false,
+        queue_heartbeat: None,
     };
 
     /// The defaults of the built-in protocols and their wrappers.

@@ -698,16 +698,21 @@ fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, Hea
     let peers = PeerTopology::new(scenario);
     let setups = servers::site::node_setups(scenario, rules, &peers);
     let nodes = build_nodes(scenario, rules, &setups);
-    // Heartbeats can be batched only if every node declares the heartbeat it would send.
-    let are_heartbeats_predictable = nodes.iter().all(|node| node.heartbeat().is_some());
-    let heartbeat_interval_and_misses =
-        rules.assumptions().heartbeat.filter(|_| are_heartbeats_predictable);
-    let heartbeats = HeartbeatScheduler::new(
-        scenario,
-        heartbeat_interval_and_misses,
-        setups.iter().map(|setup| &*setup.peers),
-    );
-    (Servers::new(scenario, rules, peers, &setups, nodes), heartbeats)
+    // Heartbeats can be batched only if every server declares the heartbeat it would send.
+    let are_heartbeats_predictable =
+        nodes.iter().take(setups.len()).all(|node| node.heartbeat().is_some());
+    let servers = Servers::new(scenario, rules, peers, &setups, nodes);
+    let crate::protocol::Assumptions { heartbeat, queue_heartbeat, .. } = rules.assumptions();
+    let queue = [scenario.queue_id()];
+    let receivers =
+        setups.iter().map(|setup| if heartbeat.is_some() { &*setup.peers } else { &queue[..] });
+    let heartbeats = match heartbeat.or(queue_heartbeat) {
+        Some(timing) if are_heartbeats_predictable => {
+            HeartbeatScheduler::new(scenario, &servers, timing, receivers)
+        }
+        _ => HeartbeatScheduler::default(),
+    };
+    (servers, heartbeats)
 }
 
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support

@@ -154,7 +154,7 @@ impl Rules {
     pub const fn assumptions(&self) -> Assumptions {
         match self {
             Self::Servers(rules) => rules.assumptions(),
-            Self::SharedQueue(_) => shared_queue::ASSUMPTIONS,
+            Self::SharedQueue(settings) => shared_queue::assumptions(settings),
             Self::IdealPool => ideal_pool::ASSUMPTIONS,
             Self::Registered(protocol) => protocol.assumptions(),
         }

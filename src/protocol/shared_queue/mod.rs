@@ -6,6 +6,7 @@
 //! - `queue` assigns waiting faxes to servers, by priority and then by age. It also notifies
 //!   terminals (the client PCs) of results and received faxes, and delivers the images of received
 //!   faxes.
+//! - `index` finds the next fax and its server without a scan.
 //! - `history` lets the queue recognise a repeated upload of a fax that it has finished.
 //!
 //! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
@@ -13,7 +14,7 @@
 //! with an ID one higher than the last fax server's.
 
 mod history;
-mod number_limits;
+mod index;
 mod queue;
 mod server;
 
@@ -50,19 +51,22 @@ impl SharedQueueSettings {
     }
 }
 
-/// The policy's assumptions about its environment.
-pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
-    // Clients do not fail over to another server.
-    clients_go_on: false,
-    // A server may let a fax expire only if the queue has never had it.
-    clients_mark_resubmissions: true,
-    peers_are_mutual: true,
-    has_queue: true,
-    // Every waiting job has a timer, or an operation in progress that will wake it.
-    waits_end: true,
-    server_order_matters: false,
-    ..Assumptions::BUILT_IN
-};
+/// Returns the policy's assumptions about its environment.
+pub(crate) const fn assumptions(settings: &SharedQueueSettings) -> Assumptions {
+    Assumptions {
+        // Clients do not fail over to another server.
+        clients_go_on: false,
+        // A server may let a fax expire only if the queue has never had it.
+        clients_mark_resubmissions: true,
+        peers_are_mutual: true,
+        has_queue: true,
+        queue_heartbeat: Some((settings.heartbeat, settings.misses)),
+        // Every waiting job has a timer, or an operation in progress that will wake it.
+        waits_end: true,
+        server_order_matters: false,
+        ..Assumptions::BUILT_IN
+    }
+}
 
 /// A fax server or the queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -94,8 +98,8 @@ impl Protocol for SharedQueueNode {
         }
     }
 
-    fn assumptions(_: &SharedQueueSettings) -> Assumptions {
-        ASSUMPTIONS
+    fn assumptions(settings: &SharedQueueSettings) -> Assumptions {
+        assumptions(settings)
     }
 
     /// Returns `None`, because the servers have no queues of their own.

@@ -7,16 +7,14 @@
 //! Each assignment of a job to a server has a unique number, its round, by which stale replies are
 //! recognised. Bold letters, as in "message **m**", are the one-letter codes of the message types.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::SharedQueueSettings;
 use super::history::JobHistory;
-use super::number_limits::NumberLimits;
+use super::index::{CachedIndex, QueueIndex, QueuePlace};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     CallResult, ClusterLayout, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions,
@@ -35,9 +33,8 @@ pub(crate) struct QueueNode {
     #[serde(default)]
     recently_used: Vec<ServerId>,
     jobs: BTreeMap<JobId, QueuedJob>,
-    /// The jobs that are waiting to be assigned to a server, as `(priority, job)`. The first is
-    /// assigned next.
-    waiting: BTreeSet<(u8, JobId)>,
+    /// The jobs that are waiting to be assigned to a server.
+    waiting: BTreeSet<QueuePlace>,
     /// The outgoing faxes whose terminals have acknowledged the result.
     #[serde(default)]
     finished: JobHistory,
@@ -47,6 +44,8 @@ pub(crate) struct QueueNode {
     /// Whether the node has been started before, so that the next start is a restart.
     #[serde(rename = "has_run")]
     has_started_before: bool,
+    #[serde(skip)]
+    index: CachedIndex,
 }
 
 /// The queue's record of one server.
@@ -144,6 +143,7 @@ struct InboundJob {
 /// The context for handling one input.
 struct QueueStep<'a, O> {
     queue: &'a mut QueueNode,
+    index: &'a mut QueueIndex,
     settings: &'a SharedQueueSettings,
     out: &'a mut O,
 }
@@ -165,7 +165,29 @@ impl QueueNode {
             finished: JobHistory::default(),
             last_round: 0,
             has_started_before: false,
+            index: CachedIndex::default(),
         }
+    }
+
+    fn build_index(&self) -> QueueIndex {
+        let mut index = QueueIndex::new(self.servers.len());
+        for &server in &self.recently_used {
+            index.mark_used(server);
+        }
+        for (position, server) in self.servers.iter().enumerate() {
+            index.set_free_lines(position.into(), server.free_lines);
+        }
+        for (&id, job) in &self.jobs {
+            let QueuedJob::Send(outbound) = job else { continue };
+            match outbound.phase {
+                SendPhase::Waiting => {
+                    index.add_waiting(outbound.to, (outbound.options.priority, id));
+                }
+                SendPhase::Assigned { to, .. } => index.add_assigned(id, outbound.to, to),
+                SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
+            }
+        }
+        index
     }
 
     pub(super) fn view(&self) -> NodeView {
@@ -217,7 +239,8 @@ impl QueueNode {
         input: Input,
         out: &mut impl Outbox,
     ) {
-        let mut step = QueueStep { queue: self, settings, out };
+        let mut index = self.index.0.take().unwrap_or_else(|| Box::new(self.build_index()));
+        let mut step = QueueStep { queue: self, index: &mut index, settings, out };
         match input {
             Input::Received { from: Node::Server(from), message }
                 if from.index() < step.queue.servers.len() =>
@@ -238,6 +261,9 @@ impl QueueNode {
             // The queue has no lines and runs no diagnoses.
             _ => {}
         }
+        #[cfg(test)]
+        index.assert_equals(&self.build_index());
+        self.index.0 = Some(index);
     }
 }
 
@@ -292,7 +318,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 is_stored: true,
                 failed_servers: SmallVec::new(),
                 in_doubt: false,
-                phase: SendPhase::Waiting,
+                phase: SendPhase::WaitingToDial(Span::ZERO),
             }),
             Request::Keep(_) => {
                 let expires = options.expires;
@@ -324,8 +350,8 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.send(from, answer);
     }
 
+    /// Removes a received fax, or an outgoing one that has finished.
     fn discard(&mut self, id: JobId) {
-        self.dequeue(id);
         let expires = match self.queue.jobs.remove(&id) {
             Some(QueuedJob::Send(outbound)) => outbound.options.expires,
             Some(QueuedJob::Receive(inbound)) => inbound.expires,
@@ -337,11 +363,32 @@ impl<O: Outbox> QueueStep<'_, O> {
         self.out.put(Output::Discard(id));
     }
 
-    fn dequeue(&mut self, id: JobId) {
-        if let Some(priority) = self.outbound_job_mut(id).map(|outbound| outbound.options.priority)
-        {
-            self.queue.waiting.remove(&(priority, id));
+    /// Changes the phase of an outgoing fax, and with that its entries in the queue and the index.
+    fn set_phase(&mut self, id: JobId, phase: SendPhase) {
+        let Some(outbound) = self.outbound_job_mut(id) else { return };
+        let number = outbound.to;
+        let place = (outbound.options.priority, id);
+        match std::mem::replace(&mut outbound.phase, phase) {
+            SendPhase::Waiting => {
+                self.queue.waiting.remove(&place);
+                self.index.remove_waiting(number, place);
+            }
+            SendPhase::Assigned { to, .. } => self.index.remove_assigned(id, number, to),
+            SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
         }
+        match phase {
+            SendPhase::Waiting => {
+                self.queue.waiting.insert(place);
+                self.index.add_waiting(number, place);
+            }
+            SendPhase::Assigned { to, .. } => self.index.add_assigned(id, number, to),
+            SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
+        }
+    }
+
+    fn set_free_lines(&mut self, server: ServerId, lines: u32) {
+        self.queue.servers[server.index()].free_lines = lines;
+        self.index.set_free_lines(server, lines);
     }
 
     /// Arms the expiry timer, if the job has an expiry time.
@@ -358,10 +405,8 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Holds a job until its earliest send time.
     fn defer(&mut self, id: JobId) {
-        if let Some(outbound) = self.outbound_job_mut(id) {
-            outbound.phase = SendPhase::WaitingToDial(Span::ZERO);
-            self.out.put(Output::Await(Timer::Redial(id)));
-        }
+        self.set_phase(id, SendPhase::WaitingToDial(Span::ZERO));
+        self.out.put(Output::Await(Timer::Redial(id)));
     }
 
     /// Handles the expiry of a job. A fax that a server has completely downloaded is left to finish
@@ -406,11 +451,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn enqueue(&mut self, id: JobId) {
         let Some(outbound) = self.outbound_job_mut(id) else { return };
         if matches!(outbound.phase, SendPhase::Waiting | SendPhase::WaitingToDial(_)) {
-            outbound.phase = SendPhase::Waiting;
             outbound.options.deferred = false;
             outbound.failed_servers.clear();
-            let key = (outbound.options.priority, id);
-            self.queue.waiting.insert(key);
+            self.set_phase(id, SendPhase::Waiting);
             self.assign_waiting_jobs();
         }
     }
@@ -418,67 +461,44 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// Assigns waiting jobs, by priority and then by age. Each goes to the server with the most
     /// free lines.
     fn assign_waiting_jobs(&mut self) {
-        let mut lower_bound = Bound::Unbounded;
-        let mut limits = None;
-        while let Some(&key) = self.queue.waiting.range((lower_bound, Bound::Unbounded)).next() {
-            lower_bound = Bound::Excluded(key);
-            let (_, id) = key;
-            if self.queue.servers.iter().all(|server| server.free_lines == 0) {
+        let mut last_tried = None;
+        // A job that is not the first of its number is tried only if some server could take its predecessor.
+        let mut successors = BTreeSet::new();
+        while self.index.has_free_lines() {
+            let first_of_number = self.index.next_first_of_number(last_tried);
+            let Some(place) = first_of_number.into_iter().chain(successors.first().copied()).min()
+            else {
                 return;
+            };
+            successors.remove(&place);
+            last_tried = Some(place);
+            let (_, id) = place;
+            let Some(QueuedJob::Send(job)) = self.queue.jobs.get(&id) else { continue };
+            let number = job.to;
+            let lines =
+                self.queue.destination_lines.get(number.index()).copied().unwrap_or(u32::MAX);
+            match self.index.best_server(number, lines, &job.failed_servers) {
+                Some(server) => self.assign(id, server),
+                None if self.index.best_server(number, lines, &[]).is_none() => continue,
+                None => {}
             }
-            let Some(QueuedJob::Send(outbound)) = self.queue.jobs.get(&id) else { continue };
-            let limits = limits.get_or_insert_with(|| self.number_limits());
-            if let Some(server) = self.select_server(outbound, limits) {
-                limits.add(outbound.to, server);
-                self.assign(id, server);
-            }
+            successors.extend(self.index.next_for_number(number, last_tried));
         }
-    }
-
-    /// Counts the faxes that the servers have for each number.
-    fn number_limits(&self) -> NumberLimits {
-        let mut limits = NumberLimits::default();
-        for job in self.queue.jobs.values() {
-            if let QueuedJob::Send(outbound) = job
-                && let SendPhase::Assigned { to: server, .. } = outbound.phase
-            {
-                limits.add(outbound.to, server);
-            }
-        }
-        limits
-    }
-
-    /// Returns the server with the most free lines among those that may call the job's number and have
-    /// not failed to send the job. A tie goes to the one that has been idle longest.
-    fn select_server(&self, job: &OutboundJob, limits: &NumberLimits) -> Option<ServerId> {
-        let lines = self.queue.destination_lines.get(job.to.index()).copied().unwrap_or(u32::MAX);
-        let servers = self.queue.servers.iter().enumerate();
-        let candidates = servers.filter(|&(index, server)| {
-            let id = ServerId::from(index);
-            server.free_lines > 0
-                && !job.failed_servers.contains(&id)
-                && limits.admits(job.to, lines, id)
-        });
-        let last_use =
-            |index| self.queue.recently_used.iter().position(|used| used.index() == index);
-        let (index, _) = candidates
-            .min_by_key(|&(index, server)| (Reverse(server.free_lines), last_use(index)))?;
-        Some(index.into())
     }
 
     fn mark_used(&mut self, server: ServerId) {
         self.queue.recently_used.retain(|&other| other != server);
         self.queue.recently_used.push(server);
+        self.index.mark_used(server);
     }
 
     fn assign(&mut self, id: JobId, to: ServerId) {
-        self.dequeue(id);
-        self.queue.servers[to.index()].free_lines -= 1;
+        self.set_free_lines(to, self.queue.servers[to.index()].free_lines - 1);
         self.mark_used(to);
         self.queue.last_round += 1;
         let round = self.queue.last_round;
+        self.set_phase(id, SendPhase::Assigned { to, round, transferred: false });
         let Some(outbound) = self.outbound_job_mut(id) else { return };
-        outbound.phase = SendPhase::Assigned { to, round, transferred: false };
         let OutboundJob { terminal, options, .. } = *outbound;
         let header = Header { round, handling: options, ..Header::of_client(terminal) };
         let message = Message::Image { job: id, request: Request::Send(outbound.to), header };
@@ -505,14 +525,14 @@ impl<O: Outbox> QueueStep<'_, O> {
             return;
         }
         server.last_report_number = sequence_number;
-        let is_in_transit = |job: &&QueuedJob| match job {
-            QueuedJob::Send(OutboundJob {
-                phase: SendPhase::Assigned { to, round, .. }, ..
-            }) => *to == from && *round > last_received_round,
+        let is_in_transit = |id: &JobId| match &self.queue.jobs[id] {
+            QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { round, .. }, .. }) => {
+                *round > last_received_round
+            }
             _ => false,
         };
-        let in_transit = self.queue.jobs.values().filter(is_in_transit).count() as u32;
-        self.queue.servers[from.index()].free_lines = lines.saturating_sub(in_transit);
+        let in_transit = self.index.assigned_to(from).filter(is_in_transit).count() as u32;
+        self.set_free_lines(from, lines.saturating_sub(in_transit));
         self.assign_waiting_jobs();
     }
 
@@ -521,7 +541,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         if !is_complete && self.queue.servers[to.index()].liveness == Liveness::Alive {
             // The line meant for this fax is probably still idle, but the queue has deducted it. So
             // ask the server for a new capacity report (`QueueRuns`).
-            self.queue.servers[to.index()].free_lines = 0;
+            self.set_free_lines(to, 0);
             self.send(to, Message::QueueRuns);
         }
         if !self.is_assigned_to(id, to, round) {
@@ -545,10 +565,8 @@ impl<O: Outbox> QueueStep<'_, O> {
         if !outbound.is_stored {
             return self.finish(id, CallResult::StorageFailed);
         }
-        outbound.phase = SendPhase::Waiting;
         outbound.failed_servers.push(failed_server);
-        let key = (outbound.options.priority, id);
-        self.queue.waiting.insert(key);
+        self.set_phase(id, SendPhase::Waiting);
         self.out.put(Output::Arm { timer: Timer::Retry(id), span: retry_after });
         self.arm_expiry_timer(id);
         self.assign_waiting_jobs();
@@ -599,7 +617,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         match outbound.failures.record(result, &retries) {
             None => self.finish(id, result),
             Some(span) if outbound.is_stored => {
-                outbound.phase = SendPhase::WaitingToDial(span);
+                self.set_phase(id, SendPhase::WaitingToDial(span));
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                 self.arm_expiry_timer(id);
             }
@@ -610,11 +628,13 @@ impl<O: Outbox> QueueStep<'_, O> {
     /// Ends a job and reports `result` to the terminal (message **m**). The document is kept until
     /// the terminal acknowledges.
     fn finish(&mut self, id: JobId, result: CallResult) {
-        self.dequeue(id);
         let Some(outbound) = self.outbound_job_mut(id) else { return };
         // A failure says nothing about a server that may have delivered the fax.
         let is_unknown = std::mem::take(&mut outbound.in_doubt) && result != CallResult::Sent;
-        outbound.phase = SendPhase::Finished(if is_unknown { CallResult::Unknown } else { result });
+        self.set_phase(
+            id,
+            SendPhase::Finished(if is_unknown { CallResult::Unknown } else { result }),
+        );
         for timer in [Timer::Redial(id), Timer::Retry(id)] {
             self.out.put(Output::Disarm(timer));
         }
@@ -713,17 +733,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn on_silence_timeout(&mut self, server_id: ServerId) {
         let Some(server) = self.queue.servers.get_mut(server_id.index()) else { return };
         server.liveness = Liveness::Silent;
-        server.free_lines = 0;
+        self.set_free_lines(server_id, 0);
         self.out.put(Output::Reach { peer: server_id, way: None });
-        let job_id_if_assigned = |(&job_id, job_state): (&JobId, &QueuedJob)| match job_state {
-            QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { to, .. }, .. })
-                if *to == server_id =>
-            {
-                Some(job_id)
-            }
-            _ => None,
-        };
-        for job_id in self.queue.jobs.iter().filter_map(job_id_if_assigned).collect::<Vec<_>>() {
+        for job_id in self.index.assigned_to(server_id).collect::<Vec<_>>() {
             self.out.put(Output::Abort { job: job_id, to: server_id });
             self.out.put(Output::InDoubt(job_id));
             if let Some(outbound) = self.outbound_job_mut(job_id) {
@@ -756,9 +768,8 @@ impl<O: Outbox> QueueStep<'_, O> {
                 Some(QueuedJob::Send(outbound)) => match outbound.phase {
                     SendPhase::Assigned { transferred: true, .. } => {}
                     SendPhase::Assigned { .. } | SendPhase::Waiting => {
-                        outbound.phase = SendPhase::Waiting;
                         outbound.failed_servers.clear();
-                        self.queue.waiting.insert((outbound.options.priority, id));
+                        self.set_phase(id, SendPhase::Waiting);
                     }
                     SendPhase::WaitingToDial(_) if outbound.options.deferred => self.defer(id),
                     SendPhase::WaitingToDial(span) => {
@@ -785,8 +796,8 @@ impl<O: Outbox> QueueStep<'_, O> {
     fn poll_servers(&mut self) {
         let timeout = self.settings.silence_timeout();
         for index in 0..self.queue.servers.len() {
-            self.queue.servers[index].free_lines = 0;
             let id = ServerId::from(index);
+            self.set_free_lines(id, 0);
             self.out.put(Output::Arm { timer: Timer::Silence(id), span: timeout });
             self.send(id, Message::QueueRuns);
         }

@@ -4,7 +4,8 @@
 //! server's heartbeat as one message. Usually a heartbeat only shows that the server is up, so its
 //! arrival is implicit: the time is recorded, but no event is scheduled. Each peer has a silence
 //! timer that expires if heartbeats stop. One timeout event replaces these timers for the whole
-//! group, and is scheduled only if the next heartbeat may be late.
+//! group, and is scheduled only if the next heartbeat may be late. A shared queue is the only peer of
+//! each server in this sense.
 //!
 //! A heartbeat is delivered only to subscribers: the peers in which it may do more than restart the
 //! silence timer. This module does not depend on what else it does there.
@@ -141,27 +142,23 @@ impl HeartbeatGroup {
 }
 
 impl HeartbeatScheduler {
-    /// Builds the groups from `peers`, which lists the peers of each server. `interval_and_misses`
-    /// is the heartbeat interval and the number of misses that count as silence. If it is `None`,
-    /// or the scenario rules out batching, there are no groups and heartbeats are sent as ordinary
-    /// messages.
+    /// Builds the groups from `peers`, which lists the receivers of each server's heartbeats. They are
+    /// sent at an `interval`, and so many `misses` count as silence. If the scenario rules out batching,
+    /// there are no groups and heartbeats are sent as ordinary messages.
     pub(crate) fn new<'p>(
         scenario: &Scenario,
-        interval_and_misses: Option<(Span, u32)>,
+        servers: &Servers<'_>,
+        (interval, misses): (Span, u32),
         peers: impl Iterator<Item = &'p [ServerId]>,
     ) -> Self {
         // Disturbances (injected message faults) and paused servers affect heartbeats individually,
         // which rules out batching.
         let has_pauses =
             scenario.site_faults().iter().any(|it| it.active && it.paused_server().is_some());
-        let can_batch = scenario.disturbances.is_empty() && !has_pauses;
-        let Some((interval, misses)) = interval_and_misses.filter(|_| can_batch) else {
+        if has_pauses || !scenario.disturbances.is_empty() {
             return Self::default();
-        };
-        let group_key = |peer: &ServerId| {
-            let server = &scenario.servers[peer.index()];
-            (server.lan.id(), server.clock.to_bits())
-        };
+        }
+        let group_key = |peer: &ServerId| heartbeat_group_key(servers, *peer);
         let (mut groups, mut group_offsets) = (Vec::<HeartbeatGroup>::new(), vec![0]);
         for (from, peers) in peers.enumerate() {
             let mut peers = peers.to_vec();
@@ -459,6 +456,7 @@ impl Core<'_, '_> {
                     .queue
                     .push_first(self.context.now, SimEvent::Timer { server, timer });
                 self.dispatch_event(server, station::Event::TimerArmed(timer, key));
+                self.lans.heartbeats.groups[index].subscribers.insert(server);
             }
         }
     }

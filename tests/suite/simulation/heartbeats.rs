@@ -12,6 +12,7 @@ use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::generator;
 use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 
+use crate::support::size::quick_or_full;
 use crate::support::{programs, repository};
 
 /// The scenario of the failure-case study. The fuzzer's plans (random settings, traffic and faults)
@@ -92,6 +93,27 @@ fn batching_heartbeats_changes_no_metric() {
     }
     // Batching saves more than a tenth of the events.
     assert!(event_totals[0] * 10 < event_totals[1] * 9, "{event_totals:?}");
+}
+
+#[test]
+fn batching_heartbeats_to_a_shared_queue_changes_no_metric() {
+    let set = vec!["rules=shared-queue".to_owned()];
+    let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
+    let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
+    let mut batched_events = 0;
+    let mut unbatched_events = 0;
+    for seed in 0..quick_or_full(20, 500) {
+        let mut plan = generator::plan(&network, seed);
+        plan.length = Span::from_secs(2 * 3_600);
+        plan.actions.retain(|action| action.kind != PlanActionKind::Disturbance);
+        let [mut batched, unbatched] = run_batched_and_unbatched(&network, plan);
+        batched_events += batched.events;
+        unbatched_events += unbatched.events;
+        batched.events = unbatched.events;
+        batched.digest[2] = unbatched.digest[2];
+        assert_eq!(batched, unbatched, "{seed}");
+    }
+    assert!(2 * batched_events < unbatched_events, "{batched_events} of {unbatched_events}");
 }
 
 /// An observer that counts heartbeats. If `in_order` is set, it asks to see each heartbeat at its
