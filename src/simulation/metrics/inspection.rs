@@ -137,6 +137,22 @@ impl<O: Observer> Simulation<'_, O> {
         self.state.faxes.iter().map(JobFacts::from_job)
     }
 
+    /// Returns the number of [`Self::jobs`].
+    pub(crate) fn job_count(&self) -> u64 {
+        self.state.faxes.alive_count()
+    }
+
+    /// Returns one of [`Self::jobs`].
+    pub(crate) fn job_facts(&self, id: JobId) -> Option<JobFacts<'_>> {
+        self.state.faxes.is_alive(id).then(|| JobFacts::from_job(self.state.faxes.get(id)))
+    }
+
+    /// Replaces the contents of `jobs` with those that may have changed since the previous call. A run that
+    /// records its state history needs these itself.
+    pub(crate) fn take_changed_jobs(&mut self, jobs: &mut Vec<JobId>) {
+        self.state.faxes.take_changed(jobs);
+    }
+
     /// Returns the servers in order, followed by the shared queue if there is one.
     pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
         self.state.servers.ids().map(|id| {

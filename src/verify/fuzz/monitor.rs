@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 use super::coverage_points::{CoverageCounts, Situation};
 use super::invariants::durability::lost_copy_count;
+use super::invariants::incremental::SafetyChecker;
 use super::invariants::starvation;
 use super::invariants::waste::{NO_IDLE_LINE, SharedQueueMonitor};
 use super::invariants::{self, ObservedRun};
@@ -60,6 +61,7 @@ pub(super) struct LivenessMonitor {
     /// For each job: the number of copies that it had lost when it last had them all.
     copies_lost_at_restore: BTreeMap<JobId, u32>,
     shared_queue: SharedQueueMonitor,
+    safety: SafetyChecker,
 }
 
 /// Updates `since`, which maps each condition to the time since which it has held, so that it has
@@ -78,10 +80,14 @@ fn track_conditions<K: Ord + Copy>(
 }
 
 impl LivenessMonitor {
-    /// Checks the conditions that must be followed from event to event.
-    pub(super) fn after_event(&mut self, run: &ObservedRun<'_>) -> Result<(), Violation> {
+    /// Checks the safety invariants, and the conditions that must be followed from event to event.
+    pub(super) fn after_event(&mut self, run: &mut ObservedRun<'_>) -> Result<(), Violation> {
+        self.safety.check_event(run, &mut self.exemptions)?;
         self.record_situations(run);
-        to_result(NO_IDLE_LINE, self.shared_queue.find_idle_line(run))
+        if self.safety.has_scanned() || self.shared_queue.has_idle_server() {
+            to_result(NO_IDLE_LINE, self.shared_queue.find_idle_line(run))?;
+        }
+        Ok(())
     }
 
     pub(super) fn record_situations(&mut self, run: &ObservedRun<'_>) {

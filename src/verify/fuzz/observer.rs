@@ -64,6 +64,10 @@ pub struct InvariantObserver {
     /// When a part (a component that can fail) last failed or was repaired, or a drain began or
     /// ended.
     pub(super) last_change: Time,
+    /// The number of such changes.
+    pub(super) change_count: u64,
+    /// The jobs of [`Self::in_doubt`], in the order in which they were added.
+    pub(super) doubts: Vec<JobId>,
     /// The time at which each currently failed part went down.
     down_since: BTreeMap<Part, Time>,
     /// The number of crashes of each server.
@@ -128,6 +132,8 @@ impl InvariantObserver {
             unreported_jobs: Vec::new(),
             lost_jobs: Vec::new(),
             last_change: Time::ZERO,
+            change_count: 0,
+            doubts: Vec::new(),
             down_since: BTreeMap::new(),
             crash_counts: BTreeMap::new(),
             hanging_parts: scenario.faults.iter().filter(|it| it.hangs).map(|it| it.part).collect(),
@@ -143,10 +149,15 @@ impl InvariantObserver {
         }
     }
 
+    const fn note_change(&mut self, now: Time) {
+        self.last_change = now;
+        self.change_count += 1;
+    }
+
     /// Records the start of a fault. For a fault of a whole server, `line` is `Some` if the server
     /// pauses and `None` if it crashes.
     fn on_fault(&mut self, now: Time, part: Part, line: Option<u32>) {
-        self.last_change = now;
+        self.note_change(now);
         self.down_since.insert(part, now);
         let situation = match (part, line) {
             (Part::Storage(_), _) => return self.storages_failed += 1,
@@ -227,13 +238,13 @@ impl Observer for InvariantObserver {
         match event {
             &TraceEvent::FaultBegins { part, line } => self.on_fault(now, part, line),
             TraceEvent::Repaired { part, .. } => {
-                self.last_change = now;
+                self.note_change(now);
                 if self.down_since.remove(part).is_some_and(|since| now.since(since) > LONG_OUTAGE)
                 {
                     self.coverage.counts.record_situation(Situation::LongOutage);
                 }
             }
-            TraceEvent::DrainBegins(_) | TraceEvent::DrainEnds(_) => self.last_change = now,
+            TraceEvent::DrainBegins(_) | TraceEvent::DrainEnds(_) => self.note_change(now),
             TraceEvent::Dialled(dial) if dial.direction == Direction::Outgoing => {
                 *self.calls.entry((dial.job, dial.server)).or_default() += 1;
                 self.dialled_or_handed_over.insert(dial.job);
@@ -261,8 +272,8 @@ impl Observer for InvariantObserver {
             // The value is how long the client has waited for its result. `Span::MAX` means that it
             // will never be notified.
             TraceEvent::NoResult(Span::MAX) => self.never_told = true,
-            TraceEvent::InDoubt { job, .. } => {
-                self.in_doubt.insert(*job);
+            &TraceEvent::InDoubt { job, .. } => {
+                self.doubts.extend(self.in_doubt.insert(job).then_some(job));
             }
             // The server declares the peer dead (no medium reaches it), although the peer would
             // answer.

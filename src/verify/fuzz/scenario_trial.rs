@@ -4,6 +4,7 @@
 //! timeouts. Traffic and faults therefore stop at its end, completion is judged only if everything is
 //! repaired, and the guarantees with deadlines are not checked.
 
+use super::invariants::incremental::SafetyChecker;
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
 use super::trial::{self, MarkedTrial, Settling};
@@ -58,7 +59,11 @@ impl Checker<'_> {
         self.check_state(run, monitor)?;
         while self.advance(run, monitor, end)? {}
         match self.scope {
-            Scope::All => self.settle(run, monitor, end),
+            Scope::All => {
+                SafetyChecker::check_all(run, &mut monitor.exemptions)?;
+                self.settle(run, monitor, end)?;
+                SafetyChecker::check_all(run, &mut monitor.exemptions)
+            }
             Scope::Own if invariants::declares(run, PropertyKind::Eventually) => {
                 self.settle(run, monitor, end)
             }
@@ -68,7 +73,7 @@ impl Checker<'_> {
 
     fn check_state(
         &self,
-        run: &ObservedRun<'_>,
+        run: &mut ObservedRun<'_>,
         monitor: &mut LivenessMonitor,
     ) -> Result<(), Violation> {
         match self.scope {
@@ -77,10 +82,7 @@ impl Checker<'_> {
                 monitor.record_situations(run);
                 invariants::check_own(run, PropertyKind::Always)
             }
-            Scope::All => {
-                invariants::check_safety_with(run, &mut monitor.exemptions)?;
-                monitor.after_event(run)
-            }
+            Scope::All => monitor.after_event(run),
         }
     }
 

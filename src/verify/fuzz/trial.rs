@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use super::coverage_points::CoverageCounts;
+use super::invariants::incremental::SafetyChecker;
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
 use super::observer::InvariantObserver;
@@ -201,7 +202,6 @@ fn advance(
         } else if run.events() > events_before {
             // An advance that only sent heartbeats leaves the event count unchanged. It skips this
             // branch, and the loop continues.
-            invariants::check_safety_with(run, &mut monitor.exemptions)?;
             monitor.after_event(run)?;
             return Ok(true);
         }
@@ -223,6 +223,7 @@ fn run_to_quiescence(
         while advance(run, monitor, end)? {
             run.audit();
             if run.now() > last_action_at && settling.is_complete(run) {
+                SafetyChecker::check_all(run, &mut monitor.exemptions)?;
                 invariants::check_quiescent_with(run, &mut monitor.exemptions)?;
                 return monitor.check_restored_jobs_survive(run);
             }
@@ -233,6 +234,7 @@ fn run_to_quiescence(
             && unsettled == previously_unsettled
             && waited == stall_timeout(run)
         {
+            SafetyChecker::check_all(run, &mut monitor.exemptions)?;
             return invariants::check_quiescent_with(run, &mut monitor.exemptions);
         }
         waited = stall_timeout(run);

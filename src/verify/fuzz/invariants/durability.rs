@@ -2,6 +2,8 @@
 //! disk of a permanently crashed server counts as failed. An abandoned job does not count as lost
 //! while its result is in transit to the client.
 
+use std::cell::LazyCell;
+
 use super::ObservedRun;
 use crate::ids::JobId;
 use crate::ids::ServerId;
@@ -9,14 +11,14 @@ use crate::simulation::JobFacts;
 use crate::units::{Octets, Span};
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
-/// Reports a job whose final outcome is "lost". The simulation removes such a job from its job
-/// list, so `find_violation` cannot see it.
-pub(super) fn find_settled_loss(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
-    let job = run
-        .observer()
-        .lost_jobs
-        .iter()
-        .find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
+/// Reports one of the `lost_jobs`, whose final outcome is "lost". The simulation removes such a job from
+/// its job list, so `find_violation` cannot see it.
+pub(super) fn find_settled_loss(
+    run: &ObservedRun<'_>,
+    lost_jobs: &[JobId],
+    uses: &mut ExemptionUses,
+) -> Option<String> {
+    let job = lost_jobs.iter().find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
     Some(format!("job {} was lost", job.0))
 }
 
@@ -32,6 +34,14 @@ pub(super) fn find_violation(
         && !run.is_result_in_transit(job.id)
         && !uses.excuse(job.id, loss_exemption(run, job.id)))
     .then(|| format!("job {} was accepted, but no server has it", job.id.0))
+}
+
+/// Returns whether only a result in transit keeps `job` from being a violation.
+pub(super) fn depends_on_result(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> bool {
+    job.accepted
+        && job.outcome.is_none()
+        && has_no_copy(run, job)
+        && loss_exemption(run, job.id).is_none()
 }
 
 /// Returns whether no copy of the job remains: no server stores it, apart from permanently crashed
@@ -80,11 +90,13 @@ pub(super) fn find_copies_in_one_domain(
         !observer.domains.iter().any(shares)
     };
     // A disk with this margin has had space since the job arrived.
-    let backlog: Octets = run.jobs().map(|it| run.bitmap_size(it.id)).sum();
+    let backlog = LazyCell::new(|| run.jobs().map(|it| run.bitmap_size(it.id)).sum::<Octets>());
     let could_store = |peer: &ServerId| {
         run.has_spare_space(
             *peer,
-            backlog + backlog + Octets::new(run.scenario().servers[peer.index()].storage.get() / 2),
+            *backlog
+                + *backlog
+                + Octets::new(run.scenario().servers[peer.index()].storage.get() / 2),
         ) && job
             .whole_at
             .iter()

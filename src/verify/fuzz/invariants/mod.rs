@@ -8,6 +8,7 @@ mod calls;
 mod delivered_once;
 pub(super) mod durability;
 mod failure_detection;
+pub(super) mod incremental;
 mod quiescence;
 mod reported_once;
 mod result_reported;
@@ -31,7 +32,7 @@ use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 #[deprecated]
 pub use crate::compat::verify_fuzz_invariants::*;
 
-/// Checks the invariants of one job. This runs for every job after every event, so the checks are
+/// Checks the invariants of one job. This runs after every event, so the checks are
 /// called directly, and those of a call only if there is one.
 fn check_job(
     run: &ObservedRun<'_>,
@@ -53,21 +54,49 @@ fn check_job(
 
 /// Checks the invariants that must hold after every event, including the protocol's own.
 pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
-    check_safety_with(run, &mut ExemptionUses::default())
+    check_scope(run, &CheckScope::EVERYTHING, &mut ExemptionUses::default())
 }
 
-/// Like [`check_safety`], and adds the exemptions that the run needs to `uses`.
-pub(super) fn check_safety_with(
+/// The parts of a run's state to check.
+struct CheckScope<'j> {
+    /// `None` stands for all.
+    jobs: Option<&'j [JobId]>,
+    /// The numbers of lost and of unreported jobs that have been checked already.
+    known_lost: usize,
+    known_unreported: usize,
+    /// Whether to check the invariants against waste, which look at all waiting faxes.
+    includes_waste: bool,
+}
+
+impl CheckScope<'_> {
+    const EVERYTHING: Self =
+        Self { jobs: None, known_lost: 0, known_unreported: 0, includes_waste: true };
+}
+
+/// Like [`check_safety`], for a `scope`. Adds the exemptions that the run needs to `uses`.
+fn check_scope(
     run: &ObservedRun<'_>,
+    scope: &CheckScope<'_>,
     uses: &mut ExemptionUses,
 ) -> Result<(), Violation> {
-    to_result(NO_JOB_LOST, durability::find_settled_loss(run, uses))?;
-    to_result("every client is told in the end", result_reported::find_violation(run, uses))?;
+    let lost_jobs = &run.observer().lost_jobs[scope.known_lost..];
+    let unreported_jobs = &run.observer().unreported_jobs[scope.known_unreported..];
+    to_result(NO_JOB_LOST, durability::find_settled_loss(run, lost_jobs, uses))?;
+    to_result(
+        "every client is told in the end",
+        result_reported::find_violation(run, unreported_jobs, uses),
+    )?;
     to_result("nobody who runs is taken for dead", failure_detection::find_violation(run))?;
-    to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
-    to_result(waste::NO_STRANDED_CLIENT, waste::find_stranded_client(run))?;
-    for job in run.jobs() {
-        check_job(run, &job, uses)?;
+    if scope.includes_waste {
+        to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
+        to_result(waste::NO_STRANDED_CLIENT, waste::find_stranded_client(run))?;
+    }
+    match scope.jobs {
+        Some(ids) => ids
+            .iter()
+            .filter_map(|&id| run.job_facts(id))
+            .try_for_each(|job| check_job(run, &job, uses))?,
+        None => run.jobs().try_for_each(|job| check_job(run, &job, uses))?,
     }
     run.observer().ledger.check()?;
     check_own(run, PropertyKind::Always)

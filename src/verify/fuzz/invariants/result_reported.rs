@@ -3,10 +3,14 @@
 
 use super::ObservedRun;
 use super::durability::loss_exemption;
+use crate::ids::JobId;
 use crate::verify::exemptions::ExemptionUses;
 
-pub(super) fn find_violation(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Option<String> {
-    let mut jobs = run.observer().unreported_jobs.iter();
-    let job = jobs.find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
+pub(super) fn find_violation(
+    run: &ObservedRun<'_>,
+    unreported_jobs: &[JobId],
+    uses: &mut ExemptionUses,
+) -> Option<String> {
+    let job = unreported_jobs.iter().find(|&&job| !uses.excuse(job, loss_exemption(run, job)))?;
     Some(format!("job {} ended and was discarded, but its client never got a result", job.0))
 }

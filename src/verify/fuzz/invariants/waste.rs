@@ -166,8 +166,12 @@ pub(in crate::verify::fuzz) struct SharedQueueMonitor {
 }
 
 impl SharedQueueMonitor {
-    /// Describes a server that has been left idle for too long, if there is one. Call this after
-    /// every event.
+    pub(in crate::verify::fuzz) fn has_idle_server(&self) -> bool {
+        !self.idle_since.is_empty()
+    }
+
+    /// Describes a server that has been left idle for too long, if there is one. While there is an idle
+    /// server, call this after every event.
     pub(in crate::verify::fuzz) fn find_idle_line(
         &mut self,
         run: &ObservedRun<'_>,

@@ -1,6 +1,7 @@
 //! Tests of the fuzzer's coverage, and tests of the simulator on generated sites.
 
 mod cut_off;
+mod incremental;
 mod key_coverage;
 mod metamorphic;
 mod offices;
