@@ -343,6 +343,8 @@ pub(crate) enum Bottleneck {
     SinglePoint(Component),
     /// No other part can stand in for this failed part, but it is not the only part that fails.
     Outage(Component),
+    /// Other parts can stand in for this failed part, but not for the faxes that it has.
+    HeldUp(Component),
     /// This failed LAN is that of the shared queue.
     QueueCutOff(Component),
     /// A standby or a health check replaces this part, but too late. Names the keys for the delay.

@@ -14,6 +14,8 @@ pub(crate) struct PlanAdvice {
     pub(crate) settings: Option<SettingAdvice>,
     pub(crate) without_faults: Option<SizeWithoutFaults>,
     pub(crate) batches: Option<BatchAdvice>,
+    /// Whether the search for these changes reached its budget.
+    pub(crate) is_cut_short: bool,
 }
 
 impl PlanAdvice {

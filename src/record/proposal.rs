@@ -5,6 +5,7 @@ use super::failover::PolicyFindings;
 use crate::units::{Octets, Span};
 
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Proposal {
     /// Settings and wiring come first, and assumptions last.
     pub(crate) changes: Vec<Change>,
@@ -24,6 +25,8 @@ pub(crate) struct Proposal {
     /// Whether parts fail only at a time that the user gave.
     pub(crate) has_chosen_time: bool,
     pub(crate) existing_carriers: Option<CarrierAlternative>,
+    /// Whether the search reached its budget while it was looking for a cheaper design.
+    pub(crate) is_cut_short: bool,
 }
 
 /// A design without the new trunks, in which the existing ones deliver all numbers as those would have to.

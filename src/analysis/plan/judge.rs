@@ -43,7 +43,7 @@ impl<'a> SituationJudge<'a> {
 
     /// Returns the targets that full runs do not show to be met in `situation`.
     fn unconfirmed(&self, situation: &Situation) -> Result<Vec<TargetResult>, AnalysisError> {
-        let store = &mut &self.search.analysis.store;
+        let store = &mut self.search.runs();
         let mut results = situation.assessment(self.search.limit, store, self.purpose)?.targets;
         results.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
         Ok(results)
@@ -58,7 +58,7 @@ impl DesignJudge for SituationJudge<'_> {
     type Error = AnalysisError;
 
     fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, AnalysisError> {
-        let store = &mut &self.search.analysis.store;
+        let store = &mut self.search.runs();
         for (index, situation) in self.situations(design)? {
             let mut unmet =
                 situation.screen(self.search.request.replications, store, self.purpose)?;
@@ -79,6 +79,14 @@ impl DesignJudge for SituationJudge<'_> {
     fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, AnalysisError> {
         let mut verdict = TargetVerdict::Yes;
         for (index, situation) in self.situations(design)? {
+            let replications = self.search.request.replications;
+            if situation.is_harmless_further_time(
+                replications,
+                &mut self.search.runs(),
+                self.purpose,
+            )? {
+                continue;
+            }
             let Some(result) = worst(self.unconfirmed(&situation)?) else { continue };
             // With a given number of runs, an inconclusive target need not be close to its limit.
             if result.verdict == TargetVerdict::Undecided && self.search.limit.is_fixed {

@@ -8,6 +8,7 @@
 //!
 //! If the site needs a purchase, `alternatives` and `batches` then look for ways to need less.
 
+mod advice_runs;
 mod alternatives;
 mod answer;
 #[cfg(test)]
@@ -21,8 +22,10 @@ mod present;
 mod search;
 mod study;
 
+use std::cell::RefCell;
 use std::path::Path;
 
+use self::advice_runs::{BudgetedRuns, advice_budget};
 pub(crate) use self::answer::Answer;
 pub use self::answer::Plan;
 use super::error::{AnalysisError, invalid};
@@ -34,6 +37,7 @@ use crate::experiment::capacity::candidates::Candidates;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{PlanRuns, RemedyRuns, SituationBuilder};
 use crate::experiment::cases::Requirements;
+use crate::experiment::evaluation::FaxBudget;
 use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::Prices;
 use crate::record::designs::EquipmentPrices;
@@ -180,6 +184,7 @@ impl Analysis {
             work_peaks: &work_peaks,
             is_brief: false,
             main_result: "",
+            budget: None,
             analysis: self,
             site: loaded,
             request,
@@ -244,9 +249,15 @@ struct PlanSearch<'a> {
     work_peaks: &'a [Time],
     /// The answer for the user's site, which the searches for advice give as their progress.
     main_result: &'a str,
+    /// Set in the searches for advice.
+    budget: Option<&'a RefCell<FaxBudget>>,
 }
 
 impl<'a> PlanSearch<'a> {
+    const fn runs(&self) -> BudgetedRuns<'a> {
+        BudgetedRuns { store: &self.analysis.store, budget: self.budget }
+    }
+
     fn candidates(&self, resource: Option<&'a SizedResource>) -> Candidates<'a> {
         let Self { site, axes, requirements, .. } = *self;
         Candidates { loaded: site, axes, requirements, resource, search_judge: None }
@@ -359,13 +370,28 @@ impl<'a> PlanSearch<'a> {
             || "no size was shown to be enough".to_owned(),
             |design| format!("the targets are met with {design}"),
         );
-        let search = PlanSearch { main_result, ..self };
-        let present = plan.advice.present.clone();
-        if let Some(present) = present.filter(|present| present.verdict() == TargetVerdict::No) {
-            plan.advice.without_faults = search.size_without_faults(plan, &present)?;
-            plan.advice.settings = search.settings_with_purchase(plan, &present)?;
+        let budget = RefCell::new(advice_budget(&self.site.scenario));
+        let result = PlanSearch { main_result, budget: Some(&budget), ..self }.add_advice(plan);
+        match result {
+            Err(AnalysisError::Incomplete(_)) if budget.borrow().is_spent() => {
+                plan.advice.is_cut_short = true;
+                Ok(())
+            }
+            result => result,
         }
-        plan.advice.batches = search.batch_advice(plan)?;
+    }
+
+    /// Adds the most useful advice first, because the budget may end at any point.
+    fn add_advice(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
+        let mut missed = plan.advice.present.clone();
+        missed.take_if(|present| present.verdict() != TargetVerdict::No);
+        if let Some(present) = &missed {
+            plan.advice.settings = self.settings_with_purchase(plan, present)?;
+        }
+        plan.advice.batches = self.batch_advice(plan)?;
+        if let (Some(present), None) = (&missed, &plan.advice.settings) {
+            plan.advice.without_faults = self.size_without_faults(plan, present)?;
+        }
         Ok(())
     }
 
@@ -396,7 +422,7 @@ impl<'a> PlanSearch<'a> {
     fn brief_plan(self, site: &LoadedScenario) -> Result<Option<Plan>, AnalysisError> {
         let request = &PlanRequest { wants_page: false, loss_prices: None, ..self.request.clone() };
         let search = PlanSearch { site, request, is_brief: true, ..self };
-        let source = &mut &self.analysis.store;
+        let source = &mut self.runs();
         match search.search(&mut RemedyRuns { source, result: self.main_result }) {
             Err(AnalysisError::InvalidRequest(_)) => Ok(None),
             result => {

@@ -3,6 +3,7 @@
 use super::PlanSearch;
 use super::judge::SituationJudge;
 use crate::analysis::error::AnalysisError;
+use crate::experiment::capacity::assess;
 use crate::experiment::capacity::candidates::Candidates;
 use crate::experiment::failover::proposal::PlanDesigner;
 use crate::record::capacity::{CapacityPlan, SituationKind};
@@ -58,7 +59,14 @@ impl PlanSearch<'_> {
     ) -> Result<SizesByPart, AnalysisError> {
         let sized = &self.site.with_overrides(&set)?;
         let candidates = Candidates { loaded: sized, ..self.candidates(None) };
-        let situations = candidates.assess(&[], self.limit, &mut &self.analysis.store)?;
+        let source = &mut self.runs();
+        let mut situations = Vec::new();
+        for situation in candidates.situations(&[])? {
+            if !situation.is_harmless_further_time(self.request.replications, source, PURPOSE)? {
+                let (assessment, bottleneck) = assess(&situation, self.limit, source)?;
+                situations.push((situation.kind, assessment, bottleneck));
+            }
+        }
         let assessed = situations.iter().filter(|(_, assessment, _)| !assessment.is_vacuous());
         let verdicts = assessed.map(|(_, assessment, _)| assessment.verdict);
         let prices = self.equipment_prices();

@@ -52,11 +52,10 @@ impl PlanSearch<'_> {
         };
         for situation in situations {
             let kind = &situation.kind;
-            // Nobody has asked for the targets to hold on a busy day, and most further times add nothing.
+            // Nobody has asked for the targets to hold on a busy day.
             if matches!(kind, SituationKind::BusyDay(_))
                 || situation.check_count() == 0
-                || kind.is_further_time()
-                    && situation.screen(self.request.replications, store, PURPOSE)?.is_empty()
+                || situation.is_harmless_further_time(self.request.replications, store, PURPOSE)?
             {
                 continue;
             }

@@ -154,16 +154,26 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             assessed.clone().map(|result| result.needed.min_sufficient).collect::<Option<Vec<_>>>();
         let capacity =
             needed.and_then(|needed| needed.into_iter().max()).unwrap_or(self.current_capacity);
+        let CapacityRequest { situations, resource, limit, .. } = self.request;
+        let sized = situations[index].resource.as_ref().unwrap_or(resource);
+        let resized =
+            situations[index].with_change(&|scenario| sized.set_capacity(scenario, capacity));
+        let replications = limit.is_fixed.then_some(limit.usual);
+        let is_harmless =
+            resized.is_harmless_further_time(replications, self.source, "worst times")?;
         let (trial, source) = self.trial(index, capacity);
         trial.extend_all(trial.evaluator.judge().first_checkpoint(), source, "worst times")?;
-        trial.decide(source, "worst times")?;
+        if !is_harmless {
+            trial.decide(source, "worst times")?;
+        }
         let own = trial.assess();
         let is_known = |(target, result): (usize, &TargetResult)| {
             assessed.clone().any(|other| {
                 let known = &other.at_current_capacity.targets[target];
                 let is_no_better = other.needed.min_sufficient.is_none()
                     && known.verdict.rank() <= result.verdict.rank();
-                known.applies && (result.verdict == TargetVerdict::Yes || is_no_better)
+                known.applies
+                    && (is_harmless || result.verdict == TargetVerdict::Yes || is_no_better)
             })
         };
         let most_lost = assessed

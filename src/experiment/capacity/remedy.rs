@@ -44,7 +44,7 @@ pub(super) fn find_bottleneck<E>(
         TargetTests { trial, target, case, check, remaining: None, is_complete: true, source };
     let needed = match first.as_ref().map(|first| (first, relief_for(first, situation))) {
         // An outage delays faxes, but they may be late only because the site cannot catch up.
-        Some((Bottleneck::Outage(_), _)) => {
+        Some((Bottleneck::Outage(_) | Bottleneck::HeldUp(_), _)) => {
             let both = [ReliefKind::Lines, ReliefKind::Channels]
                 .map(|kind| of_working_parts(kind, situation));
             let both: Vec<_> = both.into_iter().flatten().collect();
@@ -264,7 +264,8 @@ fn outage_bottleneck(part: Part, direction: Option<Direction>, scenario: &Scenar
         Bottleneck::Outage(component.clone())
     };
     if !is_one_outage || faults.iter().all(|it| it.part != part) {
-        return unreplaced;
+        let is_replaced = model.cut_off(model.served(&[part])) == 0.0;
+        return if is_replaced { Bottleneck::HeldUp(component) } else { unreplaced };
     }
     let served_at = |age| {
         let mut served = model.served_in_own_faults(age);
@@ -295,6 +296,8 @@ fn outage_bottleneck(part: Part, direction: Option<Direction>, scenario: &Scenar
     } else if lacks_overflow && in_the_end[Direction::Incoming as usize].is_some_and(|it| it < 1.0)
     {
         Bottleneck::NoOverflow(component)
+    } else if model.cut_off(in_the_end) == 0.0 {
+        Bottleneck::HeldUp(component)
     } else {
         unreplaced
     }
@@ -348,7 +351,9 @@ fn to_bottleneck(
         Obstacle::Outage(part) => outage_bottleneck(part, direction, scenario),
         Obstacle::HeldBy(part) => held_fax_bottleneck(part, direction, scenario),
         Obstacle::DroppedBy(part) => match outage_bottleneck(part, direction, scenario) {
-            Bottleneck::Outage(component) => Bottleneck::DroppedCallers(component),
+            Bottleneck::Outage(component) | Bottleneck::HeldUp(component) => {
+                Bottleneck::DroppedCallers(component)
+            }
             bottleneck => bottleneck,
         },
         Obstacle::NoFailover => Bottleneck::NoFailover,

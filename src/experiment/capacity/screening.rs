@@ -37,6 +37,19 @@ impl Situation {
         Ok(unmet)
     }
 
+    /// Returns whether this is an outage at a further time in which screening finds no fault. Most further
+    /// times add nothing, so only the others get full runs.
+    pub(crate) fn is_harmless_further_time<E>(
+        &self,
+        replications: Option<u32>,
+        source: PlanRuns<'_, E>,
+        purpose: &str,
+    ) -> Result<bool, E> {
+        Ok(self.kind.is_further_time()
+            && self.criteria.allows_follow_up_runs
+            && self.screen(replications, source, purpose)?.is_empty())
+    }
+
     /// Returns the targets that at most so many `runs` show to be missed, or leave near their limits.
     fn unmet_in<E>(
         &self,

@@ -9,7 +9,7 @@ use crate::scenario::Scenario;
 const FAX_BUDGET: f64 = 800_000.0;
 
 /// Setting up a run takes about as long as simulating this many faxes.
-const RUN_OVERHEAD: f64 = 20.0;
+pub(super) const RUN_OVERHEAD: f64 = 20.0;
 
 /// A rough answer gets the budget divided by this.
 const ROUGH_DIVISOR: u32 = 10;

@@ -119,5 +119,8 @@ pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
         ));
     }
     sentences.extend(batch_advice::sentences(advice.batches.as_ref()));
+    if advice.is_cut_short {
+        sentences.push("The search for ways to need less reached its limit of runs.".to_owned());
+    }
     sentences
 }

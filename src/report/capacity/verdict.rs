@@ -299,6 +299,14 @@ fn describe_cause(bottleneck: &Bottleneck) -> String {
         Bottleneck::Outage(part) => {
             format!("nothing takes the place of {} while it is down", component_name(part))
         }
+        Bottleneck::HeldUp(part) if part.part.server().is_some() => format!(
+            "the service goes on without {}, but the faxes on that server\u{2019}s disk have to wait",
+            component_name(part)
+        ),
+        Bottleneck::HeldUp(part) => format!(
+            "the service goes on without {}, but its failure delays the faxes in progress",
+            component_name(part)
+        ),
         Bottleneck::DroppedCallers(part) => format!(
             "calls in progress drop when {} fails, and their callers do not try again (`redials`)",
             component_name(part)

@@ -338,7 +338,9 @@ pub(in crate::report) fn describe_cost(proposal: &Proposal) -> Option<String> {
     if !proposal.assumed_redundant().is_empty() {
         text += " Making parts redundant is not included.";
     }
-    if proposal.has_sizes() && !proposal.has_listed_sizes && proposal.outcome.is_some() {
+    if proposal.is_cut_short {
+        text += " The search reached its limit of runs, so a cheaper design may exist.";
+    } else if proposal.has_sizes() && !proposal.has_listed_sizes && proposal.outcome.is_some() {
         text += " Sizes have a margin, so one line or channel less may do.";
     }
     Some(text)

@@ -92,6 +92,7 @@ fn proposal_json(findings: &FailoverFindings, decision: &Decision) -> Json {
         "set": proposal.set,
         "assumed_redundant": proposal.assumed_redundant(),
         "cost": round_portably(proposal.cost()),
+        "cut_short": proposal.is_cut_short,
         "prices": Json::from_iter(prices),
         "given_prices": proposal.prices.given.iter().map(|item| item.noun()).collect::<Json>(),
         "remarks": proposal::remarks(findings, proposal),

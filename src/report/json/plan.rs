@@ -210,6 +210,9 @@ pub(crate) fn add_advice(document: &mut Json, advice: &PlanAdvice) {
     if let Some(ordinary) = &advice.without_faults {
         document["without_faults"] = json!({ "set": ordinary.set, "enough": ordinary.values });
     }
+    if advice.is_cut_short {
+        document["advice_cut_short"] = true.into();
+    }
     if let Some(warnings) = warnings {
         document["warnings"] = warnings;
     }
@@ -322,6 +325,7 @@ fn bottleneck_json(bottleneck: &Bottleneck) -> Json {
     let (limit_kind, part) = match bottleneck {
         Bottleneck::SinglePoint(part) => ("single_point", Some(part.path())),
         Bottleneck::Outage(part)
+        | Bottleneck::HeldUp(part)
         | Bottleneck::DroppedCallers(part)
         | Bottleneck::NoServiceCheck(part)
         | Bottleneck::QueueCutOff(part) => ("outage", Some(part.path())),

@@ -39,7 +39,7 @@ fn stop_passing_on_ignored_signals() {
     let ignored = u128::from_str_radix(mask.trim(), 16).unwrap();
     for signal in [SIGHUP, SIGINT, SIGTERM] {
         if ignored & (1 << (signal - 1)) != 0 {
-            signal_hook::flag::register(signal, Default::default()).unwrap();
+            signal_hook::flag::register(signal, std::sync::Arc::default()).unwrap();
         }
     }
 }

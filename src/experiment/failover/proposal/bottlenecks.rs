@@ -7,6 +7,7 @@ use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
 use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
 use crate::record::capacity::{Bottleneck, BottleneckChange, CapacityPlan};
+use crate::record::findings::Component;
 use crate::record::proposal::Delay;
 use crate::scenario::LoadedScenario;
 
@@ -41,7 +42,8 @@ fn remedy(site: &LoadedScenario, bottleneck: &Bottleneck) -> Option<Remedy> {
             let failure = Failure::new(failed.path(), vec![failed.part], scenario);
             purchases(site, &failure).iter().find_map(|order| list.remedy(site, order, &[]))
         }
-        Bottleneck::SingleCopy => {
+        Bottleneck::SingleCopy
+        | Bottleneck::HeldUp(Component { part: Part::Server(_) | Part::Storage(_), .. }) => {
             let policy = (!scenario.is_hardened()).then_some(HARDENED);
             list.remedy(site, &[Action::SecondCopy], policy.as_slice())
         }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::acceptance::Tolerance;
 use super::actions::{Action, without};
-use super::binding::distinct_cases;
+use super::binding::{Case, distinct_cases};
 use super::candidate::{Candidate, Structure, sized_parts};
 use super::repair::Grade;
 use super::sizing::{MIN_SAVING, SizedDesign};
@@ -13,6 +13,13 @@ use super::{Search, SearchError};
 use crate::ordering::StableSort as _;
 use crate::record::proposal::Item;
 use crate::scenario::Scenario;
+
+/// A design with only the settings that the binding cases need.
+pub(super) struct CheapenedDesign {
+    pub(super) design: Candidate,
+    /// Its structure before the other settings were dropped. A further case may need one of them.
+    with_all_settings: Rc<Structure>,
+}
 
 impl Search<'_, '_> {
     /// Sizes those of the `structures` that leave least open.
@@ -36,7 +43,10 @@ impl Search<'_, '_> {
     }
 
     /// Returns the cheapest design to which any of the `sized` ones leads. The first wins a tie.
-    pub(super) fn cheapen(&mut self, sized: Vec<SizedDesign>) -> Result<Candidate, SearchError> {
+    pub(super) fn cheapen(
+        &mut self,
+        sized: Vec<SizedDesign>,
+    ) -> Result<CheapenedDesign, SearchError> {
         let mut best: Option<Candidate> = None;
         for start in sized {
             let best_cost = best.as_ref().map_or(f64::INFINITY, |best| best.cost(&self.prices));
@@ -48,6 +58,24 @@ impl Search<'_, '_> {
             }
         }
         self.without_needless_settings(&best.expect("some structure has the best grade"))
+    }
+
+    /// Makes the `last` design pass the cases that it has `missed`, without looking for a cheaper way.
+    pub(super) fn mend(
+        &mut self,
+        last: &CheapenedDesign,
+        missed: &[Case],
+    ) -> Result<CheapenedDesign, SearchError> {
+        let ample = self.ample(&last.design.structure);
+        for case in missed {
+            if !self.unmet(&ample, case)?.is_empty() {
+                let repaired = self.repair(&last.with_all_settings)?;
+                let enlarged = self.enlarge(&last.design.as_start_of(&repaired))?;
+                return self.without_needless_settings(&enlarged);
+            }
+        }
+        let with_all_settings = Rc::clone(&last.with_all_settings);
+        Ok(CheapenedDesign { design: self.enlarge(&last.design)?, with_all_settings })
     }
 
     /// Adds the reservations, shared trunks and parts that save more lines and channels than they cost.
@@ -73,7 +101,9 @@ impl Search<'_, '_> {
         let mut best: Option<SizedDesign> = None;
         for step in steps {
             let best_cost = best.as_ref().unwrap_or(current).design.cost(&self.prices);
-            if step.cost(&self.prices) - structure.cost(&self.prices) >= best_cost {
+            if step.cost(&self.prices) - structure.cost(&self.prices) >= best_cost
+                || self.must_stop_cheapening()
+            {
                 break;
             }
             best = self.alternative(&step, current, (1.0 - MIN_SAVING) * best_cost)?.or(best);
@@ -169,7 +199,10 @@ impl Search<'_, '_> {
     }
 
     /// Drops or softens each setting and each change of wiring that the `sized` design can do without.
-    fn without_needless_settings(&mut self, sized: &Candidate) -> Result<Candidate, SearchError> {
+    fn without_needless_settings(
+        &mut self,
+        sized: &Candidate,
+    ) -> Result<CheapenedDesign, SearchError> {
         self.runs.stage = "dropping needless changes";
         let mut current = sized.clone();
         for action in sized.structure.applied() {
@@ -189,7 +222,7 @@ impl Search<'_, '_> {
             }
             self.best_so_far = current.clone();
         }
-        Ok(current)
+        Ok(CheapenedDesign { design: current, with_all_settings: Rc::clone(&sized.structure) })
     }
 
     /// Returns whether `simpler`, which lacks `action`, does as well as the `complete` design. If not, the case

@@ -10,7 +10,8 @@
 //! 3. `cheapen` swaps and drops while the binding cases pass, with the help of `reservation_sizing`.
 //! 4. `confirmation` tries the result in every case, with other seeds and full confidence.
 //!
-//! Any `missed_cases` of steps 2 and 4 become binding, and the loop is repeated, mostly from known runs.
+//! Any `missed_cases` of steps 2 and 4 become binding, and the loop is repeated, mostly from known runs. Once
+//! [`CHEAPENING_FAXES`] are spent, a design that misses is only repaired and enlarged.
 //!
 //! `screening` makes the short `runs` of a `candidate`, and `acceptance` judges them. `changes` describes the
 //! result, and `carriers` an alternative to its new trunks. `remedies` picks from the same actions those that may
@@ -46,16 +47,19 @@ use self::actions::Action;
 use self::binding::{BindingCases, Case};
 pub(crate) use self::bottlenecks::{add_changes, change_for};
 use self::candidate::{Candidate, Site, Structure};
+use self::cheapen::CheapenedDesign;
 use self::confirmation::Confirmer;
 pub(crate) use self::for_plan::{DesignJudge, PlanDesigner};
 pub(crate) use self::remedies::{Remedy, RemedyList};
 pub(crate) use self::runs::SearchRun;
 use self::runs::{SearchRuns, SearchSource};
 use self::screening::Screener;
+use self::sizing::SizedDesign;
 pub(crate) use self::voice::VoiceGuard;
 use super::design::{FailoverDesign, FailureQuery};
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
+use crate::experiment::evaluation::FaxBudget;
 use crate::ordering::CompactMap;
 use crate::record::failover::PolicyFindings;
 use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
@@ -65,6 +69,10 @@ use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_polic
 /// Each design has its own outage times, so new cases could appear without end. The last design stands then,
 /// with whatever verdict confirmation gives it.
 const MAX_ROUNDS: usize = 16;
+
+/// The faxes that the search may simulate after its first design has passed the screening, before it stops
+/// looking for cheaper ones.
+const CHEAPENING_FAXES: f64 = 2_000_000.0;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SearchError {
@@ -111,6 +119,7 @@ pub(crate) fn propose(
         allows_queue: loaded.design.allows_queue(),
         has_chosen_time: request.at.is_some(),
         existing_carriers: None,
+        is_cut_short: false,
     };
     if matches!(findings.verdict(), None | Some(TargetVerdict::Yes)) {
         return Ok(Proposal { outcome: Some(findings), ..proposal });
@@ -142,8 +151,9 @@ pub(crate) fn propose(
         binding: BindingCases::default(),
         screener: Screener::new(design, replications),
         confirmer: Confirmer::new(request, replications),
-        runs: SearchRuns { source, stage: "" },
+        runs: SearchRuns { source, stage: "", budget: FaxBudget::new(f64::INFINITY) },
         incurable: CompactMap::new(),
+        is_cut_short: false,
         on_unreachable: Some(on_unreachable),
     };
     match search.complete(&mut proposal) {
@@ -187,6 +197,8 @@ struct Search<'a, 's> {
     incurable: CompactMap<String, Miss>,
     /// The design that an interrupted search reports.
     best_so_far: Candidate,
+    /// Whether the budget has kept the search from trying a cheaper design.
+    is_cut_short: bool,
     /// Taken at its only use.
     on_unreachable: Option<MissReporter<'s>>,
 }
@@ -195,6 +207,7 @@ impl Search<'_, '_> {
     /// Fills in `proposal`, and leaves its design in `best_so_far`.
     fn complete(&mut self, proposal: &mut Proposal) -> Result<(), SearchError> {
         let design = self.find_design()?;
+        proposal.is_cut_short = self.is_cut_short;
         let outcome = self.confirmer.findings(&design, &mut self.runs)?;
         self.runs.stage = "finding the reasons";
         proposal.changes = self.explained_changes(&design, &outcome)?;
@@ -208,32 +221,56 @@ impl Search<'_, '_> {
         let mut missed = self.missed_by_site();
         // There is one structure for each permitted policy.
         let mut structures = self.free_structures();
+        let mut last: Option<CheapenedDesign> = None;
         for _ in 0..MAX_ROUNDS {
             for case in missed.iter().rev() {
                 self.binding.put_first(case);
             }
-            for structure in &mut structures {
-                *structure = self.repair(structure)?;
-            }
-            self.report_unreachable(&structures)?;
-            let sized = self.size_best(&structures)?;
-            let screened = sized[0].design.clone();
-            missed = self.missed_in_screening(&screened)?;
-            if !missed.is_empty() {
-                continue;
-            }
-            let design = self.cheapen(sized)?;
-            self.best_so_far = design.clone();
-            if self.rule_out_harm(&design)? {
+            let (cheapened, screened) = match last.take() {
+                Some(last) if self.must_stop_cheapening() => {
+                    (self.mend(&last, &missed)?, last.design)
+                }
+                _ => {
+                    let sized = self.repair_and_size(&mut structures)?;
+                    let screened = sized[0].design.clone();
+                    missed = self.missed_in_screening(&screened)?;
+                    if !missed.is_empty() {
+                        continue;
+                    }
+                    self.runs.budget.limit_to(CHEAPENING_FAXES);
+                    (self.cheapen(sized)?, screened)
+                }
+            };
+            self.best_so_far = cheapened.design.clone();
+            if self.rule_out_harm(&cheapened.design)? {
                 structures = self.free_structures();
                 continue;
             }
-            missed = self.missed_by(&design, &screened)?;
+            missed = self.missed_by(&cheapened.design, &screened)?;
             if missed.is_empty() {
                 break;
             }
+            last = Some(cheapened);
         }
         Ok(self.best_so_far.clone())
+    }
+
+    /// Repairs each of the `structures`, and sizes the best.
+    fn repair_and_size(
+        &mut self,
+        structures: &mut [Rc<Structure>],
+    ) -> Result<Vec<SizedDesign>, SearchError> {
+        for structure in &mut *structures {
+            *structure = self.repair(structure)?;
+        }
+        self.report_unreachable(structures)?;
+        self.size_best(structures)
+    }
+
+    /// Call this only before a step that could make the design cheaper.
+    fn must_stop_cheapening(&mut self) -> bool {
+        self.is_cut_short |= self.runs.budget.is_spent();
+        self.is_cut_short
     }
 
     /// Reports the misses of the one of `structures` that has fewest, the first time that it is called.
@@ -287,7 +324,7 @@ impl Search<'_, '_> {
 
     fn harm_to_voice(&mut self, candidate: &Candidate) -> Result<Option<Miss>, SearchError> {
         let Some(guard) = &self.voice else { return Ok(None) };
-        let harm = guard.harm(&candidate.scenario(), self.runs.source)?;
+        let harm = guard.harm(&candidate.scenario(), &mut self.runs)?;
         Ok(harm.map(|result| Case::NO_FAILURE.miss(result)))
     }
 }

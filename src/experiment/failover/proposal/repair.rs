@@ -34,10 +34,12 @@ pub(super) struct Grade {
 
 impl Search<'_, '_> {
     /// Returns the site with all free actions, under its own policy and each other that is permitted. Many of
-    /// these actions work only together.
+    /// these actions work only together. Callers who meet a batch start with their lines reserved, or the sizing
+    /// would buy a line for each fax of that batch.
     pub(super) fn free_structures(&self) -> Vec<Rc<Structure>> {
         let site = &self.site.loaded;
-        let free = actions::free_actions(&site.scenario);
+        let mut free = actions::free_actions(&site.scenario);
+        free.extend(reservations::alternatives(&site.scenario).pop().unwrap_or_default());
         let mut structures = vec![Structure::new(&self.site, free.clone())];
         for &policy in site.design.policies.iter().flatten() {
             if policy != self.findings.policy && site.permits("rules") {

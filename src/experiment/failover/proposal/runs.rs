@@ -1,7 +1,7 @@
 //! The runs of a search, in the form in which a store makes and keeps them.
 
 use super::SearchError;
-use crate::experiment::evaluation::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::experiment::evaluation::{FaxBudget, KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::experiment::failover::RunValues;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
@@ -57,6 +57,7 @@ pub(super) struct SearchRuns<'s> {
     pub(super) source: SearchSource<'s>,
     /// The progress message.
     pub(super) stage: &'static str,
+    pub(super) budget: FaxBudget,
 }
 
 impl SearchRuns<'_> {
@@ -64,6 +65,17 @@ impl SearchRuns<'_> {
         &mut self,
         runs: &[SearchRun<'_>],
     ) -> Result<Vec<Measured<RunValues>>, SearchError> {
-        self.source.fetch(self.stage, runs)
+        RunSource::fetch(self, self.stage, runs)
+    }
+}
+
+impl RunSource<SearchRun<'_>, RunValues, SearchError> for SearchRuns<'_> {
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[SearchRun<'_>],
+    ) -> Result<Vec<Measured<RunValues>>, SearchError> {
+        self.budget.charge(runs);
+        self.source.fetch(purpose, runs)
     }
 }

@@ -129,6 +129,19 @@ impl Search<'_, '_> {
         }
     }
 
+    /// Lets `design` grow until it passes the binding cases. No size is lowered.
+    pub(super) fn enlarge(&mut self, design: &Candidate) -> Result<Candidate, SearchError> {
+        let structure = &design.structure;
+        self.runs.stage = "sizing lines and channels";
+        let mut cases = self.binding.of(structure);
+        let mut sizer = Sizer {
+            kinds: by_kind(&structure.groups, &self.prices),
+            ample_size: self.ample_size,
+            test: &mut |candidate| self.fit(candidate, &mut cases),
+        };
+        sizer.grow(design)
+    }
+
     /// Returns the binding case that the least sizes miss by most, and the worst in which a part of each group fails.
     fn likely_limits(&mut self, structure: &Rc<Structure>) -> Result<Vec<Case>, SearchError> {
         let least = Candidate::new(structure, 0);

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 use std::fs;
+use std::time::Instant;
 
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
@@ -11,6 +12,7 @@ use super::proposal::propose;
 use super::worst_moment::check_site;
 use crate::cli::TestDir;
 use crate::support::generated_sites::GeneratedSite;
+use crate::support::repository;
 use crate::support::seeds::experiment_seeds;
 
 /// Calls take at most 90 s, so the faxes that a crash holds up stay within the default targets.
@@ -215,4 +217,62 @@ fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
         }
     }
     assert!(feasible == 20 && passed >= 18, "{passed} of {feasible}");
+}
+
+/// Returns an office with a few small servers, its callers and one mailing during the day.
+fn site_with_batch(random: &mut ChaCha8Rng) -> String {
+    let [servers, lines, outgoing, incoming, hour, faxes] =
+        [1..=3, 2..=4, 10..=60, 5..=40, 10..=14, 20..=120].map(|range| random.random_range(range));
+    let mut text = format!(
+        "policy = 'conventional'\nstart = 'Mon 09:00'\nlength = '8 h'\nfailover = {}\n\
+         servers.fax = {{ count = {servers}, lines = {lines}, disk = '20 GiB', imaging-rate = '400 Mbit/s' }}\n\
+         lans.lan.rate = '1 Gbit/s'\nclients.desk = {{ count = {servers}, server = 'fax' }}\n\
+         traffic = [{{ rate = '{outgoing} /h' }}, {{ from = 'remote', rate = '{incoming} /h' }}, \
+         {{ from = 'desk1', at = '{hour}:30', batch = {faxes}, deadline = '2 h', priority = 200 }}]\n",
+        random.random_bool(0.5)
+    );
+    if random.random_bool(0.4) {
+        let _ = writeln!(text, "trunks.sip.channels = {}", servers * lines);
+    }
+    text
+}
+
+/// No part of a sensible design has a line for each fax of the mailing.
+#[test]
+#[ignore = "takes minutes"]
+fn sites_with_a_batch_get_a_confirmed_design() {
+    for seed in experiment_seeds(0..10) {
+        let text = site_with_batch(&mut ChaCha8Rng::seed_from_u64(seed));
+        let started = Instant::now();
+        let (proposal, file) = propose(&TestDir::new(&text), "");
+        let seconds = started.elapsed().as_secs();
+        println!(
+            "site {seed}: {seconds} s, cost {}, cut short {}, {}",
+            proposal["cost"], proposal["cut_short"], proposal["set"]
+        );
+        assert_eq!(proposal["verdict"], "met", "{text}");
+        for server in file["servers"].as_object().unwrap().values() {
+            assert!(server["lines"].as_u64().unwrap() < 20, "{text}\n{}", proposal["set"]);
+        }
+    }
+}
+
+#[test]
+#[ignore = "takes a minute"]
+fn search_that_spends_its_budget_still_confirms_its_design() {
+    let site = fs::read_to_string(repository().join("benches/speed/small-mailing.toml")).unwrap();
+    let (proposal, _) = propose(&TestDir::new(&site), "");
+    assert!(proposal["verdict"] == "met" && proposal["cut_short"] == true, "{proposal}");
+    assert!(proposal["cost"].as_f64().unwrap() <= 11.0, "{proposal}");
+}
+
+#[test]
+#[ignore = "takes seconds"]
+fn advice_of_plan_ends_at_the_same_run_when_it_is_resumed() {
+    let site =
+        fs::read_to_string(repository().join("benches/speed/mailing-and-fault.toml")).unwrap();
+    let dir = TestDir::new(&site);
+    let first = dir.faxsim("plan office.toml --json --out runs --jobs 2").json();
+    assert_eq!(first["advice_cut_short"], true, "{first}");
+    assert_eq!(dir.faxsim("plan office.toml --json --out runs --jobs 1").json(), first);
 }

@@ -187,19 +187,52 @@ pub(super) fn check_site(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>
     (met, refutations)
 }
 
+/// Like [`check_site`], for the verdicts of `plan` on the outages of single servers and trunks.
+fn check_plans(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>) {
+    let dir = TestDir::new(&site.text);
+    let parsed = scenario::parse("site.toml", &site.text, &Overrides::default()).unwrap().scenario;
+    let servers = parsed.servers.iter().map(|server| &server.name);
+    let mut met = 0;
+    let mut refutations = Vec::new();
+    for part in servers.chain(parsed.trunks.iter().map(|trunk| &trunk.name)) {
+        let outage = format!("{part} down for 1 h");
+        let plan =
+            dir.run(["plan", "office.toml", "--json", "--jobs", "1", "--also", &outage]).json();
+        let situations = plan["situations"].as_array().unwrap();
+        let outages: Vec<_> =
+            situations.iter().filter(|situation| situation["kind"] == "outage").collect();
+        if !outages.is_empty() && outages.iter().all(|situation| situation["verdict"] == "met") {
+            let reported = outages[0]["window_s"][0].as_f64().unwrap() as u64;
+            let reason = refutation(site, part, reported);
+            refutations
+                .extend(reason.map(|reason| format!("site {seed}: {reason}\n{}", site.text)));
+            met += 1;
+        }
+    }
+    println!("site {seed}: {met} outages met, {} of them falsely", refutations.len());
+    (met, refutations)
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn no_outage_that_plan_reports_as_met_is_missed_at_another_time() {
+    check_sites(GeneratedSite::with_schedules, check_plans, 12);
+    check_sites(GeneratedSite::with_backlogs, check_plans, 12);
+}
+
 #[test]
 fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
-    check_sites(GeneratedSite::new, quick_or_full(1, 30));
+    check_sites(GeneratedSite::new, check_site, quick_or_full(1, 30));
 }
 
 #[test]
 fn batches_that_go_out_late_are_failed_then() {
-    check_sites(GeneratedSite::with_backlogs, quick_or_full(4, 30));
+    check_sites(GeneratedSite::with_backlogs, check_site, quick_or_full(4, 30));
 }
 
 #[test]
 fn scheduled_faxes_are_failed_wherever_they_meet() {
-    check_sites(GeneratedSite::with_schedules, quick_or_full(4, 30));
+    check_sites(GeneratedSite::with_schedules, check_site, quick_or_full(4, 30));
 }
 
 /// The shifts of two offices overlap at noon, which is the peak of neither, nor of the site.
@@ -286,6 +319,15 @@ fn plan_blames_the_working_servers_only_if_their_lines_help() {
     }
 }
 
+#[test]
+fn plan_does_not_call_a_server_irreplaceable_if_its_peer_takes_over() {
+    let path = repository().join("tests/fixtures/verdicts/short-crash.toml");
+    let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
+    let answer = dir.faxsim("plan office.toml").stdout;
+    assert!(answer.contains("the service goes on without server north"), "{answer}");
+    assert!(answer.contains("copies=2") && !answer.contains("nothing takes the place"), "{answer}");
+}
+
 /// Without their trunk, faxes use up their attempts within the hour only once the batch is well under way.
 #[test]
 fn a_trunk_fails_in_the_middle_of_a_batch() {
@@ -350,7 +392,10 @@ fn a_disk_fails_when_it_holds_most_of_a_batch() {
     }
 }
 
-fn check_sites(generate: fn(u64) -> GeneratedSite, count: u64) {
+/// Returns the number of a site's verdicts that are met, and the refutations of any.
+type SiteCheck = fn(&GeneratedSite, u64) -> (usize, Vec<String>);
+
+fn check_sites(generate: fn(u64) -> GeneratedSite, check_site: SiteCheck, count: u64) {
     let first = experiment_seeds(FIRST_SITE..FIRST_SITE + count).start;
     let (mut met, mut refutations) = (0, Vec::new());
     let check = |seed| check_site(&generate(seed), seed);
