@@ -8,7 +8,7 @@ use crate::experiment::evaluation::{FaxBudget, KeyedRun, Measured, RunSource};
 use crate::scenario::Scenario;
 
 /// The faxes that all advice may simulate, unless those are fewer than [`MIN_ADVICE_RUNS`] have.
-const ADVICE_FAXES: f64 = 600_000.0;
+const ADVICE_FAXES: f64 = 1_000_000.0;
 const MIN_ADVICE_RUNS: f64 = 1_000.0;
 
 pub(super) fn advice_budget(scenario: &Scenario) -> FaxBudget {

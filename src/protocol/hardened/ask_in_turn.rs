@@ -40,7 +40,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.asks_in_turn() && !leads_long_queue { others / EFFECTIVE_REQUESTERS } else { 0 }
     }
 
-    /// Like [`Self::trigger_next_inquiry`], for occasions that only a long queue needs.
+    /// Makes the new first fax of a long queue ask at once, so that it then asks at every interval.
     pub(super) fn trigger_inquiry_of_long_queue(&mut self) {
         if self.server.has_had_long_queue {
             self.trigger_next_inquiry();

@@ -178,6 +178,12 @@ impl HeartbeatScheduler {
                 timeout_state: TimeoutState::Deferred,
                 subscribers: BTreeSet::new(),
             }));
+            if peers == [scenario.queue_id()] {
+                // The queue watches a server only once it has heard from it.
+                let group = groups.last_mut().expect("the queue has a group");
+                group.timeout_state = TimeoutState::PerPeer;
+                group.subscribers.insert(scenario.queue_id());
+            }
             // Do not batch this sender's heartbeats if a group's timeout can expire between two
             // consecutive heartbeats.
             let first_group = group_offsets[from];

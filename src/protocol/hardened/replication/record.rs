@@ -174,6 +174,7 @@ pub(crate) struct Release {
 
 /// The transfer of ownership to a peer that has the document.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Appointment {
     pub(super) record: Record,
     /// The other servers that may have a record, each with whether it has the document.
@@ -184,6 +185,9 @@ pub(crate) struct Appointment {
     /// The successor's announcements of bypasses may date from before the fax was due.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) needs_renewal: bool,
+    /// The former owner's faxes take turns to ask because its queue is long.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_long_queue: bool,
 }
 
 /// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.

@@ -41,10 +41,6 @@ impl<O: Outbox> StepContext<'_, O> {
         match message {
             RecordMessage::Update { record, errand, is_verified, .. } => {
                 self.on_update(peer, id, record, errand, is_verified);
-                // Without `ask-in-turn`, a peer does not report that the end of its fax has freed a line.
-                if !self.settings.ask_in_turn && matches!(record.progress.phase, Phase::Ended(_)) {
-                    self.trigger_inquiry_of_long_queue();
-                }
             }
             RecordMessage::Claim { term, .. } => self.on_record_claim(peer, id, term),
             RecordMessage::Vote(vote) => self.on_vote(peer, id, vote),

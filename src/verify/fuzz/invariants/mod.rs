@@ -32,6 +32,8 @@ use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 #[deprecated]
 pub use crate::compat::verify_fuzz_invariants::*;
 
+const CLIENT_IS_TOLD: &str = "every client is told in the end";
+
 /// Checks the invariants of one job. This runs after every event, so the checks are
 /// called directly, and those of a call only if there is one.
 fn check_job(
@@ -82,10 +84,7 @@ fn check_scope(
     let lost_jobs = &run.observer().lost_jobs[scope.known_lost..];
     let unreported_jobs = &run.observer().unreported_jobs[scope.known_unreported..];
     to_result(NO_JOB_LOST, durability::find_settled_loss(run, lost_jobs, uses))?;
-    to_result(
-        "every client is told in the end",
-        result_reported::find_violation(run, unreported_jobs, uses),
-    )?;
+    to_result(CLIENT_IS_TOLD, result_reported::find_violation(run, unreported_jobs, uses))?;
     to_result("nobody who runs is taken for dead", failure_detection::find_violation(run))?;
     if scope.includes_waste {
         to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
