@@ -5,10 +5,6 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::experiment::StudyError;
-use crate::experiment::capacity::candidates::CandidateError;
-use crate::experiment::capacity::designs::MissingPrice;
-use crate::experiment::cases::CaseError;
-use crate::released::Unanswered;
 use crate::scenario::ScenarioError;
 use crate::simulation::RunStopped;
 use crate::study_store::StoreError;
@@ -79,29 +75,5 @@ impl From<StudyError> for AnalysisError {
             StudyError::Scenario(error) => error.into(),
             StudyError::NoMetric(..) => invalid(error),
         }
-    }
-}
-
-impl From<Unanswered> for AnalysisError {
-    fn from(_: Unanswered) -> Self {
-        Self::incomplete("a saved run is missing")
-    }
-}
-
-impl From<CaseError> for AnalysisError {
-    fn from(error: CaseError) -> Self {
-        invalid(error)
-    }
-}
-
-impl From<CandidateError> for AnalysisError {
-    fn from(error: CandidateError) -> Self {
-        invalid(error)
-    }
-}
-
-impl From<MissingPrice> for AnalysisError {
-    fn from(error: MissingPrice) -> Self {
-        invalid(error)
     }
 }

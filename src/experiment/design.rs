@@ -4,7 +4,6 @@
 use std::{fmt, mem};
 
 use super::backlog::BacklogSeries;
-use super::cases;
 use super::error::StudyError;
 use super::peak_hours::PeakHours;
 use super::saved_version::{SavedVersion, pair_with_saved};
@@ -23,8 +22,8 @@ use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
-use crate::simulation;
 use crate::units::{Span, Time};
+use crate::{experiment, simulation};
 
 #[doc(hidden)]
 #[deprecated]
@@ -44,7 +43,7 @@ pub struct Design {
     scenarios: Vec<Vec<Scenario>>,
     /// After [`Self::with_cases`], one entry for each variation: the index of the original variation
     /// from which it was derived, and its outage. Empty before that call.
-    cases: Vec<(usize, Option<cases::Outage>)>,
+    cases: Vec<(usize, Option<experiment::outage::Outage>)>,
     /// After [`Self::measure_peak_hours`], those of each variation.
     peak_hours: Vec<PeakHours>,
     /// After [`Self::against`], the runs of the first policy in each variation.
@@ -234,7 +233,10 @@ impl Design {
         for (base, by_policy) in self.scenarios.iter().enumerate() {
             for (index, server) in by_policy[0].servers.iter().enumerate() {
                 let parts = vec![Part::Server(index.into())];
-                cases.push((base, Some(cases::Outage::new(&by_policy[0], parts, at, duration))));
+                cases.push((
+                    base,
+                    Some(experiment::outage::Outage::new(&by_policy[0], parts, at, duration)),
+                ));
                 outages.push(Outage { of: base, server: server.name.clone() });
             }
         }
@@ -243,10 +245,13 @@ impl Design {
 
     /// Replaces the variations with `cases`, each of which is the index of a variation and an outage
     /// to add to it.
-    pub(crate) fn with_cases(mut self, cases: Vec<(usize, Option<cases::Outage>)>) -> Self {
-        let variation = |(base, outage): &(usize, Option<cases::Outage>)| {
+    pub(crate) fn with_cases(
+        mut self,
+        cases: Vec<(usize, Option<experiment::outage::Outage>)>,
+    ) -> Self {
+        let variation = |(base, outage): &(usize, Option<experiment::outage::Outage>)| {
             let mut variation = self.plan.variations[*base].clone();
-            if let Some(cases::Outage { names, at, duration, .. }) = outage {
+            if let Some(experiment::outage::Outage { names, at, duration, .. }) = outage {
                 let (names, after) = (names.join(" and "), at.since(Time::ZERO));
                 let duration = duration.map(|it| format!(" for {it}")).unwrap_or_default();
                 variation.name =

@@ -4,11 +4,13 @@
 //! I/O.
 
 mod backlog;
+pub(crate) mod batches;
 pub mod busy_hour;
 pub(crate) mod capacity;
 pub(crate) mod cases;
 pub(crate) mod causes;
 pub(crate) mod criteria;
+pub(crate) mod default_targets;
 pub mod design;
 mod error;
 pub(crate) mod evaluation;
@@ -20,7 +22,9 @@ pub(crate) mod holdout;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;
+pub(crate) mod outage;
 mod peak_hours;
+pub(crate) mod run_source;
 pub(crate) mod saved_version;
 pub mod sizing;
 mod source;

@@ -3,14 +3,13 @@
 
 use std::ops::AddAssign;
 
-use super::evaluation::{KeyedRun, ShouldContinue};
+use super::run_source::{KeyedRun, ShouldContinue};
 use super::theory;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::simulation::RunStopped;
-use crate::simulation::{Observer, Simulation, TraceEvent};
+use crate::simulation::{Observer, RunStopped, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
 #[doc(hidden)]

@@ -7,10 +7,11 @@
 //! as normal operation, higher load or an outage.
 
 use super::causes::Cause;
-use super::designs::{Equipment, SizesByPart};
+use super::designs::SizesByPart;
 use super::findings::Component;
 use super::sizing::TargetVerdict;
 use super::window::Window;
+use crate::scenario::equipment::Equipment;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
 

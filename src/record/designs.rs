@@ -3,17 +3,8 @@
 
 use super::capacity::{Assessment, Bottleneck, BottleneckChange, SituationKind};
 use super::sizing::TargetVerdict;
+use crate::scenario::equipment::{Equipment, PartSize};
 use crate::units::{Span, Time};
-
-/// The priced items of a site.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Equipment {
-    pub(crate) servers: u32,
-    /// The lines of all servers.
-    pub(crate) lines: u32,
-    /// The channels of all trunks.
-    pub(crate) channels: u32,
-}
 
 /// The price of one item of each kind. Items without a price are left out of the cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -97,15 +88,6 @@ impl DesignPlan {
     pub(crate) fn assessed(&self) -> &Design {
         self.sufficient.first().unwrap_or(&self.tried[0])
     }
-}
-
-/// The lines of a server, or the channels of a trunk.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct PartSize {
-    pub(crate) name: String,
-    /// "lines" or "channels".
-    pub(crate) key: &'static str,
-    pub(crate) size: u32,
 }
 
 /// The result of sizing each part by itself. The sizes are enough, but need not be the cheapest.

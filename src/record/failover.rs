@@ -194,8 +194,6 @@ pub(crate) fn failure_title(name: &str) -> String {
 
 /// The option of the remedy that keeps a second copy of each fax.
 pub(crate) const TWO_COPIES: &str = "settings.hardened.copies=2";
-/// The option with which a server that has no peer for the second copy still accepts faxes.
-pub(crate) const ACCEPT_ONE_COPY: &str = "settings.hardened.accept-one-copy=true";
 
 /// The impact of a failure on a changed design.
 #[derive(Clone, Debug, PartialEq)]

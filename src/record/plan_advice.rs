@@ -2,9 +2,9 @@
 
 use super::batch_advice::BatchAdvice;
 use super::capacity::{SituationKind, SituationResult, TargetResult};
-use super::designs::{Equipment, PartSize};
 use super::proposal::Change;
 use super::sizing::TargetVerdict;
+use crate::scenario::equipment::{Equipment, PartSize};
 use crate::units::{Span, Time};
 
 #[derive(Clone, Debug, Default)]

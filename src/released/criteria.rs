@@ -2,8 +2,8 @@
 
 use super::peaks::ReleasedLoad;
 use super::{CaseRules, times};
+use crate::experiment::cases::outage_windows::needs_own_window;
 use crate::experiment::criteria::{Criteria, Period, TargetCheck, TargetOrigin, Targets};
-use crate::experiment::target_windows::needs_own_window;
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::Window;
 use crate::scenario::Scenario;

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use serde_json::Value as Json;
 
+use crate::report::file_names::FAILOVER_JSON_FILE;
 use crate::report::json;
 
 pub(crate) struct SavedProposal(Json);
@@ -13,7 +14,7 @@ pub(crate) struct SavedProposal(Json);
 impl SavedProposal {
     pub(crate) fn read(folder: &Path) -> Option<Self> {
         let mut results: Json =
-            serde_json::from_slice(&fs::read(folder.join(json::failover::FILE)).ok()?).ok()?;
+            serde_json::from_slice(&fs::read(folder.join(FAILOVER_JSON_FILE)).ok()?).ok()?;
         Some(Self(results.get_mut("proposal")?.take()))
     }
 

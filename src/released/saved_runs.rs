@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::path::Path;
 
 use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
-use crate::experiment::evaluation::{Measured, RunSource};
+use crate::experiment::run_source::{Measured, RunSource};
 use crate::scenario::Scenario;
 use crate::study_store::run_log::RunLog;
 

@@ -36,6 +36,10 @@ pub(crate) fn chart_names(metrics: &[String]) -> Vec<String> {
     names
 }
 
+pub(crate) const FAILURES_FILE: &str = "failures.csv";
+pub(crate) const BACKLOG_FILE: &str = "backlog.csv";
+pub(crate) const FAILOVER_JSON_FILE: &str = "failover.json";
+
 /// The name of the map's file. A study's charts start with a number.
 pub(super) const MAP_NAME: &str = "00-network";
 pub(super) const PROPOSED_MAP_NAME: &str = "00-proposed";

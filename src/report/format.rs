@@ -439,6 +439,44 @@ pub(crate) fn sanitise_for_terminal(text: &str) -> String {
     clean
 }
 
+/// Formats a mean number of faxes, with one decimal if it is small.
+pub(crate) fn number(value: f64) -> String {
+    match value.abs() {
+        0.0 => "0".to_owned(),
+        ..0.005 => "0.00".to_owned(),
+        ..0.05 => format!("{value:.2}"),
+        ..9.95 => format!("{value:.1}"),
+        _ => format!("{value:.0}"),
+    }
+}
+
+/// Formats `span` in the largest unit that divides it, such as "2 hours" or "90 minutes".
+pub(crate) fn spell_out_span(span: Span) -> String {
+    let seconds = span.as_nanos() / 1_000_000_000;
+    let (count, unit) = match seconds {
+        0 => return self::span(span.as_secs_f64()),
+        _ if seconds.is_multiple_of(86_400) => (seconds / 86_400, "day"),
+        _ if seconds.is_multiple_of(3_600) => (seconds / 3_600, "hour"),
+        _ if seconds.is_multiple_of(60) => (seconds / 60, "minute"),
+        _ => (seconds, "second"),
+    };
+    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Marks a sentence as a warning.
+pub(crate) fn warning(sentence: &str) -> String {
+    format!("Warning: {sentence}")
+}
+
+/// Joins `items` as in "a, b and c", shortening a list of more than `limit`.
+pub(crate) fn join_truncated(mut items: Vec<String>, limit: usize) -> String {
+    if items.len() > limit {
+        let omitted = items.split_off(limit - 1).len();
+        items.push(format!("{omitted} more"));
+    }
+    join_with_and(&items)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

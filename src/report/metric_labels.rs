@@ -1,9 +1,9 @@
 //! The titles and units with which reports show a study's metrics.
 
-use super::capacity::spell_out_span;
 use super::chart::axis::time_unit_for;
 use super::comparison::format_estimate;
 use super::format;
+use super::format::spell_out_span;
 use crate::record::lateness::LateLimits;
 use crate::record::metrics::{self, Better, MetricSpec};
 use crate::record::service::is_unrecovered;

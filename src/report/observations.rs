@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use super::failover::list;
 use super::format::{self, short_span, span};
 use super::headline::{component_name, delay_phrase, format_thousands, pluralise};
 use crate::ids::parts::Part;
@@ -14,6 +13,7 @@ use crate::record::findings::{
 };
 use crate::record::window::Window;
 use crate::record::{Record, Results};
+use crate::report::format::join_truncated;
 use crate::units::{Span, Time};
 
 /// The most sources or servers that a sentence names.
@@ -146,7 +146,7 @@ fn describe_origin(harm: &Harm, record: &Record) -> String {
             let counts = sources
                 .iter()
                 .map(|(source, count)| format!("{} of {source}", format_thousands(**count)));
-            facts.push(list(counts.collect(), MAX_NAMES));
+            facts.push(join_truncated(counts.collect(), MAX_NAMES));
         }
     }
     // A caller may have tried several servers.
@@ -155,7 +155,7 @@ fn describe_origin(harm: &Harm, record: &Record) -> String {
     {
         facts.push(format!(
             "submitted to {}",
-            list(harm.servers.iter().cloned().collect(), MAX_NAMES)
+            join_truncated(harm.servers.iter().cloned().collect(), MAX_NAMES)
         ));
     }
     let mut times = vec![describe_instant(from, record), describe_instant(until, record)];

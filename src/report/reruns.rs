@@ -1,14 +1,14 @@
 //! Describes the reruns that tested the causes of a run's harm.
 
-use super::failover::list;
 use super::format::{capitalise, join_with_and, shell_quote};
 use super::headline::{component_name, format_thousands, pluralise};
 use super::observations::failed_domain;
-use crate::record::failover::ACCEPT_ONE_COPY;
 use crate::record::findings::{PartState, RunFindings};
 use crate::record::reruns::{
     Effect, EffectVerdict, HarmOutcome, Relief, ReliefKind, Rerun, TestStatus,
 };
+use crate::report::format::join_truncated;
+use crate::scenario::ACCEPT_ONE_COPY;
 
 /// The most parts or changes that a sentence names.
 const MAX_NAMES: usize = 4;
@@ -54,14 +54,15 @@ fn needs_sizing(rerun: &Rerun) -> bool {
 
 /// Returns the changes of `rerun`, as the start of a sentence.
 pub(super) fn label(rerun: &Rerun, findings: &RunFindings) -> String {
-    capitalise(&list(
+    capitalise(&join_truncated(
         rerun.reliefs.iter().map(|relief| describe_relief(relief, findings)).collect(),
         MAX_NAMES,
     ))
 }
 
 fn describe_relief(relief: &Relief, findings: &RunFindings) -> String {
-    let owners = list(relief.parts.iter().map(|part| part.owner.clone()).collect(), MAX_NAMES);
+    let owners =
+        join_truncated(relief.parts.iter().map(|part| part.owner.clone()).collect(), MAX_NAMES);
     match relief.kind {
         ReliefKind::Fault => {
             format!("without {}{}", describe_fault(relief, findings), distinction(relief, findings))
@@ -111,7 +112,7 @@ fn describe_fault(relief: &Relief, findings: &RunFindings) -> String {
         Some(domain) => format!("the outage of {domain}"),
         None => format!(
             "the {noun} of {}",
-            list(relief.parts.iter().map(component_name).collect(), MAX_NAMES)
+            join_truncated(relief.parts.iter().map(component_name).collect(), MAX_NAMES)
         ),
     }
 }

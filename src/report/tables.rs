@@ -7,11 +7,10 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use super::format;
 use super::headline::{self, SentenceLimits};
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
-use super::takeovers;
 pub(crate) use super::text_table::render_table;
+use super::{format, takeovers};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
@@ -34,7 +33,7 @@ pub fn run(record: &Record) -> String {
 
 /// Renders a scenario's caveats as paragraphs that follow the results of a run.
 pub(crate) fn render_caveats(caveats: &[String]) -> String {
-    caveats.iter().map(|it| ["\n", &super::capacity::verdict::warning(it), "\n"].concat()).collect()
+    caveats.iter().map(|it| ["\n", &format::warning(it), "\n"].concat()).collect()
 }
 
 /// Like [`run`], but shows every server, LAN, bridge and trunk, and every traffic source that made

@@ -16,6 +16,7 @@ use std::sync::LazyLock;
 
 use serde_json::{Value as Json, json};
 
+pub(crate) mod equipment;
 #[cfg(test)]
 mod tests;
 
@@ -27,7 +28,7 @@ mod checks;
 pub(crate) mod content_hash;
 pub mod hours;
 pub mod limits;
-mod logs;
+pub(crate) mod logs;
 mod peers;
 mod sections;
 mod symmetry;
@@ -38,7 +39,6 @@ mod variants;
 pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
 pub(crate) use checks::caveats::short_list;
 pub(crate) use checks::notes::{notes, warnings};
-pub(crate) use logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
 pub(crate) use logs::logged_calls::{CallsByRow, FailedCall, LoggedCalls};
 pub(crate) use peers::PeerTopology;
 pub(crate) use sections::call_paths::FaxNumber;
@@ -96,6 +96,7 @@ use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
 use sections::page_files::PageSizeTables;
 use sections::root::RootTable;
+pub(crate) use sections::settings::ACCEPT_ONE_COPY;
 use sections::{
     custom_strategies, defaults, expect, lan_load, page_files, policy_names, queues,
     server_behaviour, shorthands, v34,

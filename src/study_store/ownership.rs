@@ -12,13 +12,12 @@ use super::result_files::{ResultFiles, remove_if_present};
 use super::shard::Shard;
 use super::{StoreError, answers, proposed_file, run_log};
 use crate::record::revision::REVISION;
-use crate::report::failover::csv::{BACKLOG_FILE, FAILURES_FILE};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE,
-    PERCENTILES_NAME, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, chart_names,
-    failover_chart_names,
+    BACKLOG_FILE, DIFFERENCES_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, FIRST_RUN_FILE,
+    FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME, RUNS_FILE, SUMMARY_FILE,
+    SUMMARY_JSON_FILE, chart_names, failover_chart_names,
 };
-use crate::report::{diagram, json, page};
+use crate::report::{diagram, page};
 use crate::user_files::{self, hashes, inputs, staging};
 
 const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
@@ -247,7 +246,7 @@ fn result_names(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>
 /// detail.
 fn main_tables(manifest: &StudyManifest) -> Vec<String> {
     let names = match manifest.failover {
-        Some(_) => [FAILURES_FILE, BACKLOG_FILE, json::failover::FILE],
+        Some(_) => [FAILURES_FILE, BACKLOG_FILE, FAILOVER_JSON_FILE],
         None => [RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE],
     };
     names.map(str::to_owned).into()

@@ -6,9 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::cases::{CaseError, Outage, Requirements, WorkPeaks, add_voice_targets};
+use crate::experiment::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
 use crate::experiment::criteria::Targets;
-use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
+use crate::experiment::evaluation::RunLimit;
+use crate::experiment::outage::Outage;
+use crate::experiment::run_source::KeyedRun as _;
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};

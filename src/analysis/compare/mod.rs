@@ -24,7 +24,7 @@ use super::store::folder::StudyDir;
 use super::store::saved_runs::RunSubject;
 use super::store::study::{Simulator, StudyRuns, check_replications, units_between};
 use crate::experiment::design::{Design, WorkUnit};
-use crate::experiment::evaluation::ShouldContinue;
+use crate::experiment::run_source::ShouldContinue;
 use crate::experiment::stopping::StoppingRule;
 use crate::record::metrics::{canonical_name, is_about_availability};
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};

@@ -1,6 +1,6 @@
 //! The targets that a comparison ranks by.
 
-use crate::experiment::cases::Requirements;
+use crate::experiment::default_targets::{default_targets, file_targets};
 use crate::record::metrics;
 use crate::record::study_targets::{Bound, StudyTarget};
 use crate::scenario::{Comparison, LoadedScenario};
@@ -8,7 +8,13 @@ use crate::scenario::{Comparison, LoadedScenario};
 /// Returns the targets of `site`, without peak hours. Targets that do not fit the site are left to the
 /// commands that judge them.
 pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
-    let claims = Requirements::default().targets(site).map(|targets| targets.claims);
+    let scenario = &site.scenario;
+    let texts = if scenario.targets().is_empty() {
+        default_targets(scenario)
+    } else {
+        file_targets(scenario)
+    };
+    let claims: Result<Vec<_>, _> = texts.iter().map(|text| site.claim(text)).collect();
     let mut targets = Vec::new();
     for claim in claims.unwrap_or_default() {
         let comparison = match claim.comparison {
@@ -16,7 +22,7 @@ pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
             Comparison::AtMost => Bound::AtMost,
             Comparison::More => Bound::Above,
             Comparison::AtLeast => Bound::AtLeast,
-            Comparison::Equal | Comparison::Unequal | Comparison::Agrees => continue,
+            Comparison::Equal | Comparison::Unequal | Comparison::Agrees => return Vec::new(),
         };
         let metric = metrics::canonical_name(metrics::without_busy_hour(&claim.measure));
         targets.push(StudyTarget { metric, comparison, limit: claim.limit, peak_hours: 0 });

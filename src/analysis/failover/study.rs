@@ -12,11 +12,11 @@ use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
-use crate::experiment::evaluation::{Measured, RunSource, ShouldContinue};
 use crate::experiment::failover::{
     FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
     pilot_runs, settle_classes,
 };
+use crate::experiment::run_source::{Measured, RunSource, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;

@@ -4,7 +4,8 @@ use std::cell::RefCell;
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::RunStore;
-use crate::experiment::evaluation::{FaxBudget, KeyedRun, Measured, RunSource};
+use crate::experiment::evaluation::FaxBudget;
+use crate::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::scenario::Scenario;
 
 /// The faxes that all advice may simulate, unless those are fewer than [`MIN_ADVICE_RUNS`] have.

@@ -4,7 +4,7 @@
 use super::judge::SituationJudge;
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
-use crate::experiment::cases::Outage;
+use crate::experiment::outage::Outage;
 use crate::record::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
 use crate::scenario::Scenario;
 

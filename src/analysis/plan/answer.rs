@@ -8,10 +8,10 @@ use crate::record::capacity::CapacityPlan;
 use crate::record::designs::DesignPlan;
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
-use crate::report::capacity::{self, advice, days, summary, verdict};
+use crate::report::capacity::{self, advice, days, summary};
 use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
-use crate::report::{json, sizing};
+use crate::report::{format, json, sizing};
 use crate::scenario::LoadedScenario;
 
 #[derive(Clone, Debug)]
@@ -94,7 +94,7 @@ impl Plan {
                 for sentence in advice::alternatives(&self.advice) {
                     remarks += &(sentence + "\n");
                 }
-                remarks.extend(warnings.iter().map(|warning| verdict::warning(warning) + "\n"));
+                remarks.extend(warnings.iter().map(|warning| format::warning(warning) + "\n"));
                 advice::opening_lines(&self.advice)
                     + &sizing::text_with_notes(sizing, &remarks, notes)
             }

@@ -14,7 +14,7 @@ use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Criteria;
 use crate::experiment::design::{Design, WorkUnit, variations};
-use crate::experiment::evaluation::{KeyedRun as _, Measured, RunSource, ShouldContinue};
+use crate::experiment::run_source::{KeyedRun as _, Measured, RunSource, ShouldContinue};
 use crate::ordering::CompactMap;
 use crate::record::capacity::SituationKind;
 use crate::record::metrics::{canonical_name, offered_metric};

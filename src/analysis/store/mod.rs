@@ -17,16 +17,13 @@ use std::{slice, thread};
 use self::saved_runs::{RunSubject, SavedRun, SavedRuns, may_be_outdated};
 use super::error::AnalysisError;
 use super::monitor::Monitor;
-use crate::experiment::cases::WorkPeaks;
-use crate::experiment::evaluation::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::experiment::workers;
 use crate::ordering::{CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
-use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::study_store::builds::Build;
 use crate::study_store::run_log::RunLog;
-use crate::units::Time;
 
 /// More threads would gain nothing, and might fail to start.
 const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");
@@ -197,12 +194,6 @@ impl RunStore {
         let key = log_key(case, (!result.is_exact).then(|| run.seed()));
         let has_node = run.scenario().policy().program().is_some();
         Ok(lock(&self.log).append(&key, &result.value, has_node)?)
-    }
-
-    /// Returns the further times at which an outage of `scenario` may be worst.
-    pub(super) fn work_peaks(&self, scenario: &Scenario) -> Result<Vec<Time>, AnalysisError> {
-        let results = self.results("peaks of work", WorkPeaks::of(scenario).as_slice())?;
-        Ok(results.iter().flat_map(|result| WorkPeaks::times(&result.value)).collect())
     }
 
     /// Returns the results of `runs` in order, and makes those that are missing.

@@ -9,7 +9,7 @@ use super::saved_runs::{RunSubject, SavedRun, may_be_outdated};
 use super::{RunStore, label, lock, with_resume_hint};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::design::WorkUnit;
-use crate::experiment::evaluation::{Measured, ShouldContinue};
+use crate::experiment::run_source::{Measured, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyPlan};

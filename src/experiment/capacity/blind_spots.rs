@@ -3,8 +3,8 @@
 
 use super::observer::RunObservation;
 use super::trial::Trial;
-use crate::experiment::cases::{VOICE_BLOCKING, capacity_targets, voice_metrics};
 use crate::experiment::criteria::{Criteria, TargetCheck};
+use crate::experiment::default_targets::{VOICE_BLOCKING, capacity_targets, voice_metrics};
 use crate::experiment::formula::{is_incoming, is_outgoing, traffic_directions};
 use crate::record::capacity::{BlindSpot, Counter};
 use crate::record::events::Direction;

@@ -4,7 +4,8 @@ use std::convert::Infallible;
 
 use super::tests::build_request;
 use super::{CapacityRequest, RunSpec, plan_capacity};
-use crate::experiment::evaluation::{KeyedRun as _, RunLimit};
+use crate::experiment::evaluation::RunLimit;
+use crate::experiment::run_source::KeyedRun as _;
 use crate::record::capacity::CapacityPlan;
 
 /// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to

@@ -14,7 +14,7 @@ use super::planner::MIN_CURVE_RUNS;
 use super::trial::Situation;
 use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::criteria::Criteria;
-use crate::experiment::evaluation::{Extent, KeyedRun as _, Measured};
+use crate::experiment::run_source::{Extent, KeyedRun as _, Measured};
 use crate::ordering::CompactMap;
 use crate::record::capacity::CapacityPlan;
 use crate::scenario::Scenario;

@@ -39,14 +39,14 @@ pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::situation_builder::SituationBuilder;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::cases::moved_numbers;
-use crate::experiment::evaluation::{Measured, RunLimit, RunSource};
+use crate::experiment::evaluation::RunLimit;
+use crate::experiment::run_source::{Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
 use crate::record::failover::MovedNumber;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::Scenario;
-use crate::scenario::{SiteFault, short_list};
+use crate::scenario::{Scenario, SiteFault, short_list};
 use planner::Planner;
 use trial::Trial;
 
@@ -192,7 +192,7 @@ pub(crate) mod tests {
     use super::resource::SizedResource;
     use super::*;
     use crate::experiment::cases::Requirements;
-    use crate::experiment::evaluation::KeyedRun as _;
+    use crate::experiment::run_source::KeyedRun as _;
     use crate::scenario::{Overrides, parse};
 
     /// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If

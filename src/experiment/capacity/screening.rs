@@ -2,8 +2,9 @@
 //! that give a verdict, so a search that picks the luckiest design does not also confirm it.
 
 use super::trial::{PlanRuns, Situation};
-use crate::experiment::evaluation::{CaseRun, Evaluator, Extent, Judge, RunLimit};
+use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
 use crate::experiment::excerpts::ExcerptPlan;
+use crate::experiment::run_source::{CaseRun, Extent};
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 

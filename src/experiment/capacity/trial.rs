@@ -11,10 +11,11 @@ use super::resource::SizedResource;
 use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::cases::{self, Case, CaseError};
 use crate::experiment::criteria::{Criteria, Targets};
-use crate::experiment::evaluation::{
-    CaseRun, Evaluator, Extent, Judge, KeyedRun, Measured, RunLimit, RunSource, ShouldContinue,
-};
+use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
 use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
+use crate::experiment::run_source::{
+    CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue,
+};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};

@@ -9,26 +9,22 @@
 
 mod backlogs;
 mod batches;
-mod default_targets;
 mod error;
 mod moved_numbers;
-mod outage;
+pub(crate) mod outage_windows;
 mod parts;
 mod requirements;
 mod situations;
 pub(crate) mod times;
 mod work_peaks;
 
-pub(crate) use self::batches::{RelaxedBatches, has_batches, lower_priorities};
-pub(crate) use self::default_targets::{
-    VOICE_BLOCKING, capacity_targets, default_targets, voice_metrics,
-};
+pub(crate) use self::batches::RelaxedBatches;
 pub(crate) use self::error::{CaseError, RunExtent};
 pub(crate) use self::moved_numbers::moved_numbers;
-pub(crate) use self::outage::Outage;
 pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;
 use super::criteria::Period;
+use super::outage::Outage;
 use crate::engine::Distribution;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;

@@ -1,8 +1,11 @@
 //! What a site must achieve: the targets, and the situations in which they must hold.
 
 use super::error::CaseError;
-use super::{VOICE_BLOCKING, default_targets, situations, times, voice_metrics};
+use super::{situations, times};
 use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
+use crate::experiment::default_targets::{
+    VOICE_BLOCKING, default_targets, file_targets, voice_metrics,
+};
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::calendar::Moment;
 use crate::scenario::{Comparison, LoadedScenario, MetricClaim, Scenario};
@@ -35,7 +38,7 @@ impl Requirements<'_> {
         let scenario = &loaded.scenario;
         let (texts, origin) = match (self.targets, scenario.targets()) {
             ([], []) => (default_targets(scenario), TargetOrigin::Default),
-            ([], _) => (default_targets::file_targets(scenario), TargetOrigin::File),
+            ([], _) => (file_targets(scenario), TargetOrigin::File),
             (texts, _) => (texts.to_vec(), TargetOrigin::Command),
         };
         if texts.is_empty() {

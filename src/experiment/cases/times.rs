@@ -13,7 +13,7 @@
 
 use super::error::{CaseError, RunExtent};
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::target_windows::time_limit;
+use crate::experiment::cases::outage_windows::time_limit;
 use crate::ordering::StableSort as _;
 use crate::record::metrics;
 use crate::record::window::Window;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::backlogs::{Backlog, Delivery, middle_of_largest_batch};
 use super::times::{TimeHints, length_for, outage_starts};
-use crate::experiment::evaluation::{KeyedRun, Measured, ShouldContinue};
+use crate::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
 use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 use crate::record::causes::LatencyBreakdown;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::evaluation::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::record::Results;
 use crate::record::findings::Harm;
 use crate::record::reruns::{HarmClass, HarmOutcome, Relief, ReliefKind};

@@ -1,13 +1,12 @@
 //! Lists what a run makes plausible as a cause of its harm. A needless suspect costs only a rerun.
 
-use crate::experiment::cases::{has_batches, lower_priorities};
+use crate::experiment::batches::{has_batches, lower_priorities};
 use crate::ids::parts::Part;
 use crate::record::Results;
 use crate::record::causes::{Cause, FailureReason, MIN_NOTICEABLE_DELAY};
-use crate::record::failover::ACCEPT_ONE_COPY;
 use crate::record::findings::{Harm, HarmReason, RunFindings};
 use crate::record::reruns::{Relief, ReliefKind};
-use crate::scenario::{LoadedScenario, Scenario};
+use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Scenario};
 use crate::units::Time;
 
 /// Rendering or a network that is busy for this fraction of a run may be full at its peak.

@@ -3,9 +3,9 @@
 
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
-use super::run_source::{CaseRun, Extent, RunSource};
 use crate::experiment::criteria::Criteria;
 use crate::experiment::excerpts::CorrectedEstimate;
+use crate::experiment::run_source::{CaseRun, Extent, RunSource};
 use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;

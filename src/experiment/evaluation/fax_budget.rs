@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::KeyedRun;
 use super::run_limit::RUN_OVERHEAD;
+use crate::experiment::run_source::KeyedRun;
 
 /// Each distinct run counts once, even if it was saved earlier. So a search stops at the same point on any
 /// machine, and when it is resumed.

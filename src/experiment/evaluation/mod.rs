@@ -12,11 +12,9 @@ mod evaluator;
 mod fax_budget;
 pub(crate) mod judge;
 mod run_limit;
-mod run_source;
 pub(crate) mod worst_time;
 
 pub(crate) use self::evaluator::Evaluator;
 pub(crate) use self::fax_budget::FaxBudget;
 pub(crate) use self::judge::Judge;
 pub(crate) use self::run_limit::{RunLimit, has_uneven_runs, is_large_site};
-pub(crate) use self::run_source::{CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue};

@@ -297,7 +297,8 @@ mod tests {
     use rand_chacha::ChaCha8Rng;
 
     use super::*;
-    use crate::experiment::cases::{Outage, Requirements};
+    use crate::experiment::cases::Requirements;
+    use crate::experiment::outage::Outage;
     use crate::scenario::{Overrides, parse};
     use crate::statistics::moments::Moments;
     use crate::tests::seeds::first_seed;

@@ -3,7 +3,8 @@
 
 use super::statistic::line_tolerance;
 use super::{HoldoutTest, TARGET_BLOCKING};
-use crate::scenario::{BlockingCurve, ScenarioError, SiteLog, SiteSummary};
+use crate::scenario::ScenarioError;
+use crate::scenario::logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
 use crate::units::Time;
 
 /// The scatter of fewer days says little.

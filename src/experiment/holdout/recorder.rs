@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::scenario::SiteLog;
+use crate::scenario::logs::from_log::SiteLog;
 use crate::simulation::{self, Observer, TraceEvent};
 use crate::units::Time;
 

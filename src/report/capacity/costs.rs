@@ -1,9 +1,9 @@
 //! Describes the costs of lines or channels and of lost faxes: the cheapest capacity (number of
 //! lines or channels), and a table of nearby capacities.
 
-use super::target::spell_out_span;
 use super::{capacity_scope, format_approx, format_capacity, format_money};
 use crate::record::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
+use crate::report::format::spell_out_span;
 
 /// Returns a sentence that names the number of lines or channels with the lowest total cost. If the
 /// runs are inconclusive, it names a range, or says that the number is unknown.

@@ -11,6 +11,7 @@ use crate::record::capacity::{Assessment, Bottleneck, SituationKind, TargetResul
 use crate::record::designs::{Design, DesignPlan, SearchedRange};
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
+use crate::report::format;
 use crate::report::format::{capitalise, join_with_and};
 use crate::report::text_table::render_table;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -259,7 +260,7 @@ pub(crate) fn render_text(plan: &DesignPlan, advice: &PlanAdvice) -> String {
         let _ = writeln!(text, "{BOLD}{sentence}{BOLD:#}");
     }
     for warning in warnings(plan) {
-        let _ = writeln!(text, "{}", verdict::warning(&warning));
+        let _ = writeln!(text, "{}", format::warning(&warning));
     }
     if !plan.sufficient.is_empty() {
         let columns = columns(plan);

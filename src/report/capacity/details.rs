@@ -6,10 +6,7 @@
 //! current capacity meets the targets. Figures for a situation describe its worst case at the
 //! current capacity.
 
-use super::{
-    RunClock, TargetLabels, days, format_approx, name_parts, parts, rate_period, spell_out_span,
-    trunks,
-};
+use super::{RunClock, TargetLabels, days, format_approx, name_parts, parts, rate_period, trunks};
 use crate::record::capacity::{
     Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
     TargetResult,
@@ -20,6 +17,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::report::failover::MIN_NAMED_FAXES;
 use crate::report::format;
+use crate::report::format::spell_out_span;
 use crate::report::metric_labels::describe_late_limits;
 
 /// The smallest fraction of calls worth mentioning.

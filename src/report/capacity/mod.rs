@@ -29,8 +29,8 @@ mod terminal;
 mod trunks;
 pub(crate) mod verdict;
 
+pub(crate) use self::target::TargetLabels;
 use self::target::format_percent;
-pub(crate) use self::target::{TargetLabels, spell_out_span};
 pub(crate) use self::terminal::render_text;
 use super::format::{self, capitalise};
 use super::headline::component_name;
@@ -40,6 +40,7 @@ use crate::record::capacity::{
 };
 use crate::record::findings::Component;
 use crate::record::window::Window;
+use crate::report::format::spell_out_span;
 use crate::units::{Span, Time};
 
 /// Formats `number` with thousands separators, rounded to a whole number of at most three

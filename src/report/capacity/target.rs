@@ -6,10 +6,9 @@ use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::{self, capitalise};
+use crate::report::format::{self, capitalise, spell_out_span};
 use crate::report::screen::numbers::{self, Rounding};
 use crate::statistics::interval::MeanEstimate;
-use crate::units::Span;
 
 /// The display texts for a target.
 pub(crate) struct TargetLabels {
@@ -261,19 +260,6 @@ fn time_metric_label(metric: &str) -> Option<String> {
 pub(super) fn format_percent(fraction: f64) -> String {
     let text = format!("{:.3}", fraction * 100.0);
     format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
-}
-
-/// Formats `span` in the largest unit that divides it, such as "2 hours" or "90 minutes".
-pub(crate) fn spell_out_span(span: Span) -> String {
-    let seconds = span.as_nanos() / 1_000_000_000;
-    let (count, unit) = match seconds {
-        0 => return format::span(span.as_secs_f64()),
-        _ if seconds.is_multiple_of(86_400) => (seconds / 86_400, "day"),
-        _ if seconds.is_multiple_of(3_600) => (seconds / 3_600, "hour"),
-        _ if seconds.is_multiple_of(60) => (seconds / 60, "minute"),
-        _ => (seconds, "second"),
-    };
-    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
 }
 
 impl TargetResult {

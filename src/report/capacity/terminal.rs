@@ -12,6 +12,7 @@ use super::{
 };
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
 use crate::record::plan_advice::PlanAdvice;
+use crate::report::format;
 use crate::report::text_table::render_table;
 
 pub(super) const BOLD: Style = Style::new().bold();
@@ -25,7 +26,7 @@ pub(crate) fn render_text(plan: &CapacityPlan, advice: &PlanAdvice) -> String {
     }
 
     for warning in verdict::warnings(plan) {
-        let _ = writeln!(text, "{}", verdict::warning(&warning));
+        let _ = writeln!(text, "{}", format::warning(&warning));
     }
     for remark in verdict::remarks(plan) {
         let _ = writeln!(text, "{remark}");

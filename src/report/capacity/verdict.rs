@@ -517,11 +517,6 @@ pub(crate) fn remarks(plan: &CapacityPlan) -> Vec<String> {
     sentences
 }
 
-/// Marks a sentence as a warning.
-pub(crate) fn warning(sentence: &str) -> String {
-    format!("Warning: {sentence}")
-}
-
 /// Returns the scenario's caveats, then the warnings of [`blind_spot_warnings`] for all situations.
 pub(crate) fn warnings(plan: &CapacityPlan) -> Vec<String> {
     let warnings_for = |situation: &SituationResult| {
@@ -629,7 +624,7 @@ fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: 
     let (uncounted, predicate) = match metrics::span(metric) {
         Some(span) => (
             "all late and undelivered faxes",
-            format!("of outgoing faxes are not delivered within {}", super::spell_out_span(span)),
+            format!("of outgoing faxes are not delivered within {}", format::spell_out_span(span)),
         ),
         None if metrics::voice_trunk(metric).is_some() => {
             ("voice calls", "of them are blocked".to_owned())

@@ -17,6 +17,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::TargetLabels;
 use crate::report::conclusion::name_or_count;
 use crate::report::file_changes::conditions_prefix;
+use crate::report::format;
 use crate::report::format::{join_with_and, policy_name};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
@@ -97,7 +98,7 @@ impl<'a> FailoverComparison<'a> {
         let mut sentences = Vec::new();
         if let Respect::Count(count) = lead.respect {
             let sides = [lead.winner, lead.runner_up].map(|index| &self.alternatives[index]);
-            let [own, other] = sides.map(|side| tables::number(side.design.highest_total(count)));
+            let [own, other] = sides.map(|side| format::number(side.design.highest_total(count)));
             sentences.push(format!(
                 "At worst, {} has {own} {}, and {} {other}.",
                 sides[0].name, COUNT_NOUNS[count], sides[1].name

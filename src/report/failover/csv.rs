@@ -10,8 +10,6 @@ use crate::report::csv::text_cell;
 use crate::report::json::plan::verdict_name;
 use crate::report::json::round_portably;
 
-pub(crate) const FAILURES_FILE: &str = "failures.csv";
-pub(crate) const BACKLOG_FILE: &str = "backlog.csv";
 pub(crate) const COMPARISON_FILE: &str = "comparison.csv";
 pub(crate) const COMPARED_BACKLOG_FILE: &str = "comparison-backlog.csv";
 

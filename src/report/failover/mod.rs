@@ -31,12 +31,14 @@ use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
 use crate::record::failover::{
-    ACCEPT_ONE_COPY, FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings,
-    failure_name, failure_title, is_above_zero,
+    FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
+    failure_title, is_above_zero,
 };
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::synonyms::preferred_option;
+use crate::report::format::join_truncated;
+use crate::scenario::ACCEPT_ONE_COPY;
 
 const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
 
@@ -44,12 +46,8 @@ const EXACT_VALUES: &str = "exact values, which hold only for this very traffic"
 pub(super) const MAX_LISTED: usize = 8;
 
 /// Joins the titles of `names` as in "a, b and c", shortening a list of more than `limit`.
-pub(super) fn list(mut names: Vec<String>, limit: usize) -> String {
-    if names.len() > limit {
-        let omitted = names.split_off(limit - 1).len();
-        names.push(format!("{omitted} more"));
-    }
-    join_with_and(&names.iter().map(|name| failure_title(name)).collect::<Vec<_>>())
+pub(super) fn list(names: Vec<String>, limit: usize) -> String {
+    join_truncated(names.into_iter().map(|name| failure_title(&name)).collect(), limit)
 }
 
 /// Returns the sentence that names the single points of failure. It says that there is none only if the
@@ -328,7 +326,7 @@ fn backlog_clause(policy: &PolicyFindings) -> String {
     let largest = policy.failures.iter().max_by(|a, b| peak(a).total_cmp(&peak(b)));
     let notable = largest.filter(|it| peak(it) > 2.0 * policy.baseline.peak_backlog.value + 10.0);
     notable.map_or_else(String::new, |failure| {
-        let faxes = tables::number(peak(failure));
+        let faxes = format::number(peak(failure));
         format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.title())
     })
 }

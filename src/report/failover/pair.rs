@@ -10,6 +10,7 @@ use crate::record::failure_changes::{
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_changes::conditions_prefix;
+use crate::report::format;
 use crate::report::format::join_with_and;
 
 /// The number of failures that a headline names in one place.
@@ -26,7 +27,7 @@ impl FailureChange<'_> {
             Respect::Targets => tables::verdict(impact).to_owned(),
             Respect::Target(index) => impact.targets[index].short_result().unwrap_or_default(),
             Respect::Service => tables::service(impact),
-            Respect::Count(count) => tables::number(impact.total(count)),
+            Respect::Count(count) => format::number(impact.total(count)),
         };
         let [before, after] = self.impacts.map(|impact| impact.map_or("-".to_owned(), value));
         if before == after { after } else { format!("{before} → {after}") }
@@ -117,7 +118,7 @@ impl<'a> PairComparison<'a> {
         let respects = [&change.worse_in[..], &change.better_in].concat();
         for (count, noun) in COUNT_NOUNS.into_iter().enumerate() {
             if respects.contains(&Respect::Count(count)) {
-                let [old, new] = [before, after].map(|impact| tables::number(impact.total(count)));
+                let [old, new] = [before, after].map(|impact| format::number(impact.total(count)));
                 amounts.push(format!("{new} {noun} instead of {old}"));
             }
         }

@@ -8,6 +8,7 @@ use crate::record::failover::{
 };
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
+use crate::report::format::number;
 use crate::statistics::interval::MeanEstimate;
 
 /// The name of the row that holds the totals of the runs without a failure.
@@ -24,17 +25,6 @@ pub(super) const COUNT_HEADINGS: [&str; 5] =
 pub(in crate::report) struct TextTable {
     pub(in crate::report) headings: Vec<String>,
     pub(in crate::report) rows: Vec<Vec<String>>,
-}
-
-/// Formats a mean number of faxes, with one decimal if it is small.
-pub(in crate::report) fn number(value: f64) -> String {
-    match value.abs() {
-        0.0 => "0".to_owned(),
-        ..0.005 => "0.00".to_owned(),
-        ..0.05 => format!("{value:.2}"),
-        ..9.95 => format!("{value:.1}"),
-        _ => format!("{value:.0}"),
-    }
 }
 
 /// Formats a mean with the half-width of its interval, unless all runs agree.

@@ -13,8 +13,8 @@ use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
 use crate::record::failover_comparison::FailoverComparison;
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity::verdict::warning;
 use crate::report::format;
+use crate::report::format::warning;
 use crate::report::text_table::render_table;
 
 /// Longer names of rows continue on further lines.

@@ -9,7 +9,7 @@ use crate::report::chart::plotting::{
     fill_rectangle, fill_style, scaled, text_style,
 };
 use crate::report::chart::series::{BASELINE_STYLE, colour_of};
-use crate::report::failover::tables::number;
+use crate::report::format::number;
 
 /// The mean number of waiting faxes in equal intervals. Times are in seconds.
 pub(super) struct Backlog<'a> {

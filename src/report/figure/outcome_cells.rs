@@ -12,7 +12,7 @@ use crate::report::chart::plotting::{
     fill_rectangle, scaled, text_style, text_width,
 };
 use crate::report::chart::series::{HARM_STYLE, NEUTRAL_STYLE, SUCCESS_STYLE, colour_of};
-use crate::report::failover::tables::number;
+use crate::report::format::number;
 
 // Lengths in the drawing units of `Size`.
 const SIGN_WIDTH: i32 = 14;

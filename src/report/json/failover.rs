@@ -15,9 +15,6 @@ use crate::record::metrics::Better;
 use crate::record::proposal::{Change, Item};
 use crate::report::failover::{changes, proposal, replay_command, verbatim_options};
 
-/// The name of the file that holds the JSON in a study's folder.
-pub(crate) const FILE: &str = "failover.json";
-
 /// Renders the findings. The top level has those of the first policy. `file` is the path of the
 /// scenario, for commands.
 pub(crate) fn render(

@@ -20,14 +20,13 @@ use crate::record::causes::MIN_NOTICEABLE_DELAY;
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::capacity::details::{self, describe_formula, describe_main_wait};
-use crate::report::capacity::verdict;
 use crate::report::capacity::verdict::{describe_needed, headline, warnings};
 use crate::report::capacity::{
     TargetLabels, capacity_scope, costs, format_questions, format_volume, has_baseline_targets,
-    parts, situation_label, situation_name, spell_out_span,
+    parts, situation_label, situation_name, verdict,
 };
 use crate::report::diagram::Diagram;
-use crate::report::format::{self, capitalise, lowercase_first};
+use crate::report::format::{self, capitalise, lowercase_first, spell_out_span};
 use crate::report::origin::Command;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 

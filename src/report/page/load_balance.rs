@@ -6,8 +6,7 @@ use maud::{Markup, html};
 use crate::ordering::StableSort as _;
 use crate::record::load_balance::ServerLoad;
 use crate::report::chart::svg::{SvgChart, css_percent};
-use crate::report::failover::tables::number;
-use crate::report::format::{abbreviate, short_percentage};
+use crate::report::format::{abbreviate, number, short_percentage};
 
 /// The chart's file name, without the extension.
 pub(crate) const NAME: &str = "load-balance";

@@ -34,10 +34,10 @@ mod year;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use super::capacity::verdict::warning;
 use super::chart::svg::{self, LegendEntry, SvgChart};
 use super::diagram::{self, Diagram};
 use super::figure::Figure;
+use super::format::warning;
 use super::headline::pluralise;
 use super::origin::Command;
 use super::{format, sequence_svg};

@@ -11,7 +11,7 @@ use anstyle::{AnsiColor, Style};
 
 pub(crate) use self::table::{Cell, Table};
 pub(crate) use self::wrap::wrap;
-use super::capacity::verdict::warning;
+use super::format::warning;
 use super::headline::pluralise;
 use crate::record::sizing::TargetVerdict;
 

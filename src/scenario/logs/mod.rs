@@ -6,7 +6,7 @@
 
 pub(super) mod cache;
 mod fax_table;
-pub(super) mod from_log;
+pub(crate) mod from_log;
 pub(super) mod inline_logs;
 pub(super) mod logged_calls;
 pub(super) mod replay;

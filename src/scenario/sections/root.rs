@@ -32,10 +32,10 @@ use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::trunks::TrunkSpec;
 use super::v34::{FacsimileV34, ServerV34, TrunkV34};
 use crate::protocol::OfferRanking;
-use crate::record::designs::{Equipment, PartSize};
 use crate::scenario::calendar::Clock;
 use crate::scenario::checks::caveats::FitWarnings;
 use crate::scenario::checks::validation;
+use crate::scenario::equipment::{Equipment, PartSize};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::parsers::{

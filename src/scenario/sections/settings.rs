@@ -251,3 +251,6 @@ impl Scenario {
         self.rules_of(self.rules).expect("the policy was validated")
     }
 }
+
+/// The option with which a server that has no peer for the second copy still accepts faxes.
+pub(crate) const ACCEPT_ONE_COPY: &str = "settings.hardened.accept-one-copy=true";

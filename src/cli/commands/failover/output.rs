@@ -14,9 +14,10 @@ use crate::record::failover_comparison::FailoverComparison;
 use crate::released::SavedProposal;
 use crate::report::diagram::Diagram;
 use crate::report::failover::{csv, render_text, render_warnings, summary};
+use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
 use crate::report::origin::Command;
+use crate::report::page;
 use crate::report::page::failover::ComparisonView;
-use crate::report::{json, page};
 use crate::study_store::result_files::ResultFiles;
 
 /// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is
@@ -76,10 +77,10 @@ pub(super) fn stage_data(
     result: &Failover,
     saved: Option<&SavedProposal>,
 ) -> Result<(), Failure> {
-    files.stage(csv::FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
-    files.stage(csv::BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
+    files.stage(FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
+    files.stage(BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
     files.stage_bytes(
-        json::failover::FILE,
+        FAILOVER_JSON_FILE,
         render(result, saved, OutputFormat::Json, false, None).as_bytes(),
     )?;
     Ok(())

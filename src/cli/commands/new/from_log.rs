@@ -13,7 +13,8 @@ use crate::call_logs::{CallLogError, Mapping, ReadOptions};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::report::format;
-use crate::scenario::{Relocation, ScenarioError, SiteLog};
+use crate::scenario::logs::from_log::SiteLog;
+use crate::scenario::{Relocation, ScenarioError};
 
 #[derive(Debug, Args)]
 pub(super) struct FromLogArguments {

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use crate::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
 use crate::cli::output::skipped_rows;
-use crate::report::capacity::verdict;
+use crate::report::format;
 
 /// The width at which the list of columns is wrapped.
 const LINE_WIDTH: usize = 100;
@@ -31,7 +31,7 @@ pub(super) fn describe_inference(reading: &Reading) -> String {
         parts.join(", and ")
     );
     if let Some(ambiguity) = &reading.ambiguity {
-        let _ = writeln!(text, "{}\n", verdict::warning(&ambiguity.to_string()));
+        let _ = writeln!(text, "{}\n", format::warning(&ambiguity.to_string()));
     }
     text
 }

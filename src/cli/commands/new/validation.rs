@@ -10,9 +10,8 @@ use crate::experiment::holdout::{
     Comparison, HoldoutTest, MarginCheck, SEEDS, Shortfall, Statistic, TARGET_BLOCKING, Unit,
     Verdict,
 };
-use crate::report::capacity::verdict;
 use crate::report::{format, tables};
-use crate::scenario::{SiteLog, SiteSummary};
+use crate::scenario::logs::from_log::{SiteLog, SiteSummary};
 use crate::units::{Span, Time};
 
 /// The name that advice gives to a scenario that replays the log.
@@ -175,7 +174,7 @@ pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation
         warnings.push(replay_advice(site, &overall, replay_command));
     }
     let notes = comparison_notes(site, holdout, &overall);
-    for line in notes.into_iter().chain(warnings.iter().map(|it| verdict::warning(it))) {
+    for line in notes.into_iter().chain(warnings.iter().map(|it| format::warning(it))) {
         let _ = writeln!(report, "{line}");
     }
     Ok(Validation { report, warnings })

@@ -2,13 +2,13 @@
 //! both consist of these.
 
 use super::{new_parts, reservations};
-use crate::experiment::cases::lower_priorities;
+use crate::experiment::batches::lower_priorities;
 use crate::experiment::formula::traffic_directions;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
-use crate::record::failover::{ACCEPT_ONE_COPY, TWO_COPIES};
+use crate::record::failover::TWO_COPIES;
 use crate::record::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
-use crate::scenario::{LoadedScenario, Name, Scenario, display_policy_name};
+use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_policy_name};
 use crate::units::{Octets, Span};
 
 /// The values to which a delay can be cut, in seconds.

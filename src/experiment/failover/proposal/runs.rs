@@ -1,8 +1,9 @@
 //! The runs of a search, in the form in which a store makes and keeps them.
 
 use super::SearchError;
-use crate::experiment::evaluation::{FaxBudget, KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::experiment::evaluation::FaxBudget;
 use crate::experiment::failover::RunValues;
+use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 

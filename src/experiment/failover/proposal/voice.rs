@@ -2,10 +2,12 @@
 //! clearly above both its usual limit and its present value.
 
 use super::runs::{CaseRuns, SearchRun};
-use crate::experiment::cases::{VOICE_BLOCKING, add_voice_targets};
+use crate::experiment::cases::add_voice_targets;
 use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
-use crate::experiment::evaluation::{Evaluator, RunSource};
+use crate::experiment::default_targets::VOICE_BLOCKING;
+use crate::experiment::evaluation::Evaluator;
 use crate::experiment::failover::RunValues;
+use crate::experiment::run_source::RunSource;
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};

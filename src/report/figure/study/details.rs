@@ -8,8 +8,6 @@ use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::metrics::percentile_family;
 use crate::record::run_details::{FirstRun, PERCENTILES};
 use crate::report::chart::series::{BASELINE_STYLE, NEUTRAL_STYLE, OWN_STYLE, PEER_STYLE};
-use crate::report::failover::list;
-use crate::report::failover::tables::number;
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
 use crate::report::figure::grid::{ColumnHeading, Grid};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
@@ -17,7 +15,7 @@ use crate::report::figure::row_plot::{Marks, Row, RowPlot};
 use crate::report::file_names::{
     FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME,
 };
-use crate::report::format::{capitalise, short_percentage, short_span};
+use crate::report::format::{capitalise, join_truncated, number, short_percentage, short_span};
 use crate::report::metric_labels::metric_title;
 use crate::report::page::load_balance;
 
@@ -202,7 +200,7 @@ fn describe_shading(runs: &[&FirstRun]) -> String {
     if parts.is_empty() {
         String::new()
     } else {
-        format!("; shaded: outages of {}", list(parts, MAX_NAMED))
+        format!("; shaded: outages of {}", join_truncated(parts, MAX_NAMED))
     }
 }
 

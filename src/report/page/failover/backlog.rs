@@ -8,9 +8,9 @@ use maud::html;
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
-use crate::report::failover::{csv, tables};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::file_names::backlog_chart_name;
+use crate::report::file_names::{BACKLOG_FILE, backlog_chart_name};
+use crate::report::format;
 
 /// The position and height of the plot area, in pixels.
 const TOP: i32 = 16;
@@ -68,7 +68,7 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             path.f.bad d={ (path(&failure.impact.backlog)) "V" (HEIGHT) "H0z" } {}
             path.l.ink.n d=(path(&main.baseline.backlog)) {}
         };
-        let peak = tables::number(failure.impact.peak_backlog.value);
+        let peak = format::number(failure.impact.peak_backlog.value);
         let body = html! {
             text.s y="11" { "scale 0 to " (top) " faxes" }
             text.s.e x="100%" y="11" { "peak " (peak) }
@@ -84,7 +84,7 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             legend: legend(),
             height: TOP + HEIGHT + 26,
             body,
-            data_file: csv::BACKLOG_FILE,
+            data_file: BACKLOG_FILE,
         }
     });
     charts.collect()

@@ -5,7 +5,8 @@ use crate::ordering::CompactMap;
 use crate::record::failover::{FailureFinding, PolicyFindings, failure_title, is_above_zero};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
-use crate::report::failover::{describe_harm, tables};
+use crate::report::failover::describe_harm;
+use crate::report::format;
 use crate::scenario::Scenario;
 
 const TITLE: &str = "Additional faxes undelivered / late if a part fails";
@@ -78,14 +79,14 @@ impl HarmByPart<'_> {
         let opacity = 0.12 + 0.5 * (impact.harmed_faxes() / self.most_harmed).sqrt();
         let colour = if is_above_zero(&impact.faxes.missed) { "bad" } else { "help" };
         let [undelivered, late] =
-            [impact.faxes.missed, impact.faxes.late].map(|it| tables::number(it.value));
+            [impact.faxes.missed, impact.faxes.late].map(|it| format::number(it.value));
         let sign = if impact.stops_service() { "✕ " } else { "" };
         let mut tooltip = format!("{}: {}", failure_title(name), describe_harm(impact));
         let has_unreadable = impact.unreadable >= 1.0;
         if has_unreadable {
             tooltip = format!(
                 "{tooltip}; {} received faxes unreadable",
-                tables::number(impact.unreadable)
+                format::number(impact.unreadable)
             );
         }
         Some(Mark {

@@ -15,10 +15,12 @@ use crate::record::decision::Decision;
 use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::failover::tables::{self, TextTable};
-use crate::report::failover::{self as text, csv};
-use crate::report::file_names::{MAP_NAME, PROPOSED_MAP_NAME};
+use crate::report::failover::{self as text};
+use crate::report::file_names::{
+    BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, MAP_NAME, PROPOSED_MAP_NAME,
+};
+use crate::report::format;
 use crate::report::origin::Command;
-use crate::report::{format, json};
 use crate::scenario::Scenario;
 
 const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
@@ -44,7 +46,7 @@ pub(crate) fn files(
     let context = html! {
         b { (title) } span { "Failure analysis" } span { "Policy " (format::policy_name(main.policy)) }
     };
-    let data_files = [csv::FAILURES_FILE, csv::BACKLOG_FILE, json::failover::FILE, file];
+    let data_files = [FAILURES_FILE, BACKLOG_FILE, FAILOVER_JSON_FILE, file];
     let (headline, sentences) = text::conclusions(findings);
     let [verdict, lead] = text::decision::opening(findings);
     let has_remedies =
@@ -82,9 +84,9 @@ pub(crate) fn files(
             h2 { "Where a failure hurts" }
             p { "Each part shows the undelivered and the late faxes that its failure adds. A group shows its worst member." }
             div.grid.sites {
-                figure { h3 { "The site now" } (map.to_html()) (svg::download_links(MAP_NAME, csv::FAILURES_FILE)) }
+                figure { h3 { "The site now" } (map.to_html()) (svg::download_links(MAP_NAME, FAILURES_FILE)) }
                 @if let Some(map) = &proposed_map {
-                    figure { h3 { "With the changes" } (map.to_html()) (svg::download_links(PROPOSED_MAP_NAME, json::failover::FILE)) }
+                    figure { h3 { "With the changes" } (map.to_html()) (svg::download_links(PROPOSED_MAP_NAME, FAILOVER_JSON_FILE)) }
                 }
             }
         }

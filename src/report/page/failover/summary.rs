@@ -11,6 +11,7 @@ use crate::record::failover::{
 use crate::record::proposal::{Change, ChangeKind, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::failover::{self as text, changes, decision, proposal, tables};
+use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
 use crate::report::page::{collapsible, prose, status_icon};
@@ -142,7 +143,7 @@ fn worst_of<'c>(failure: &FailureFinding, changed: &'c PolicyFindings) -> Option
 fn remaining_loss(impact: &Impact) -> Markup {
     let undelivered = &impact.faxes.missed;
     html! { @if impact.verdict().is_some_and(|it| it != TargetVerdict::No) && is_above_zero(undelivered) {
-        span.remaining { (tables::number(undelivered.value)) " still undelivered" }
+        span.remaining { (format::number(undelivered.value)) " still undelivered" }
     } }
 }
 
@@ -157,7 +158,7 @@ fn verdict(impact: &Impact) -> Markup {
         span.remaining { (tables::worst_target(impact)) }
         @for (count, state) in [(impact.faxes.lost.value, " lost"), (impact.unreadable, " unreadable"), (impact.not_submitted, " not submitted")] {
             @if is_met != Some(false) && count >= text::MIN_NAMED_FAXES {
-                span.remaining { (tables::number(count)) (state) }
+                span.remaining { (format::number(count)) (state) }
             }
         }
     }

@@ -29,7 +29,7 @@ pub(crate) fn voice_metrics(scenario: &Scenario) -> Vec<String> {
 }
 
 /// Returns the file's `targets`, and the default one of each `deadline` whose source has no time limit there.
-pub(super) fn file_targets(scenario: &Scenario) -> Vec<String> {
+pub(crate) fn file_targets(scenario: &Scenario) -> Vec<String> {
     let (mut targets, defaults) = (scenario.targets().to_vec(), default_targets(scenario));
     for traffic in scenario.active_traffic().filter(|traffic| scenario.deadline(traffic).is_some())
     {

@@ -1,0 +1,31 @@
+//! Converts the errors of the searches of `plan` and `failover` into those of an analysis.
+
+use crate::analysis::error::{AnalysisError, invalid};
+use crate::experiment::capacity::candidates::CandidateError;
+use crate::experiment::capacity::designs::MissingPrice;
+use crate::experiment::cases::CaseError;
+use crate::released::Unanswered;
+
+impl From<Unanswered> for AnalysisError {
+    fn from(_: Unanswered) -> Self {
+        Self::incomplete("a saved run is missing")
+    }
+}
+
+impl From<CaseError> for AnalysisError {
+    fn from(error: CaseError) -> Self {
+        invalid(error)
+    }
+}
+
+impl From<CandidateError> for AnalysisError {
+    fn from(error: CandidateError) -> Self {
+        invalid(error)
+    }
+}
+
+impl From<MissingPrice> for AnalysisError {
+    fn from(error: MissingPrice) -> Self {
+        invalid(error)
+    }
+}
