@@ -200,6 +200,7 @@ pub mod engine;
 pub mod experiment;
 #[cfg(feature = "cli")]
 mod external;
+mod fitting;
 pub mod ids;
 mod image;
 #[cfg(feature = "cli")]

@@ -18,7 +18,6 @@ pub(crate) mod excerpts;
 pub(crate) mod failover;
 pub mod findings;
 pub(crate) mod formula;
-pub(crate) mod holdout;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;

@@ -30,7 +30,7 @@ pub mod hours;
 pub mod limits;
 pub(crate) mod logs;
 mod peers;
-mod sections;
+pub(crate) mod sections;
 mod symmetry;
 pub(crate) mod syntax;
 pub(crate) mod traffic_load;
@@ -221,7 +221,7 @@ impl LoadedScenario {
 }
 
 /// The description of all scenario keys.
-static DESCRIPTION: LazyLock<SectionDescription> = LazyLock::new(RootTable::description);
+pub(crate) static DESCRIPTION: LazyLock<SectionDescription> = LazyLock::new(RootTable::description);
 
 /// Reads the scenario file at `path`.
 pub fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {

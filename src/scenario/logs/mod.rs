@@ -6,8 +6,7 @@
 
 pub(super) mod cache;
 mod fax_table;
-pub(crate) mod from_log;
 pub(super) mod inline_logs;
 pub(super) mod logged_calls;
-pub(super) mod replay;
+pub(crate) mod replay;
 mod stand_ins;

@@ -194,7 +194,7 @@ fn attempts(log: &CallLog, fax: &LoggedFax, keep_call_times: bool) -> LoggedCall
 /// Returns the offset from each call's timestamp to its assumed start. Calls in the same minute are
 /// spread evenly over it, then shifted so that calls on one modem do not overlap. All offsets are
 /// zero if the timestamps include seconds.
-pub(super) fn start_offsets(log: &CallLog) -> Vec<Span> {
+pub(crate) fn start_offsets(log: &CallLog) -> Vec<Span> {
     let mut offsets = Vec::with_capacity(log.calls.len());
     let windows = log.start_windows();
     for same_minute in log.calls.chunk_by(|a, b| a.start == b.start) {

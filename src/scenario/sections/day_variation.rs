@@ -15,7 +15,7 @@ use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::Table;
 
 /// The largest value of `day-variation`.
-pub(in crate::scenario) const MAX_DAY_VARIATION: f64 = 2.0;
+pub(crate) const MAX_DAY_VARIATION: f64 = 2.0;
 /// The fraction of days with at least the volume of the busy day. This follows the high load of
 /// ITU-T E.500, which is that of the second busiest day of a month.
 const BUSY_DAY_FRACTION: f64 = 2.0 / 30.0;

@@ -12,7 +12,7 @@
 
 mod entity_tables;
 pub(crate) mod equivalence;
-pub(super) mod error;
+pub(crate) mod error;
 pub(super) mod explain;
 pub(super) mod file;
 pub(super) mod groups;

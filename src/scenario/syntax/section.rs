@@ -37,7 +37,7 @@ pub(in crate::scenario) trait Extensible: Section {
 }
 
 /// The documentation and keys of a section.
-pub(in crate::scenario) struct SectionDescription {
+pub(crate) struct SectionDescription {
     /// User-facing documentation.
     pub(in crate::scenario) doc: String,
     /// The keys, in the order in which `explain` prints them.
@@ -48,7 +48,7 @@ pub(in crate::scenario) struct SectionDescription {
 pub(in crate::scenario) type LazySchema = Box<dyn Fn() -> Json + Send + Sync>;
 
 /// The description of one key of a section.
-pub(in crate::scenario) struct KeyDescription {
+pub(crate) struct KeyDescription {
     /// The name as spelled in scenario files.
     pub(in crate::scenario) name: String,
     /// User-facing documentation.
@@ -117,7 +117,7 @@ impl KeyContent {
 
 impl SectionDescription {
     /// Looks up the key called `name`.
-    pub(in crate::scenario) fn key(&self, name: &str) -> Option<&KeyDescription> {
+    pub(crate) fn key(&self, name: &str) -> Option<&KeyDescription> {
         self.keys.iter().find(|key| key.name == name)
     }
 

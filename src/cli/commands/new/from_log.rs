@@ -12,8 +12,8 @@ use super::{reading, validation};
 use crate::call_logs::{CallLogError, Mapping, ReadOptions};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
+use crate::fitting::from_log::SiteLog;
 use crate::report::format;
-use crate::scenario::logs::from_log::SiteLog;
 use crate::scenario::{Relocation, ScenarioError};
 
 #[derive(Debug, Args)]

@@ -6,12 +6,12 @@ use std::fmt::Write;
 use crate::call_logs::{CallOutcome, Direction};
 use crate::cli::exit::Failure;
 use crate::cli::runner;
-use crate::experiment::holdout::{
+use crate::fitting::from_log::{SiteLog, SiteSummary};
+use crate::fitting::holdout::{
     Comparison, HoldoutTest, MarginCheck, SEEDS, Shortfall, Statistic, TARGET_BLOCKING, Unit,
     Verdict,
 };
 use crate::report::{format, tables};
-use crate::scenario::logs::from_log::{SiteLog, SiteSummary};
 use crate::units::{Span, Time};
 
 /// The name that advice gives to a scenario that replays the log.

@@ -11,7 +11,7 @@ pub(crate) use statistic::{Comparison, Statistic, Unit, Verdict};
 
 use self::recorder::CallRecorder;
 use crate::call_logs::{Direction, ObservedCall};
-use crate::scenario::logs::from_log::{SiteLog, SiteSummary};
+use crate::fitting::from_log::{SiteLog, SiteSummary};
 use crate::scenario::{Overrides, Scenario, ScenarioError, parse};
 use crate::simulation::Simulation;
 use crate::units::{Span, Time};

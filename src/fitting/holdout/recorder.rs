@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 
 use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
+use crate::fitting::from_log::SiteLog;
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::scenario::logs::from_log::SiteLog;
 use crate::simulation::{self, Observer, TraceEvent};
 use crate::units::Time;
 

@@ -3,8 +3,8 @@
 
 use super::statistic::line_tolerance;
 use super::{HoldoutTest, TARGET_BLOCKING};
+use crate::fitting::from_log::{BlockingCurve, SiteLog, SiteSummary};
 use crate::scenario::ScenarioError;
-use crate::scenario::logs::from_log::{BlockingCurve, SiteLog, SiteSummary};
 use crate::units::Time;
 
 /// The scatter of fewer days says little.
