@@ -214,6 +214,7 @@ pub mod report;
 pub mod scenario;
 mod settings;
 pub mod simulation;
+mod sizing;
 pub mod station;
 pub mod statistics;
 mod storage;

@@ -37,16 +37,16 @@ pub enum AnalysisError {
     Unwritable(PathBuf, io::Error),
 }
 
-pub(super) fn invalid(message: impl Display) -> AnalysisError {
+pub(crate) fn invalid(message: impl Display) -> AnalysisError {
     AnalysisError::InvalidRequest(message.to_string())
 }
 
 impl AnalysisError {
-    pub(super) fn vacuous(message: impl Display) -> Self {
+    pub(crate) fn vacuous(message: impl Display) -> Self {
         Self::Vacuous(message.to_string())
     }
 
-    pub(super) fn incomplete(message: impl Display) -> Self {
+    pub(crate) fn incomplete(message: impl Display) -> Self {
         Self::Incomplete(message.to_string())
     }
 }

@@ -5,8 +5,7 @@
 
 mod busy_signals;
 pub(crate) mod compare;
-mod error;
-pub(crate) mod failover;
+pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod monitor;
 pub(crate) mod plan;
@@ -18,7 +17,6 @@ use std::path::Path;
 
 pub use self::compare::{CompareRequest, Comparison};
 pub use self::error::AnalysisError;
-pub use self::failover::{Failover, FailoverRequest};
 use self::files::ComparedFile;
 use self::monitor::Callback;
 pub use self::plan::{Plan, PlanRequest};
@@ -30,6 +28,7 @@ use crate::scenario::content_hash::hash_of;
 use crate::scenario::syntax::equivalence::normalised;
 use crate::scenario::{self, Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::{self, RunStopped};
+pub use crate::sizing::failover::{Failover, FailoverRequest};
 use crate::systems;
 
 /// Runs `scenario` once, with its own seed. Fails if the run exceeds a [limit](scenario::limits::all).
@@ -42,7 +41,7 @@ pub fn run(scenario: &Scenario) -> Result<Results, RunStopped> {
 pub struct Analysis {
     pub(crate) files: Vec<ComparedFile>,
     pub(crate) storage: Storage,
-    store: RunStore,
+    pub(crate) store: RunStore,
 }
 
 fn overrides(set: &[&str]) -> Overrides {
@@ -111,7 +110,7 @@ impl Analysis {
 }
 
 /// Fails unless any chosen number of `replications` can give a confidence interval.
-fn check_least_replications(replications: Option<u32>) -> Result<(), AnalysisError> {
+pub(crate) fn check_least_replications(replications: Option<u32>) -> Result<(), AnalysisError> {
     if let Some(0 | 1) = replications {
         return Err(error::invalid("--replications must be at least 2"));
     }

@@ -39,7 +39,7 @@ type Work<'w, T> = &'w (dyn Fn(usize, ShouldContinue<'_>) -> Result<T, AnalysisE
 
 pub(crate) struct RunStore {
     pub(super) threads: Option<NonZeroUsize>,
-    pub(super) monitor: Box<dyn Monitor>,
+    pub(crate) monitor: Box<dyn Monitor>,
     /// Whether the first run of a case is worth waiting for, since it may stand for all seeds.
     pub(super) may_be_exact: bool,
     log: Mutex<RunLog>,
@@ -197,7 +197,7 @@ impl RunStore {
     }
 
     /// Returns the results of `runs` in order, and makes those that are missing.
-    pub(super) fn results<R: KeyedRun>(
+    pub(crate) fn results<R: KeyedRun>(
         &self,
         status: &str,
         runs: &[R],
@@ -255,7 +255,7 @@ fn label(noun: &str, status: &str) -> String {
 }
 
 /// Adds to a cancellation how far the analysis got, and which runs are `saved` in any `folder`.
-pub(super) fn with_resume_hint(
+pub(crate) fn with_resume_hint(
     error: AnalysisError,
     status: &str,
     saved: &str,

@@ -58,7 +58,7 @@ pub(crate) fn check_replications(total: u64) -> Result<(), AnalysisError> {
 }
 
 pub(crate) struct StudyRuns<'s> {
-    pub(in crate::analysis) store: &'s RunStore,
+    pub(crate) store: &'s RunStore,
     pub(crate) plan: StudyPlan,
     pub(crate) journal: Journal,
     pub(crate) dir: StudyDir,

@@ -11,7 +11,6 @@ use serde::Deserialize;
 
 use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
-use crate::analysis::failover::{CaseOptions, FailureStudy};
 use crate::analysis::store::study::restart_note;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::cli::exit::{Exit, Failure, usage};
@@ -28,6 +27,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::released::{self, SavedProposal};
 use crate::report::origin::Command;
 use crate::report::page;
+use crate::sizing::failover::{CaseOptions, FailureStudy};
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;

@@ -1,0 +1,4 @@
+//! Sizes a site: `faxsim plan`, `faxsim failover` and the what-if page. `README.md` in this folder describes
+//! the modules and the searches.
+
+pub(crate) mod failover;
