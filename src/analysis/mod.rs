@@ -3,12 +3,11 @@
 //!
 //! The methods of a request are named after the command's options, and take the same text.
 
-mod busy_signals;
+pub(crate) mod busy_signals;
 pub(crate) mod compare;
 pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod monitor;
-pub(crate) mod plan;
 pub(crate) mod policies;
 pub(crate) mod store;
 
@@ -19,7 +18,6 @@ pub use self::compare::{CompareRequest, Comparison};
 pub use self::error::AnalysisError;
 use self::files::ComparedFile;
 use self::monitor::Callback;
-pub use self::plan::{Plan, PlanRequest};
 use self::store::RunStore;
 use self::store::folder::Storage;
 use crate::record::{Results, synonyms};
@@ -29,6 +27,7 @@ use crate::scenario::syntax::equivalence::normalised;
 use crate::scenario::{self, Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::{self, RunStopped};
 pub use crate::sizing::failover::{Failover, FailoverRequest};
+pub use crate::sizing::plan::{Plan, PlanRequest};
 use crate::systems;
 
 /// Runs `scenario` once, with its own seed. Fails if the run exceeds a [limit](scenario::limits::all).

@@ -2,3 +2,4 @@
 //! the modules and the searches.
 
 pub(crate) mod failover;
+pub(crate) mod plan;

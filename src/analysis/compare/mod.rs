@@ -324,7 +324,7 @@ impl Analysis {
 }
 
 /// A folder records all metrics, because a later command may ask for others.
-pub(super) fn recorded_metrics<'d>(design: &'d Design, dir: &StudyDir) -> &'d [String] {
+pub(crate) fn recorded_metrics<'d>(design: &'d Design, dir: &StudyDir) -> &'d [String] {
     if dir.folder().is_some() {
         &design.metric_names
     } else {

@@ -69,7 +69,7 @@ impl RunStore {
         }
     }
 
-    pub(super) fn use_log(&self, log: RunLog) {
+    pub(crate) fn use_log(&self, log: RunLog) {
         *lock(&self.log) = log;
     }
 
@@ -128,7 +128,7 @@ impl RunStore {
     }
 
     /// Returns the build of `run` if the log has it from an earlier command, but only once.
-    pub(super) fn first_use<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Build> {
+    pub(crate) fn first_use<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Build> {
         let mut log = lock(&self.log);
         let keys = [log_key(case, Some(run.seed())), log_key(case, None)];
         let key = keys.iter().find(|key| log.contains(key))?;
@@ -184,7 +184,7 @@ impl RunStore {
     }
 
     /// Adds the `result` of `run`, whose case has the key `case`.
-    pub(super) fn keep<R: KeyedRun>(
+    pub(crate) fn keep<R: KeyedRun>(
         &self,
         case: &str,
         run: &R,

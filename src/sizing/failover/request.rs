@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
-use crate::analysis::plan::parse_span;
 use crate::analysis::policies::{expand_all, resolve};
 use crate::experiment::cases::Requirements;
 use crate::experiment::failover::{DEFAULT_REPLICATIONS, FailureQuery};
@@ -12,6 +11,7 @@ use crate::record::conclusion::IDEAL_POLICY;
 use crate::record::synonyms::older_part;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
+use crate::sizing::plan::parse_span;
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
 

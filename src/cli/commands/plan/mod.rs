@@ -9,7 +9,6 @@ use std::path::{self, Path, PathBuf};
 use clap::{ArgGroup, Args, value_parser};
 
 use self::prices::PriceOptions;
-use crate::analysis::plan::{Answer, parse_span};
 use crate::analysis::store::folder::Storage;
 use crate::analysis::{self, AnalysisError, PlanRequest};
 use crate::cli::exit::{Failure, usage};
@@ -23,6 +22,7 @@ use crate::cli::study::output::report_location;
 use crate::report::page;
 use crate::report::page::capacity::ScenarioSource;
 use crate::scenario::LoadedScenario;
+use crate::sizing::plan::{Answer, parse_span};
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
 use crate::what_if::PageInput;
