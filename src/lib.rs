@@ -229,7 +229,8 @@ mod trace;
 pub mod units;
 mod user_files;
 pub mod verify;
-pub mod what_if;
+
+pub use crate::sizing::what_if;
 
 /// The allocator of the `faxsim` executable, with which the unit tests run faster.
 #[cfg(all(test, feature = "cli"))]

@@ -3,3 +3,4 @@
 
 pub(crate) mod failover;
 pub(crate) mod plan;
+pub mod what_if;

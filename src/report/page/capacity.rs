@@ -30,7 +30,7 @@ use crate::report::format::{self, capitalise, lowercase_first, spell_out_span};
 use crate::report::origin::Command;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
-pub(super) const STYLE: &str = include_str!("capacity.css");
+pub(crate) const STYLE: &str = include_str!("capacity.css");
 
 /// A longer headline ends at its colon, if it has one.
 const LONG_HEADLINE_BYTES: usize = 90;
@@ -204,7 +204,7 @@ fn legend_swatch(class: &str) -> Markup {
 }
 
 /// Renders the measured value for a target, with its verdict as an icon and as text.
-pub(super) fn render_target_result(result: &TargetResult) -> Markup {
+pub(crate) fn render_target_result(result: &TargetResult) -> Markup {
     let labels = TargetLabels::new(&result.target);
     let mean = result
         .mean
@@ -272,7 +272,7 @@ fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) 
 }
 
 /// Builds SVG path data by concatenating the `subpath` of each item.
-pub(super) fn concat_paths<T>(
+pub(crate) fn concat_paths<T>(
     items: impl IntoIterator<Item = T>,
     subpath: impl Fn(T) -> String,
 ) -> String {
@@ -297,7 +297,7 @@ fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Markup {
 
 /// Renders the causes of delay for outgoing faxes in each situation. Returns `None` if the baseline
 /// has no outgoing faxes.
-pub(super) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
+pub(crate) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
     let baseline = &plan.situations[0];
     let heading = describe_main_wait(baseline)?;
     let heading = if plan.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };

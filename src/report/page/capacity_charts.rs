@@ -18,7 +18,7 @@ const LABEL_MARGIN: f64 = 0.1;
 /// Renders a chart of one metric against the number of lines or channels. The metric is that of the
 /// baseline's limiting target, which is the target that rules out a smaller capacity. Other
 /// situations with the same limiting target get a curve too.
-pub(super) fn target_chart(plan: &CapacityPlan) -> Markup {
+pub(crate) fn target_chart(plan: &CapacityPlan) -> Markup {
     chart_of_target(plan, &plan.situations[0])
 }
 
@@ -149,7 +149,7 @@ const fn has_several_parts(plan: &CapacityPlan) -> bool {
 
 /// Renders the mean and peak number of lines or channels in use in each hour of the baseline.
 /// Returns `None` if the period from the first to the last hour of use is shorter than three hours.
-pub(super) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
+pub(crate) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     const SECS_PER_HOUR: f64 = 3_600.0;
     let baseline = &plan.situations[0].at_current_capacity;
     let is_used = |[_, peak]: &[f64; 2]| *peak >= 0.05;

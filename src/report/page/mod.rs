@@ -10,7 +10,7 @@
 pub(crate) mod animation;
 pub mod campaign;
 pub(crate) mod capacity;
-mod capacity_charts;
+pub(crate) mod capacity_charts;
 pub(crate) mod causes;
 #[cfg(feature = "figures")]
 mod charts;
@@ -29,7 +29,6 @@ pub mod sequence;
 pub mod study;
 mod timeline;
 pub mod violation;
-pub(crate) mod what_if;
 mod year;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
@@ -72,7 +71,7 @@ fn with_png_export(body: &Markup) -> Markup {
 }
 
 /// Wraps `body` in an HTML document, appending `head` to its `<head>` element.
-fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
+pub(crate) fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -142,7 +141,7 @@ fn prose(text: &str) -> Markup {
     } }
 }
 
-fn render_warning(caveat: &str) -> Markup {
+pub(crate) fn render_warning(caveat: &str) -> Markup {
     html! { p.harm { (prose(&warning(caveat))) } }
 }
 

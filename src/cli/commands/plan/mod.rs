@@ -23,9 +23,9 @@ use crate::report::page;
 use crate::report::page::capacity::ScenarioSource;
 use crate::scenario::LoadedScenario;
 use crate::sizing::plan::{Answer, parse_span};
+use crate::sizing::what_if::PageInput;
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
-use crate::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
   faxsim plan site.toml --also \"40 % more\" --also \"server down at 10:00\"

@@ -31,8 +31,8 @@ use crate::report::tables::{self, Extent};
 use crate::report::{csv, json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::TimelineRecorder;
+use crate::sizing::what_if::PageInput;
 use crate::units::Span;
-use crate::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim run office.toml
   faxsim run office.toml --seed 7 --set server1.lines=6

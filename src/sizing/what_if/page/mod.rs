@@ -13,14 +13,15 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::capacity::{concat_paths, render_target_result, waits_table};
-use super::capacity_charts::{hourly_usage_chart, target_chart};
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
+use crate::report;
 use crate::report::capacity::{
     RunClock, TargetLabels, details, format_approx, format_questions, rate_period, verdict,
 };
 use crate::report::format;
+use crate::report::page::capacity::{concat_paths, render_target_result, waits_table};
+use crate::report::page::capacity_charts::{hourly_usage_chart, target_chart};
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;
@@ -278,7 +279,7 @@ fn detail_sections(view: &WhatIfView<'_>) -> Markup {
     });
     html! {
         @for remark in verdict::remarks(plan) { p { (remark) } }
-        @for warning in verdict::warnings(plan) { (super::render_warning(&warning)) }
+        @for warning in verdict::warnings(plan) { (report::page::render_warning(&warning)) }
         @let notes = details::notes(plan, &plan.situations[0]);
         @if !notes.is_empty() { p.effects { (notes.join(" ")) } }
         @if view.sliders.len() > 1 { p.effects { "The number needed at each slider assumes that the other sliders stay where they are." } }

@@ -15,11 +15,11 @@ use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
-use crate::report::page::what_if::{Control, ControlKind};
 use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
     unquote,
 };
+use crate::sizing::what_if::page::{Control, ControlKind};
 use crate::systems;
 use crate::units::Span;
 

@@ -3,8 +3,8 @@
 
 use maud::{PreEscaped, html};
 
-use super::super::capacity::STYLE as CAPACITY_STYLE;
-use super::super::render_page_with_head;
+use crate::report::page::capacity::STYLE as CAPACITY_STYLE;
+use crate::report::page::render_page_with_head;
 
 const STYLE: &str = include_str!("style.css");
 const SCRIPT: &str = include_str!("page.js");

@@ -10,6 +10,7 @@
 //!   refines that answer with each run.
 //! - `report::page::what_if` renders the HTML. The page's script only inserts it.
 
+pub(crate) mod page;
 mod peaks;
 mod site;
 
@@ -20,10 +21,10 @@ use crate::experiment::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::experiment::failover::proposal::add_changes;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{CapacityPlan, SizedTrunk};
-use crate::report::page::what_if::{SliderResult, WhatIfView, render_controls, render_outputs};
 use crate::report::{format, tables};
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
+use crate::sizing::what_if::page::{SliderResult, WhatIfView, render_controls, render_outputs};
 use peaks::PeakPlanners;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
@@ -233,7 +234,7 @@ fn strip_ansi_styles(text: &str) -> String {
 mod tests {
     use super::*;
 
-    const OFFICE: &str = include_str!("../../scenarios/office-1993.toml");
+    const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
     fn open(session: &mut WhatIfSession, text: &str) -> Json {
         let request = json!({ "do": "open", "name": "office.toml", "text": text });
@@ -283,7 +284,7 @@ mod tests {
     #[test]
     fn scenario_without_targets_can_be_printed() {
         let mut session = WhatIfSession::default();
-        open(&mut session, include_str!("../../scenarios/seed/embodiment-4.toml"));
+        open(&mut session, include_str!("../../../scenarios/seed/embodiment-4.toml"));
         let printed = send(&mut session, r#"{"do":"print"}"#);
         assert!(printed["printed"].as_str().unwrap().contains("digest "), "{printed}");
     }
