@@ -209,7 +209,6 @@ pub mod network;
 mod ordering;
 pub mod protocol;
 pub mod record;
-mod released;
 pub mod report;
 pub mod scenario;
 mod settings;

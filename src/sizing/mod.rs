@@ -3,4 +3,5 @@
 
 pub(crate) mod failover;
 pub(crate) mod plan;
+pub(crate) mod released;
 pub mod what_if;

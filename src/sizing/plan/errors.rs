@@ -4,7 +4,7 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::capacity::candidates::CandidateError;
 use crate::experiment::capacity::designs::MissingPrice;
 use crate::experiment::cases::CaseError;
-use crate::released::Unanswered;
+use crate::sizing::released::Unanswered;
 
 impl From<Unanswered> for AnalysisError {
     fn from(_: Unanswered) -> Self {

@@ -20,8 +20,8 @@ use crate::record::capacity::SituationKind;
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::study::ReplicationValues;
 use crate::record::window::WindowedMetric;
-use crate::released::Unanswered;
 use crate::scenario::Combine;
+use crate::sizing::released::Unanswered;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.
 const TAKEOVER_METRICS: [&str; 2] = ["offered", "takeovers"];

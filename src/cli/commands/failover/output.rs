@@ -11,13 +11,13 @@ use crate::cli::study::figure_options::FigureOptions;
 use crate::cli::study::output::report_location;
 use crate::record::failover::FailoverFindings;
 use crate::record::failover_comparison::FailoverComparison;
-use crate::released::SavedProposal;
 use crate::report::diagram::Diagram;
 use crate::report::failover::{csv, render_text, render_warnings, summary};
 use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::report::page::failover::ComparisonView;
+use crate::sizing::released::SavedProposal;
 use crate::study_store::result_files::ResultFiles;
 
 /// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is

@@ -6,10 +6,10 @@ use super::{
 };
 use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
-use crate::released::CaseRules;
 use crate::scenario::LoadedScenario;
+use crate::sizing::released::CaseRules;
 
-pub(in crate::released) fn propose(
+pub(in crate::sizing::released) fn propose(
     loaded: &LoadedScenario,
     failure: &Failure,
     rules: CaseRules,
