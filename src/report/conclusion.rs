@@ -765,7 +765,7 @@ pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
 }
 
 /// Joins the `names` of alternatives, or counts them if they are too long for a headline.
-pub(super) fn name_or_count(names: &[String]) -> String {
+pub(crate) fn name_or_count(names: &[String]) -> String {
     const MAX_LENGTH: usize = 45;
     let joined = format::join_with_and(names);
     if names.len() > 1 && joined.len() > MAX_LENGTH {

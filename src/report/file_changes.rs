@@ -14,7 +14,7 @@ const MAX_LISTED: usize = 20;
 const MAX_VALUE_LENGTH: usize = 200;
 
 /// Returns the sentence that precedes a headline if these `conditions` differ, with a trailing space.
-pub(super) fn conditions_prefix(conditions: &CompactSet<Condition>) -> String {
+pub(crate) fn conditions_prefix(conditions: &CompactSet<Condition>) -> String {
     let name = |condition: &Condition| match condition {
         Condition::Traffic => "traffic".to_owned(),
         Condition::RemoteMachines => "remote fax machines".to_owned(),
@@ -75,7 +75,7 @@ impl FileChanges {
     }
 
     /// Names the first few changes in one sentence.
-    pub(super) fn to_sentence(&self) -> String {
+    pub(crate) fn to_sentence(&self) -> String {
         const MAX_NAMED: usize = 3;
         const MAX_NAMED_LENGTH: usize = 30;
         let mut changes = Vec::new();
@@ -107,7 +107,7 @@ impl FileChanges {
         text + "\n"
     }
 
-    pub(super) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Markup {
         html! { section {
             h2 { (self.heading()) }
             @if !self.keys.is_empty() { div.wide { table {

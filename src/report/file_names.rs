@@ -41,8 +41,8 @@ pub(crate) const BACKLOG_FILE: &str = "backlog.csv";
 pub(crate) const FAILOVER_JSON_FILE: &str = "failover.json";
 
 /// The name of the map's file. A study's charts start with a number.
-pub(super) const MAP_NAME: &str = "00-network";
-pub(super) const PROPOSED_MAP_NAME: &str = "00-proposed";
+pub(crate) const MAP_NAME: &str = "00-network";
+pub(crate) const PROPOSED_MAP_NAME: &str = "00-proposed";
 pub(crate) const OUTCOMES_NAME: &str = "comparison";
 pub(crate) const BACKLOG_NAME: &str = "comparison-backlog";
 
@@ -55,6 +55,6 @@ pub(crate) fn failover_chart_names(failures: usize) -> Vec<String> {
 }
 
 /// Returns the file name, without the extension, for the failure with the 0-based `rank`.
-pub(super) fn backlog_chart_name(rank: usize) -> String {
+pub(crate) fn backlog_chart_name(rank: usize) -> String {
     format!("{:02}-backlog", rank + 1)
 }

@@ -25,7 +25,7 @@ pub(super) fn metric_title(name: &str) -> String {
 }
 
 /// Returns a phrase such as "30 min, or 6 h for nightly".
-pub(super) fn describe_late_limits(limits: &LateLimits) -> String {
+pub(crate) fn describe_late_limits(limits: &LateLimits) -> String {
     let mut text = format::short_span(limits.late_after.as_secs_f64());
     let mut others = Vec::new();
     for (_, source, deadline) in

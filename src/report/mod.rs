@@ -3,15 +3,12 @@
 //! and never run a simulation.
 
 pub(crate) mod animation;
-pub(crate) mod batch_advice;
 pub(crate) mod busy_calls;
-pub(crate) mod capacity;
 pub(crate) mod chart;
 pub mod comparison;
 pub(crate) mod conclusion;
 pub mod csv;
 pub(crate) mod diagram;
-pub(crate) mod failover;
 pub mod figure;
 pub(crate) mod file_changes;
 pub(crate) mod file_names;
@@ -23,7 +20,7 @@ pub(crate) mod invariants;
 pub(crate) mod json;
 pub mod junit;
 pub(crate) mod lists;
-mod metric_labels;
+pub(crate) mod metric_labels;
 mod observations;
 pub mod origin;
 pub mod page;
@@ -35,20 +32,19 @@ pub(crate) mod screen;
 pub mod sequence;
 pub mod sequence_mermaid;
 pub mod sequence_svg;
-pub mod sizing;
 pub mod story;
 mod study_causes;
 mod study_summary;
 mod sweep_verdict;
 pub mod tables;
 mod takeovers;
-mod text_table;
+pub(crate) mod text_table;
 pub mod xferfaxlog;
-pub(crate) mod year;
 
 #[doc(hidden)]
 #[deprecated]
 pub use crate::compat::report::*;
+pub use crate::sizing::report::sizing;
 
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.
 #[cfg(test)]

@@ -4,4 +4,5 @@
 pub(crate) mod failover;
 pub(crate) mod plan;
 pub(crate) mod released;
+pub(crate) mod report;
 pub mod what_if;

@@ -27,7 +27,7 @@ fn round_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
 }
 
 /// Like [`round_ticks`], but tries finer steps if that gives fewer than three ticks.
-pub(in crate::report) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
+pub(crate) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
     let mut candidates =
         (target_count..target_count + 8).map(|target_count| round_ticks(low, high, target_count));
     candidates
@@ -152,7 +152,7 @@ pub(in crate::report) fn logarithmic_ticks(low: f64, high: f64, target_count: u3
 
 /// Formats `ticks` with just enough decimals to tell them apart. Millions and above get an SI
 /// prefix.
-pub(in crate::report) fn tick_labels(ticks: &[f64]) -> Vec<String> {
+pub(crate) fn tick_labels(ticks: &[f64]) -> Vec<String> {
     let max_abs = ticks.iter().fold(0.0, |max_abs: f64, tick| max_abs.max(tick.abs()));
     let step = ticks.windows(2).map(|pair| pair[1] - pair[0]).fold(f64::INFINITY, f64::min);
     if !step.is_finite() {

@@ -8,7 +8,7 @@ use maud::{Markup, html};
 use super::svg::{LegendEntry, css_percent, label_row, stretch_to_width};
 
 /// The height of the chart, including its axis labels, in pixels.
-pub(in crate::report) const HEIGHT: i32 = 217;
+pub(crate) const HEIGHT: i32 = 217;
 const PLOT_TOP: i32 = 16;
 const PLOT_HEIGHT: i32 = 168;
 const PLOT_BOTTOM: i32 = PLOT_TOP + PLOT_HEIGHT;
@@ -17,32 +17,32 @@ const PATH_WIDTH: usize = 1_000;
 
 /// A colour class and a dash pattern.
 #[derive(Clone, Copy)]
-pub(in crate::report) struct Stroke {
+pub(crate) struct Stroke {
     colour: &'static str,
     dashes: &'static str,
 }
 
 impl Stroke {
     /// The strokes of measured curves, in order.
-    pub(in crate::report) const CURVES: [Self; 4] = [
+    pub(crate) const CURVES: [Self; 4] = [
         Self { colour: "work", dashes: "none" },
         Self { colour: "ink", dashes: "5 3" },
         Self { colour: "slow", dashes: "1 3" },
         Self { colour: "other", dashes: "7 2 2 2" },
     ];
-    pub(in crate::report) const LIMIT: Self = Self { colour: "bad", dashes: "3 3" };
-    pub(in crate::report) const REFERENCE: Self = Self { colour: "rest", dashes: "none" };
+    pub(crate) const LIMIT: Self = Self { colour: "bad", dashes: "3 3" };
+    pub(crate) const REFERENCE: Self = Self { colour: "rest", dashes: "none" };
 
     fn render(self, path: &str) -> Markup {
         html! { path.l.n.(self.colour) stroke-width="2.2" stroke-dasharray=(self.dashes) d=(path) {} }
     }
 }
 
-pub(in crate::report) struct Line {
-    pub(in crate::report) name: String,
-    pub(in crate::report) stroke: Stroke,
+pub(crate) struct Line {
+    pub(crate) name: String,
+    pub(crate) stroke: Stroke,
     /// The line is clipped where it leaves the plot.
-    pub(in crate::report) points: Vec<[f64; 2]>,
+    pub(crate) points: Vec<[f64; 2]>,
 }
 
 impl Line {
@@ -57,17 +57,17 @@ impl Line {
 }
 
 #[derive(Default)]
-pub(in crate::report) struct LineChart {
-    pub(in crate::report) lines: Vec<Line>,
+pub(crate) struct LineChart {
+    pub(crate) lines: Vec<Line>,
     /// Points to emphasise.
-    pub(in crate::report) dots: Vec<[f64; 2]>,
-    pub(in crate::report) x_ticks: Vec<(f64, String)>,
-    pub(in crate::report) y_ticks: Vec<(f64, String)>,
-    pub(in crate::report) x_title: String,
+    pub(crate) dots: Vec<[f64; 2]>,
+    pub(crate) x_ticks: Vec<(f64, String)>,
+    pub(crate) y_ticks: Vec<(f64, String)>,
+    pub(crate) x_title: String,
 }
 
 impl LineChart {
-    pub(in crate::report) fn legend(&self) -> Vec<LegendEntry> {
+    pub(crate) fn legend(&self) -> Vec<LegendEntry> {
         self.lines
             .iter()
             .map(|line| LegendEntry::new(line.stroke.render("M0 5h14"), &line.name))
@@ -75,7 +75,7 @@ impl LineChart {
     }
 
     /// Renders the SVG elements of the chart.
-    pub(in crate::report) fn body(&self) -> Markup {
+    pub(crate) fn body(&self) -> Markup {
         let paths =
             html! { @for line in self.lines.iter().rev() { (line.stroke.render(&line.path())) } };
         html! {

@@ -6,12 +6,12 @@
 //! - `axis` chooses ranges, ticks and labels; `size` defines figure sizes for screen and print.
 //! - `series` draws the line and marker of each series.
 
-pub(super) mod axis;
-pub(super) mod lines;
+pub(crate) mod axis;
+pub(crate) mod lines;
 pub(super) mod palette;
 #[cfg(feature = "figures")]
-pub(super) mod plotting;
+pub(crate) mod plotting;
 #[cfg(feature = "figures")]
-pub(super) mod series;
+pub(crate) mod series;
 pub(super) mod size;
 pub(crate) mod svg;

@@ -19,16 +19,16 @@ use crate::report::format;
 const MIN_WIDTH: u32 = 560;
 
 /// The plotters drawing area, backed by an SVG string.
-pub(in crate::report) type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+pub(crate) type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 
 /// Canvas units per drawing unit. Plotters only has integer coordinates, so figures are drawn
 /// enlarged.
 const SCALE: u32 = 10;
 
 /// The foreground colour, for text and for lines that carry data.
-pub(in crate::report) const INK: RGBColor = rgb(palette::INK.light);
+pub(crate) const INK: RGBColor = rgb(palette::INK.light);
 /// The colour of secondary text.
-pub(in crate::report) const PALE: RGBColor = rgb(palette::PALE.light);
+pub(crate) const PALE: RGBColor = rgb(palette::PALE.light);
 /// The colour of grid lines.
 pub(in crate::report) const GRID: RGBColor = rgb(palette::GRID.light);
 
@@ -103,17 +103,17 @@ pub(in crate::report) fn render_svg(
 }
 
 /// Converts a length from drawing units to canvas units.
-pub(in crate::report) const fn scaled(length: i32) -> i32 {
+pub(crate) const fn scaled(length: i32) -> i32 {
     length * SCALE as i32
 }
 
 /// A rectangle in canvas units.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::report) struct Bounds {
-    pub(in crate::report) left: i32,
-    pub(in crate::report) top: i32,
-    pub(in crate::report) right: i32,
-    pub(in crate::report) bottom: i32,
+pub(crate) struct Bounds {
+    pub(crate) left: i32,
+    pub(crate) top: i32,
+    pub(crate) right: i32,
+    pub(crate) bottom: i32,
 }
 
 impl Bounds {
@@ -127,16 +127,16 @@ impl Bounds {
         }
     }
 
-    pub(in crate::report) const fn width(self) -> i32 {
+    pub(crate) const fn width(self) -> i32 {
         self.right - self.left
     }
 
-    pub(in crate::report) const fn height(self) -> i32 {
+    pub(crate) const fn height(self) -> i32 {
         self.bottom - self.top
     }
 
     /// Returns the y coordinate of the centre.
-    pub(in crate::report) const fn middle(self) -> i32 {
+    pub(crate) const fn middle(self) -> i32 {
         self.top.midpoint(self.bottom)
     }
 }
@@ -171,7 +171,7 @@ pub(in crate::report) fn pack_into_parts(
 }
 
 /// Returns a text style with the font size `size` and the given alignment.
-pub(in crate::report) fn text_style<'a>(
+pub(crate) fn text_style<'a>(
     size: u32,
     colour: RGBColor,
     horizontal: HPos,
@@ -185,7 +185,7 @@ pub(in crate::report) fn text_style<'a>(
 }
 
 /// Returns the style of bold text of the usual size, centred vertically.
-pub(in crate::report) fn bold_style<'a>(horizontal: HPos) -> TextStyle<'a> {
+pub(crate) fn bold_style<'a>(horizontal: HPos) -> TextStyle<'a> {
     let plain = text_style(12, INK, horizontal, VPos::Center);
     TextStyle { font: plain.font.style(FontStyle::Bold), ..plain }
 }
@@ -202,7 +202,7 @@ pub(in crate::report) fn fill_style(colour: RGBColor, opacity: f64) -> ShapeStyl
 
 /// Estimates an upper bound on the width of `label` at font size `size`, allowing 0.6 times the
 /// font size per column.
-pub(in crate::report) fn text_width(label: &str, size: u32) -> i32 {
+pub(crate) fn text_width(label: &str, size: u32) -> i32 {
     (format::display_width(label) as u32 * size * 6 / 10) as i32
 }
 
@@ -218,7 +218,7 @@ pub(in crate::report) fn wrap_to_width(text: &str, width: i32, size: u32) -> Vec
 /// Text in the [`bold_style`] is as wide as plain text of this size.
 const BOLD_EQUIVALENT_SIZE: u32 = 14;
 
-pub(in crate::report) fn bold_width(label: &str) -> i32 {
+pub(crate) fn bold_width(label: &str) -> i32 {
     text_width(label, BOLD_EQUIVALENT_SIZE)
 }
 
@@ -238,7 +238,7 @@ pub(in crate::report) fn lines_width(lines: &[String]) -> i32 {
 }
 
 /// Draws `text`, unless it is empty, at a `position` in canvas units.
-pub(in crate::report) fn draw_text(
+pub(crate) fn draw_text(
     area: &Canvas<'_>,
     text: &str,
     position: (i32, i32),
@@ -271,12 +271,7 @@ pub(in crate::report) fn draw_line(
     area.draw(&PathElement::new(points, line_style(colour, width))).expect(DRAWING_CANNOT_FAIL);
 }
 
-pub(in crate::report) fn fill_rectangle(
-    area: &Canvas<'_>,
-    bounds: Bounds,
-    colour: RGBColor,
-    opacity: f64,
-) {
+pub(crate) fn fill_rectangle(area: &Canvas<'_>, bounds: Bounds, colour: RGBColor, opacity: f64) {
     if bounds.width() > 0 {
         let corners = [(bounds.left, bounds.top), (bounds.right, bounds.bottom)];
         area.draw(&Rectangle::new(corners, fill_style(colour, opacity)))
@@ -285,7 +280,7 @@ pub(in crate::report) fn fill_rectangle(
 }
 
 /// Draws a horizontal confidence interval, unless it is too short to read. Positions are in canvas units.
-pub(in crate::report) fn draw_whisker(area: &Canvas<'_>, [from, to]: [i32; 2], y: i32) {
+pub(crate) fn draw_whisker(area: &Canvas<'_>, [from, to]: [i32; 2], y: i32) {
     if to - from >= scaled(2) {
         draw_line(area, &[(from, y), (to, y)], INK, 1.0);
         for x in [from, to] {
@@ -295,7 +290,7 @@ pub(in crate::report) fn draw_whisker(area: &Canvas<'_>, [from, to]: [i32; 2], y
 }
 
 /// Draws a legend entry at a position in canvas units, and returns the x of the next entry.
-pub(in crate::report) fn draw_swatch(
+pub(crate) fn draw_swatch(
     area: &Canvas<'_>,
     colour: RGBColor,
     label: &str,

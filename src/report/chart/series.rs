@@ -16,9 +16,9 @@ pub(in crate::report) const BASELINE_STYLE: usize = 0;
 pub(in crate::report) const PEER_STYLE: usize = 1;
 pub(in crate::report) const OWN_STYLE: usize = 2;
 pub(in crate::report) const OTHER_STYLE: usize = 3;
-pub(in crate::report) const HARM_STYLE: usize = 4;
-pub(in crate::report) const NEUTRAL_STYLE: usize = 5;
-pub(in crate::report) const SUCCESS_STYLE: usize = 6;
+pub(crate) const HARM_STYLE: usize = 4;
+pub(crate) const NEUTRAL_STYLE: usize = 5;
+pub(crate) const SUCCESS_STYLE: usize = 6;
 
 /// The lengths of dashes and gaps. A curve shows through the gaps of one that coincides with it.
 const DASHES: [Option<[i32; 2]>; SERIES_COLOURS.len()] =
@@ -40,7 +40,7 @@ pub(in crate::report) const fn nth_style(position: usize) -> usize {
     if position < REFERENCE_STYLE { position } else { position + 1 }
 }
 
-pub(in crate::report) const fn colour_of(style: usize) -> RGBColor {
+pub(crate) const fn colour_of(style: usize) -> RGBColor {
     SERIES_COLOURS[style % SERIES_COLOURS.len()]
 }
 

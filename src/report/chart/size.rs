@@ -14,7 +14,7 @@ pub struct Size {
     pub(in crate::report) units: [u32; 2],
     /// The printed length of a drawing unit, in millimetres. `None` on screen, where a unit is a
     /// pixel.
-    pub(in crate::report) mm_per_unit: Option<f64>,
+    pub(crate) mm_per_unit: Option<f64>,
 }
 
 impl Size {
@@ -60,7 +60,7 @@ impl Size {
     }
 
     /// Whether the figure is too narrow for much text beside the plot.
-    pub(in crate::report) const fn is_narrow(self) -> bool {
+    pub(crate) const fn is_narrow(self) -> bool {
         self.units[0] < 560
     }
 

@@ -17,7 +17,7 @@ use maud::{Markup, html};
 
 use self::groups::Groups;
 use self::layout::{Dimensions, Layout};
-pub(super) use self::wiring::{Kind, Wiring};
+pub(crate) use self::wiring::{Kind, Wiring};
 use super::chart::svg::{self, LegendEntry};
 use crate::scenario::Scenario;
 
@@ -26,16 +26,16 @@ pub(crate) const NAME: &str = "site";
 
 /// A result that is shown as a row in the box of a group.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Mark {
+pub(crate) struct Mark {
     /// The text before the figure. May be empty.
-    pub(super) label: &'static str,
-    pub(super) figure: String,
+    pub(crate) label: &'static str,
+    pub(crate) figure: String,
     /// The row's colour class and its opacity.
-    pub(super) shade: Option<(&'static str, f64)>,
-    pub(super) is_outlined: bool,
-    pub(super) tooltip: Option<String>,
+    pub(crate) shade: Option<(&'static str, f64)>,
+    pub(crate) is_outlined: bool,
+    pub(crate) tooltip: Option<String>,
     /// The ID of the page's element that has the details.
-    pub(super) anchor: Option<String>,
+    pub(crate) anchor: Option<String>,
 }
 
 /// Returns the marks of a group, given its kind and the names of its members.
@@ -59,7 +59,7 @@ impl Diagram {
     }
 
     /// `mark_legend` explains the marks.
-    pub(super) fn new(
+    pub(crate) fn new(
         wiring: &Wiring,
         title: &str,
         marks_of: MarksOf<'_>,
@@ -79,7 +79,7 @@ impl Diagram {
     }
 
     /// Renders the legend and both sizes. The page's style sheet shows the one that fits.
-    pub(super) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Markup {
         html! {
             (svg::render_legend(&self.legend))
             div.diagram { (svg::inline_svg(&self.svg)) (svg::inline_svg(&self.narrow_svg)) }

@@ -4,11 +4,10 @@ use crate::ids::ServerId;
 use crate::ids::parts::Part;
 use crate::record::Record;
 use crate::record::time_series::NetworkLayout;
-use crate::scenario::FaxNumber;
-use crate::scenario::{Name, Routing, Scenario};
+use crate::scenario::{FaxNumber, Name, Routing, Scenario};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::report) enum Kind {
+pub(crate) enum Kind {
     Client,
     Bridge,
     Lan,
@@ -62,7 +61,7 @@ pub(super) enum Relation {
 
 /// Elements, and links as `(from, relation, to)`.
 #[derive(Clone, Debug, Default)]
-pub(in crate::report) struct Wiring {
+pub(crate) struct Wiring {
     pub(super) elements: Vec<Element>,
     pub(super) links: Vec<(usize, Relation, usize)>,
 }
@@ -95,7 +94,7 @@ impl Offsets {
 }
 
 impl Wiring {
-    pub(in crate::report) fn of_scenario(scenario: &Scenario) -> Self {
+    pub(crate) fn of_scenario(scenario: &Scenario) -> Self {
         let mut wiring = Self::default();
         for lan in &scenario.lans {
             let element = wiring.add(Kind::Lan, &lan.name, None);

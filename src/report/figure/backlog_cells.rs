@@ -12,12 +12,12 @@ use crate::report::chart::series::{BASELINE_STYLE, colour_of};
 use crate::report::format::number;
 
 /// The mean number of waiting faxes in equal intervals. Times are in seconds.
-pub(super) struct Backlog<'a> {
-    pub(super) from: f64,
-    pub(super) until: f64,
-    pub(super) means: &'a [f64],
+pub(crate) struct Backlog<'a> {
+    pub(crate) from: f64,
+    pub(crate) until: f64,
+    pub(crate) means: &'a [f64],
     /// The times to shade.
-    pub(super) outages: Vec<[f64; 2]>,
+    pub(crate) outages: Vec<[f64; 2]>,
 }
 
 impl Backlog<'_> {
@@ -39,19 +39,19 @@ impl Backlog<'_> {
     }
 }
 
-pub(super) struct BacklogCells<'a> {
+pub(crate) struct BacklogCells<'a> {
     /// By row and column.
-    pub(super) backlogs: Vec<Vec<Option<Backlog<'a>>>>,
+    pub(crate) backlogs: Vec<Vec<Option<Backlog<'a>>>>,
     /// The first and the last time shown.
-    pub(super) period: [f64; 2],
-    pub(super) ticks: Vec<(f64, String)>,
+    pub(crate) period: [f64; 2],
+    pub(crate) ticks: Vec<(f64, String)>,
     /// In drawing units.
-    pub(super) cell_height: i32,
+    pub(crate) cell_height: i32,
 }
 
 impl BacklogCells<'_> {
     /// Returns the number of faxes at the top of the scale.
-    pub(super) fn scale(&self) -> f64 {
+    pub(crate) fn scale(&self) -> f64 {
         let backlogs = self.backlogs.iter().flatten().flatten();
         backlogs.map(|backlog| backlog.peak_in(self.period)).fold(1.0, f64::max).ceil()
     }

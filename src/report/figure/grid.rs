@@ -21,13 +21,13 @@ const ROW_GAP: i32 = 2;
 
 /// The heading of a column. Both texts may be empty.
 #[derive(Default)]
-pub(super) struct ColumnHeading {
-    pub(super) name: String,
-    pub(super) detail: String,
+pub(crate) struct ColumnHeading {
+    pub(crate) name: String,
+    pub(crate) detail: String,
 }
 
 /// The contents of a [`Grid`]. Its header and footer stand above and below each column.
-pub(super) trait Cells {
+pub(crate) trait Cells {
     fn min_width(&self) -> i32 {
         0
     }
@@ -40,23 +40,23 @@ pub(super) trait Cells {
 }
 
 /// Fills the cell of an alternative that lacks the failed part.
-pub(super) fn draw_missing_part(area: &Canvas<'_>, bounds: Bounds) {
+pub(crate) fn draw_missing_part(area: &Canvas<'_>, bounds: Bounds) {
     let centre = (bounds.left.midpoint(bounds.right), bounds.middle());
     draw_text(area, "no such part", centre, &text_style(12, PALE, HPos::Center, VPos::Center));
 }
 
-pub(super) struct Grid<'a> {
-    pub(super) size: Size,
-    pub(super) alt_text: &'a str,
-    pub(super) columns: &'a [ColumnHeading],
-    pub(super) row_names: &'a [String],
+pub(crate) struct Grid<'a> {
+    pub(crate) size: Size,
+    pub(crate) alt_text: &'a str,
+    pub(crate) columns: &'a [ColumnHeading],
+    pub(crate) row_names: &'a [String],
     /// Explains the cells, below the grid.
-    pub(super) note: &'a str,
-    pub(super) cells: &'a dyn Cells,
+    pub(crate) note: &'a str,
+    pub(crate) cells: &'a dyn Cells,
 }
 
 impl Grid<'_> {
-    pub(super) fn draw_parts(&self) -> Vec<String> {
+    pub(crate) fn draw_parts(&self) -> Vec<String> {
         let layout = Layout::new(self);
         let note_height = lines_height(&layout.note) + 2;
         let row_heights: Vec<_> =

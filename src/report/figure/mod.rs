@@ -4,7 +4,7 @@
 //! The figures of studies, which are also meant for print, are drawn with the `plotters` crate.
 
 #[cfg(feature = "figures")]
-mod backlog_cells;
+pub(crate) mod backlog_cells;
 pub mod bars;
 #[cfg(feature = "figures")]
 mod curve_labels;
@@ -15,14 +15,10 @@ pub mod curves;
 pub mod deviations;
 pub mod distributions;
 #[cfg(feature = "figures")]
-pub(crate) mod failover;
-#[cfg(feature = "figures")]
-mod grid;
+pub(crate) mod grid;
 #[cfg(feature = "figures")]
 pub mod intervals;
 pub mod outages;
-#[cfg(feature = "figures")]
-mod outcome_cells;
 pub mod over_time;
 #[cfg(feature = "figures")]
 mod row_plot;

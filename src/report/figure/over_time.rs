@@ -131,7 +131,7 @@ fn wall_clock_ticks(axis: TimeAxis, max_intervals: f64) -> Option<Vec<(f64, Stri
 /// Returns ticks at round times, each as seconds since the start of the run and a label. They
 /// divide `axis` into at most `max_intervals` intervals. Labels are wall-clock times if possible,
 /// and elapsed times otherwise.
-pub(in crate::report) fn time_ticks(axis: TimeAxis, max_intervals: f64) -> Vec<(f64, String)> {
+pub(crate) fn time_ticks(axis: TimeAxis, max_intervals: f64) -> Vec<(f64, String)> {
     let elapsed_ticks = || {
         let long_steps = LONG_TICK_DAYS.into_iter().map(|days| f64::from(days) * 86_400.0);
         let steps = TICK_STEPS.into_iter().map(f64::from).chain(long_steps);

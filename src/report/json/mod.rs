@@ -1,11 +1,8 @@
 //! Renders the results of the `run`, `compare`, `plan` and `failover` commands as JSON for scripts.
 //! `docs/reports.md` describes the fields.
 
-pub(crate) mod failover;
-pub(crate) mod plan;
 pub(crate) mod run;
 pub(crate) mod study;
-mod year;
 
 use serde_json::{Value as Json, json};
 
@@ -19,7 +16,7 @@ pub(crate) fn pretty_print(document: &Json) -> String {
 }
 
 /// Adds `warnings` to `document`, if there are any.
-fn with_warnings(mut document: Json, warnings: &[String]) -> Json {
+pub(crate) fn with_warnings(mut document: Json, warnings: &[String]) -> Json {
     if !warnings.is_empty() {
         document["warnings"] = json!(warnings);
     }
@@ -27,17 +24,17 @@ fn with_warnings(mut document: Json, warnings: &[String]) -> Json {
 }
 
 /// Names the way in which the runs' values of `metric` are combined.
-fn estimator_name(metric: &str) -> &'static str {
+pub(crate) fn estimator_name(metric: &str) -> &'static str {
     if metrics::weight_of(metric).is_some() { "pooled" } else { "mean of runs" }
 }
 
 /// Rounds `value` to ten significant digits, dropping the digits that differ between platforms.
-pub(super) fn round_portably(value: f64) -> f64 {
+pub(crate) fn round_portably(value: f64) -> f64 {
     format!("{value:.9e}").parse().expect("a formatted float parses back")
 }
 
 /// Returns `[low, high]`, or `null` if there is no interval.
-pub(super) fn interval_json(interval: Option<Interval>) -> Json {
+pub(crate) fn interval_json(interval: Option<Interval>) -> Json {
     interval.map_or(Json::Null, |it| json!([round_portably(it.low), round_portably(it.high)]))
 }
 

@@ -57,7 +57,7 @@ fn gap_json(plan: &StudyPlan, gap: &Gap) -> Json {
     object
 }
 
-pub(super) fn difference_json(difference: Difference, better: Option<Better>) -> Json {
+pub(crate) fn difference_json(difference: Difference, better: Option<Better>) -> Json {
     json!({
         "mean": round_portably(difference.value),
         "interval": interval_json(difference.interval),

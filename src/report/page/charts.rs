@@ -9,13 +9,13 @@ use crate::report::file_names::PART_SUFFIX;
 
 /// The part of a page's width that a chart takes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Width {
+pub(crate) enum Width {
     Half,
     Full,
 }
 
 /// Renders the chart that `draw` makes for any size, if there is one. `figures` are the files to link to.
-pub(super) fn render_responsive(
+pub(crate) fn render_responsive(
     draw: &dyn Fn(Size) -> Option<Chart>,
     width: Width,
     figures: &[Figure],

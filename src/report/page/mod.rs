@@ -9,16 +9,11 @@
 
 pub(crate) mod animation;
 pub mod campaign;
-pub(crate) mod capacity;
-pub(crate) mod capacity_charts;
 pub(crate) mod causes;
 #[cfg(feature = "figures")]
-mod charts;
+pub(crate) mod charts;
 pub mod checks;
 mod delivery_times;
-pub(crate) mod designs;
-#[cfg(feature = "figures")]
-pub(crate) mod failover;
 pub(crate) mod load_balance;
 pub mod mutants;
 pub mod run;
@@ -29,7 +24,6 @@ pub mod sequence;
 pub mod study;
 mod timeline;
 pub mod violation;
-mod year;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
@@ -55,7 +49,7 @@ pub(crate) const WHAT_IF_FILE: &str = "what-if.html";
 const STYLE: &str = include_str!("page.css");
 
 /// Lets readers save charts as PNG.
-const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
+pub(crate) const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
 
 /// Wraps `body` in an HTML document, adding the PNG export script if `body` has a PNG link.
 fn render_page(title: &str, body: &Markup) -> String {
@@ -100,7 +94,7 @@ pub(crate) fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -
 /// Renders a page's header. From top to bottom, it shows `context_line` (what the page is about,
 /// such as the scenario's title and the policy), the `headline`, the `lead` paragraph, and up to
 /// four key figures. Each key figure is a value and a label.
-fn page_header(
+pub(crate) fn page_header(
     context_line: &Markup,
     headline: &str,
     lead: &str,
@@ -131,7 +125,7 @@ fn bind_numbers_to_units(text: &str) -> String {
 }
 
 /// Renders a sentence in which keys and options stand in backticks.
-fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Markup {
     let parts: Vec<_> = text.split('`').collect();
     if parts.len().is_multiple_of(2) {
         return html! { (text) };
@@ -146,12 +140,12 @@ pub(crate) fn render_warning(caveat: &str) -> Markup {
 }
 
 /// Renders a link from the top of a page to its warnings, which stand below the first charts.
-fn warnings_link(count: usize) -> Markup {
+pub(crate) fn warnings_link(count: usize) -> Markup {
     html! { @if count > 0 { span { a href="#warnings" { (pluralise(count as u64, "warning", "warnings")) } } } }
 }
 
 /// Renders the `diagram` of the site under a heading.
-fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
+pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
     html! { figure #site {
         h2 { "The site" }
         @if !caption.is_empty() { p { (caption) } }
@@ -161,12 +155,12 @@ fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
 }
 
 /// Renders the diagrams of several sites side by side, each under its name.
-fn site_figures(sites: &[(String, Diagram)]) -> Markup {
+pub(crate) fn site_figures(sites: &[(String, Diagram)]) -> Markup {
     html! { div.grid.sites { @for (name, diagram) in sites { figure { h2 { (name) } (diagram.to_html()) } } } }
 }
 
 /// Renders a check mark or a cross.
-fn status_icon(is_good: bool) -> Markup {
+pub(crate) fn status_icon(is_good: bool) -> Markup {
     let (colour, symbol, label) =
         if is_good { ("good", "✓", "OK") } else { ("bad", "✕", "problem") };
     html! { span.sign.(colour) role="img" aria-label=(label) { (symbol) } }
@@ -190,13 +184,13 @@ fn captioned_chart(
 }
 
 /// Renders a link to the what-if page, if that page is among `files`.
-fn what_if_link(files: &[&str]) -> Markup {
+pub(crate) fn what_if_link(files: &[&str]) -> Markup {
     html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
 }
 
 /// Renders `body` in a `<details>` element that is initially collapsed. `hint` is secondary text
 /// after the `summary`.
-fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
+pub(crate) fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
     html! { details { summary { (summary) " " span { (hint) } } div { (body) } } }
 }
 
@@ -236,7 +230,10 @@ fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Ma
 }
 
 /// Renders a table with names in the first column and numbers in the others.
-fn numeric_table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> Markup {
+pub(crate) fn numeric_table(
+    headings: &[&str],
+    rows: impl IntoIterator<Item = Vec<String>>,
+) -> Markup {
     html! {
         div.wide {
             table {
@@ -253,7 +250,7 @@ fn numeric_table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>)
 
 /// Renders a description of how a page was produced: the command line, the version, the input's
 /// hash, any further `notes`, and links to `files`.
-fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
+pub(crate) fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
     html! {
         // Stored commands have the option's older name.
         pre { (command.line().replace(" --rules ", " --policy ")) " --report DIR" }

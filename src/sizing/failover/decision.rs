@@ -15,8 +15,8 @@ use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
 use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
-use crate::report::failover::describe_unreachable;
 use crate::scenario::{LoadedScenario, display_policy_name};
+use crate::sizing::report::failover::describe_unreachable;
 
 impl FailoverRequest {
     /// Searches for a design, which is meant for `file`. If the search is cancelled, it is the best

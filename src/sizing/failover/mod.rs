@@ -18,9 +18,9 @@ use crate::record::file_changes::FileChanges;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::with_patent_name;
-use crate::report::json;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
+use crate::sizing::report::json::failover;
 use crate::study_store::run_log;
 
 /// The result of [`Analysis::failover`].
@@ -71,12 +71,7 @@ impl Failover {
 
     pub(crate) fn render_json(&self) -> String {
         let comparison = self.comparison();
-        json::failover::render(
-            self.findings(),
-            self.decision.as_ref(),
-            comparison.as_ref(),
-            &self.file,
-        )
+        failover::render(self.findings(), self.decision.as_ref(), comparison.as_ref(), &self.file)
     }
 
     /// Returns those of the last file.

@@ -8,11 +8,13 @@ use crate::record::capacity::CapacityPlan;
 use crate::record::designs::DesignPlan;
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
-use crate::report::capacity::{self, advice, days, summary};
 use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
-use crate::report::{format, json, sizing};
+use crate::report::{format, json};
 use crate::scenario::LoadedScenario;
+use crate::sizing::report::capacity::{self, advice, days, summary};
+use crate::sizing::report::json::plan;
+use crate::sizing::report::sizing;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Answer {
@@ -62,7 +64,7 @@ impl Plan {
 
     pub(crate) fn render_json(&self) -> String {
         let mut document = self.answer.to_json(self.revision);
-        json::plan::add_advice(&mut document, &self.advice);
+        plan::add_advice(&mut document, &self.advice);
         json::pretty_print(&document)
     }
 
@@ -129,18 +131,13 @@ impl Answer {
 
     fn to_json(&self, revision: u32) -> Json {
         match self {
-            Self::Capacity(plan) => json::plan::plan_json(revision, plan),
-            Self::Designs(plan) => json::plan::designs_json(revision, plan),
+            Self::Capacity(plan) => plan::plan_json(revision, plan),
+            Self::Designs(plan) => plan::designs_json(revision, plan),
             Self::KeySearch(search) => {
                 let KeySearch { sizing, as_written, busy_day, warnings, page, .. } = &**search;
-                let own = json::plan::search_json(
-                    revision,
-                    sizing,
-                    as_written,
-                    busy_day.as_ref(),
-                    warnings,
-                );
-                json::plan::with_page(own, page.as_ref().map(|page| page.to_json(revision)))
+                let own =
+                    plan::search_json(revision, sizing, as_written, busy_day.as_ref(), warnings);
+                plan::with_page(own, page.as_ref().map(|page| page.to_json(revision)))
             }
         }
     }

@@ -5,13 +5,13 @@ use crate::experiment::capacity::CapacityRequest;
 use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
 use crate::record::plan_advice::PlanAdvice;
-use crate::report::capacity::costs;
-use crate::report::capacity::details::{
+use crate::report::origin::Command;
+use crate::sizing::report::capacity::costs;
+use crate::sizing::report::capacity::details::{
     self, describe_formula, describe_headroom, describe_main_wait, describe_peak_hours,
 };
-use crate::report::capacity::verdict::{self, describe_needed};
-use crate::report::origin::Command;
-use crate::report::page::capacity::{ScenarioSource, html};
+use crate::sizing::report::capacity::verdict::{self, describe_needed};
+use crate::sizing::report::page::capacity::{ScenarioSource, html};
 use crate::tests::size::quick_or_full;
 use crate::units::Span;
 

@@ -4,8 +4,8 @@ use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
 use crate::experiment::cases::RelaxedBatches;
 use crate::record::batch_advice::BatchAdvice;
-use crate::report::capacity::format_capacity;
 use crate::scenario::unquote;
+use crate::sizing::report::capacity::format_capacity;
 
 impl PlanSearch<'_> {
     /// Returns the advice, if following it gives a smaller design than `plan`.

@@ -45,12 +45,12 @@ use crate::record::designs::EquipmentPrices;
 use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity::{format_capacity, parts as part_wording};
-use crate::report::failover::set_options;
 use crate::report::format::join_with_and;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::sizing::released::{self, ReleasedRequirements, SavedRuns};
+use crate::sizing::report::capacity::{format_capacity, parts as part_wording};
+use crate::sizing::report::failover::set_options;
 use crate::study_store::journal::read_headers;
 use crate::units::{Span, Time};
 

@@ -8,8 +8,8 @@ use crate::experiment::failover::proposal::PlanDesigner;
 use crate::record::capacity::SituationKind;
 use crate::record::plan_advice::{PlanAdvice, PresentSite};
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity::advice::describe_present;
 use crate::scenario::LoadedScenario;
+use crate::sizing::report::capacity::advice::describe_present;
 
 const PURPOSE: &str = "is the site enough as it is?";
 

@@ -12,12 +12,13 @@ use crate::cli::study::output::report_location;
 use crate::record::failover::FailoverFindings;
 use crate::record::failover_comparison::FailoverComparison;
 use crate::report::diagram::Diagram;
-use crate::report::failover::{csv, render_text, render_warnings, summary};
 use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
 use crate::report::origin::Command;
 use crate::report::page;
-use crate::report::page::failover::ComparisonView;
 use crate::sizing::released::SavedProposal;
+use crate::sizing::report::failover::{csv, render_text, render_warnings, summary};
+use crate::sizing::report::page::failover;
+use crate::sizing::report::page::failover::ComparisonView;
 use crate::study_store::result_files::ResultFiles;
 
 /// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is
@@ -105,14 +106,7 @@ pub(super) fn stage_page(
             .site()
             .with_overrides(decision.map_or(&[], |decision| &decision.proposal.set))?;
         let sites = [&result.baselines[0], &changed.scenario];
-        page::failover::files(
-            result.findings(),
-            decision,
-            view.as_ref(),
-            sites,
-            &result.file,
-            command,
-        )
+        failover::files(result.findings(), decision, view.as_ref(), sites, &result.file, command)
     };
     if let Some(ComparisonView { comparison, figures }) = &view {
         results.stage(csv::COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;

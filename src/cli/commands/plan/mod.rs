@@ -20,9 +20,10 @@ use crate::cli::study::StudyArguments;
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::output::report_location;
 use crate::report::page;
-use crate::report::page::capacity::ScenarioSource;
 use crate::scenario::LoadedScenario;
 use crate::sizing::plan::{Answer, parse_span};
+use crate::sizing::report::page::capacity::ScenarioSource;
+use crate::sizing::report::page::{capacity, designs};
 use crate::sizing::what_if::PageInput;
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
@@ -219,12 +220,8 @@ impl Plan {
             report.add_text(page::WHAT_IF_FILE, &page)?;
         }
         report.finish(&[], |(command, files)| match answer {
-            Some(Answer::Capacity(plan)) => {
-                page::capacity::html(plan, advice, &source, command, files)
-            }
-            Some(Answer::Designs(plan)) => {
-                page::designs::html(plan, advice, &source, command, files)
-            }
+            Some(Answer::Capacity(plan)) => capacity::html(plan, advice, &source, command, files),
+            Some(Answer::Designs(plan)) => designs::html(plan, advice, &source, command, files),
             _ => unreachable!("the request asks for a page"),
         })
     }

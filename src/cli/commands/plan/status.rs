@@ -4,8 +4,8 @@ use crate::cli::exit::{Exit, Failure};
 use crate::record::capacity::{CapacityPlan, Remedy, SituationKind};
 use crate::record::designs::Design;
 use crate::record::sizing::TargetVerdict;
-use crate::report::capacity;
 use crate::sizing::plan::{Answer, Plan};
+use crate::sizing::report::capacity;
 
 pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
     let condition = if advice.settings.is_some() { " without the free change" } else { "" };

@@ -34,13 +34,13 @@ pub(in crate::report) const MAX_SHOWN: usize = 12;
 
 /// A chart, as one SVG document for each part.
 pub(crate) struct Chart {
-    pub(in crate::report) name: String,
-    pub(in crate::report) title: String,
-    pub(in crate::report) caption: &'static str,
+    pub(crate) name: String,
+    pub(crate) title: String,
+    pub(crate) caption: &'static str,
     /// What the chart shows about this study. On a page, it takes the place of the caption.
-    pub(in crate::report) finding: Option<String>,
-    pub(in crate::report) data_file: &'static str,
-    pub(in crate::report) parts: Vec<String>,
+    pub(crate) finding: Option<String>,
+    pub(crate) data_file: &'static str,
+    pub(crate) parts: Vec<String>,
 }
 
 impl Chart {

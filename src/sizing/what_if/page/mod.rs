@@ -16,12 +16,12 @@ use maud::{Markup, html};
 use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report;
-use crate::report::capacity::{
+use crate::report::format;
+use crate::sizing::report::capacity::{
     RunClock, TargetLabels, details, format_approx, format_questions, rate_period, verdict,
 };
-use crate::report::format;
-use crate::report::page::capacity::{concat_paths, render_target_result, waits_table};
-use crate::report::page::capacity_charts::{hourly_usage_chart, target_chart};
+use crate::sizing::report::page::capacity::{concat_paths, render_target_result, waits_table};
+use crate::sizing::report::page::capacity_charts::{hourly_usage_chart, target_chart};
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;

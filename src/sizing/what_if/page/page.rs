@@ -3,8 +3,8 @@
 
 use maud::{PreEscaped, html};
 
-use crate::report::page::capacity::STYLE as CAPACITY_STYLE;
 use crate::report::page::render_page_with_head;
+use crate::sizing::report::page::capacity::STYLE as CAPACITY_STYLE;
 
 const STYLE: &str = include_str!("style.css");
 const SCRIPT: &str = include_str!("page.js");

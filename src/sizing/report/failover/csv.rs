@@ -1,0 +1,125 @@
+//! The findings of `faxsim failover` as CSV.
+
+use std::io::Write;
+
+use csv::{Result, Writer};
+
+use crate::record::failover::{FailoverFindings, HarmEstimates, Impact};
+use crate::record::failover_comparison::FailoverComparison;
+use crate::report::csv::text_cell;
+use crate::report::json::round_portably;
+use crate::sizing::report::json::plan::verdict_name;
+
+pub(crate) const COMPARISON_FILE: &str = "comparison.csv";
+pub(crate) const COMPARED_BACKLOG_FILE: &str = "comparison-backlog.csv";
+
+fn number(value: f64) -> String {
+    round_portably(value).to_string()
+}
+
+/// Writes one row for each policy and failure. The recovery time is empty if the backlog had not
+/// cleared by the end.
+pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    let mut headings = ["rules", "part", "single_point"].map(str::to_owned).to_vec();
+    for name in HarmEstimates::NAMES {
+        headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
+    }
+    headings.extend(["downtime_s", "peak_backlog", "recovery_s", "verdict"].map(str::to_owned));
+    headings.push("outage_from_s".to_owned());
+    let has_copies = findings
+        .policies
+        .iter()
+        .flat_map(|policy| &policy.failures)
+        .any(|failure| failure.copied_from.is_some());
+    headings.extend(has_copies.then(|| "copied_from".to_owned()));
+    writer.write_record(&headings)?;
+    for policy in &findings.policies {
+        for failure in &policy.failures {
+            let impact = &failure.impact;
+            let mut row =
+                vec![policy.policy.to_owned(), failure.name(), impact.stops_service().to_string()];
+            for count in impact.faxes.all() {
+                let (low, high) = count.interval.map(|it| (it.low, it.high)).unzip();
+                row.extend(
+                    [Some(count.value), low, high].map(|it| it.map(number).unwrap_or_default()),
+                );
+            }
+            row.extend([impact.service_stop, impact.peak_backlog.value].map(number));
+            row.push(impact.recovery.map(|it| number(it.value)).unwrap_or_default());
+            row.push(impact.verdict().map(verdict_name).unwrap_or_default().to_owned());
+            row.push(number(impact.outage.from.as_secs_f64()));
+            row.extend(has_copies.then(|| failure.copied_from.clone().unwrap_or_default()));
+            writer.write_record(&row)?;
+        }
+    }
+    Ok(writer.flush()?)
+}
+
+/// Writes the mean backlog over time under the first policy. The part is empty in the rows of the
+/// runs without a failure.
+pub(crate) fn backlog(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    writer.write_record(["part", "from_s", "backlog"])?;
+    let (main, measured) = (findings.main(), findings.measured);
+    let failures = main.failures.iter().map(|failure| (failure.name(), &failure.impact));
+    for (part, impact) in failures.chain([(String::new(), &main.baseline)]) {
+        for (from, mean) in impact.backlog_over(measured) {
+            writer.write_record([&part, &number(from), &number(mean)])?;
+        }
+    }
+    Ok(writer.flush()?)
+}
+
+/// The first columns of the tables of a comparison. Without a failure, only the alternative is given.
+const COMPARISON_KEYS: [&str; 3] = ["alternative", "part", "outage_from_s"];
+
+/// Returns the [`COMPARISON_KEYS`] of every impact. One of several identical parts stands for all.
+fn compared_impacts<'a>(
+    comparison: &FailoverComparison<'a>,
+) -> Vec<([String; 3], &'a FailoverFindings, &'a Impact)> {
+    let mut rows = Vec::new();
+    for failure in &comparison.failures {
+        for (alternative, impact) in comparison.alternatives.iter().zip(&failure.impacts) {
+            let Some(impact) = *impact else { continue };
+            let outage = failure
+                .names
+                .first()
+                .map(|part| (part.clone(), number(impact.outage.from.as_secs_f64())));
+            let (part, from) = outage.unwrap_or_default();
+            rows.push(([text_cell(&alternative.name), part, from], alternative.findings, impact));
+        }
+    }
+    rows
+}
+
+/// Writes the total counts of each alternative in each failure.
+pub(crate) fn comparison(comparison: &FailoverComparison<'_>, out: &mut dyn Write) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    let mut headings = COMPARISON_KEYS.map(str::to_owned).to_vec();
+    for name in super::tables::COUNT_HEADINGS {
+        headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
+    }
+    writer.write_record(&headings)?;
+    for (keys, _, impact) in compared_impacts(comparison) {
+        let counts =
+            (0..HarmEstimates::NAMES.len()).flat_map(|count| impact.total_with_bounds(count));
+        writer.write_record(keys.into_iter().chain(counts.map(number)))?;
+    }
+    Ok(writer.flush()?)
+}
+
+/// Writes the mean backlog over time of each alternative in each failure.
+pub(crate) fn compared_backlog(
+    comparison: &FailoverComparison<'_>,
+    out: &mut dyn Write,
+) -> Result<()> {
+    let mut writer = Writer::from_writer(out);
+    writer.write_record(COMPARISON_KEYS.into_iter().chain(["from_s", "backlog"]))?;
+    for (keys, findings, impact) in compared_impacts(comparison) {
+        for (from, mean) in impact.backlog_over(findings.measured) {
+            writer.write_record(keys.iter().chain(&[from, mean].map(number)))?;
+        }
+    }
+    Ok(writer.flush()?)
+}

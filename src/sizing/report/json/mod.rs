@@ -1,0 +1,5 @@
+//! The results of `plan` and `failover` as JSON.
+
+pub(crate) mod failover;
+pub(crate) mod plan;
+mod year;

@@ -1,0 +1,10 @@
+//! Renders the results of `plan` and `failover`. These modules only format plain data.
+
+pub(crate) mod batch_advice;
+pub(crate) mod capacity;
+pub(crate) mod failover;
+pub(crate) mod figure;
+pub(crate) mod json;
+pub(crate) mod page;
+pub mod sizing;
+pub(crate) mod year;

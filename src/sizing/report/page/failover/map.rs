@@ -1,0 +1,101 @@
+//! Colours the diagram of the site by the harm that the failure of each part does.
+
+use super::anchor;
+use crate::ordering::CompactMap;
+use crate::record::failover::{FailureFinding, PolicyFindings, failure_title, is_above_zero};
+use crate::report::chart::svg::LegendEntry;
+use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
+use crate::report::format;
+use crate::scenario::Scenario;
+use crate::sizing::report::failover::describe_harm;
+
+const TITLE: &str = "Additional faxes undelivered / late if a part fails";
+
+/// The rank and finding of each part that was tried or has an identical one that was.
+struct HarmByPart<'a> {
+    findings: CompactMap<String, (usize, &'a FailureFinding)>,
+    most_harmed: f64,
+    /// Whether the page has a chart for each failure.
+    has_charts: bool,
+}
+
+/// The map of a changed site has the scale of the `original` one.
+pub(super) fn draw(
+    findings: &PolicyFindings,
+    original: Option<&PolicyFindings>,
+    scenario: &Scenario,
+) -> Diagram {
+    let earlier = original
+        .iter()
+        .flat_map(|original| &original.failures)
+        .filter(|failure| !failure.is_pair());
+    let most_harmed = earlier.map(|failure| failure.impact.harmed_faxes()).fold(1.0, f64::max);
+    let mut harm =
+        HarmByPart { findings: CompactMap::new(), most_harmed, has_charts: original.is_none() };
+    let singles = findings.failures.iter().enumerate().filter(|(_, it)| !it.is_pair());
+    for (rank, failure) in singles {
+        harm.most_harmed = harm.most_harmed.max(failure.impact.harmed_faxes());
+        harm.findings.extend(failure.all_names().map(|name| (name, (rank, failure))));
+    }
+    let mut legend = vec![
+        LegendEntry::swatch("bad", "undelivered faxes"),
+        LegendEntry::swatch("help", "late faxes or other harm"),
+    ];
+    if findings.single_points().next().is_some() {
+        legend.push(LegendEntry::cross("single point of failure"));
+    }
+    Diagram::new(
+        &Wiring::of_scenario(scenario),
+        TITLE,
+        &|kind, names| harm.marks(kind, names),
+        legend,
+    )
+}
+
+impl HarmByPart<'_> {
+    fn marks(&self, kind: Kind, names: &[&str]) -> Vec<Mark> {
+        // Each is a label, and the suffix of the part's name.
+        let parts: &[_] = match kind {
+            Kind::Server => &[("server", ""), ("disk", ".storage"), ("modem", ".unit")],
+            Kind::Queue => &[("queue", ""), ("disk", ".storage")],
+            Kind::Lan
+            | Kind::Bridge
+            | Kind::Trunk
+            | Kind::Balancer
+            | Kind::Client
+            | Kind::Domain => &[("", "")],
+            Kind::Pstn => &[],
+        };
+        parts.iter().filter_map(|&(label, suffix)| self.worst_mark(label, names, suffix)).collect()
+    }
+
+    /// Returns the mark of the group's worst member, or `None` if no member was tried.
+    fn worst_mark(&self, label: &'static str, names: &[&str], suffix: &str) -> Option<Mark> {
+        let tried =
+            names.iter().filter_map(|name| self.findings.get_key_value(&format!("{name}{suffix}")));
+        let (name, &(rank, FailureFinding { impact, .. })) =
+            tried.min_by_key(|(_, (rank, failure))| (!failure.impact.stops_service(), *rank))?;
+        // The square root keeps small harms visible beside a large one.
+        let opacity = 0.12 + 0.5 * (impact.harmed_faxes() / self.most_harmed).sqrt();
+        let colour = if is_above_zero(&impact.faxes.missed) { "bad" } else { "help" };
+        let [undelivered, late] =
+            [impact.faxes.missed, impact.faxes.late].map(|it| format::number(it.value));
+        let sign = if impact.stops_service() { "✕ " } else { "" };
+        let mut tooltip = format!("{}: {}", failure_title(name), describe_harm(impact));
+        let has_unreadable = impact.unreadable >= 1.0;
+        if has_unreadable {
+            tooltip = format!(
+                "{tooltip}; {} received faxes unreadable",
+                format::number(impact.unreadable)
+            );
+        }
+        Some(Mark {
+            label,
+            figure: format!("{sign}{undelivered} / {late}"),
+            shade: (impact.is_harmful() || has_unreadable).then_some((colour, opacity)),
+            is_outlined: impact.stops_service(),
+            tooltip: Some(tooltip),
+            anchor: self.has_charts.then(|| anchor(rank)),
+        })
+    }
+}

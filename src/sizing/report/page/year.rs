@@ -1,0 +1,16 @@
+//! The section of a page that shows an average year of random failures.
+
+use maud::{Markup, html};
+
+use crate::record::year::Year;
+use crate::report::page::numeric_table;
+use crate::sizing::report::year::{COLUMNS, HEADING, notes, rows, summary};
+
+pub(super) fn section(year: &Year) -> Markup {
+    html! { section #year {
+        h2 { (HEADING) }
+        p { (summary(year).join(" ")) }
+        @if year.downtime.is_ok() { (numeric_table(&COLUMNS, rows(year))) }
+        p.pale { (notes(year).join(" ")) }
+    } }
+}

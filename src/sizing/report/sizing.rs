@@ -1,0 +1,267 @@
+//! Renders the result of a sizing search: the minimum value of a parameter that meets the targets.
+
+use std::fmt::Write as _;
+
+use anstyle::Style;
+
+use crate::record::failover::failure_title;
+use crate::record::metrics::with_preferred_names;
+use crate::record::sizing::{
+    AnalyticEstimates, POOLED_SUFFIX, ServerOutage, Sizing, SizingTrial, TargetVerdict,
+};
+use crate::report::comparison::format_estimate;
+use crate::report::format;
+use crate::report::tables::render_table;
+use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+
+/// Renders the result, a table of the values tried, and any estimates from formulas and rules of
+/// thumb.
+pub fn text(sizing: &Sizing) -> String {
+    text_with_notes(sizing, "", "")
+}
+
+/// Like [`text`], with `warnings` directly below the result and `notes` above the table.
+pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
+    let target = with_preferred_names(&sizing.target);
+    let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;
+    // `tried` has one entry (a trial) for each value tried and each target.
+    let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
+    if !is_single_target || sizing.outage.is_some() {
+        text += &describe_limiting_targets(sizing);
+    }
+    if let Some(outage) = &sizing.outage {
+        text += &describe_outage(outage);
+    }
+    text += notes;
+    text.push('\n');
+    text += &tried_values_table(sizing, is_single_target);
+    if sizing.tried.iter().any(|trial| trial.met == TargetVerdict::Undecided) {
+        text += "± is the 95 % confidence interval of one mean. Verdicts use a wider margin, so that all hold jointly.\n";
+    }
+    if let Some(estimates) = &sizing.others {
+        text.push('\n');
+        let resource = if sizing.path.ends_with(".channels") { "channels" } else { "lines" };
+        text += &describe_analytic_estimates(estimates, resource);
+    }
+    text
+}
+
+/// Returns "the minimum" if no value lies between one that is `too_small` and one that is `enough`,
+/// and a weaker phrase otherwise.
+pub(super) fn name_minimum(too_small: &str, enough: &str) -> &'static str {
+    if let (Ok(missing), Ok(meeting)) = (too_small.parse::<f64>(), enough.parse::<f64>())
+        && missing > meeting
+    {
+        return "the highest of the values given";
+    }
+    let are_adjacent = match (too_small.parse::<i64>(), enough.parse::<i64>()) {
+        (Ok(too_small), Ok(enough)) => too_small.abs_diff(enough) == 1,
+        // Quantities and fractions have values in between. Names do not.
+        _ => !enough.contains(|it: char| it.is_ascii_digit()),
+    };
+    if are_adjacent { "the minimum" } else { "the smallest of the values given" }
+}
+
+/// Returns the result in plain sentences. Several targets are left to a table.
+pub(super) fn minimum_sentences(sizing: &Sizing) -> Vec<String> {
+    let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
+    let target = if is_single_target {
+        with_preferred_names(&sizing.target)
+    } else {
+        "the targets".to_owned()
+    };
+    describe_minimum(sizing, &target, Style::new()).lines().map(str::to_owned).collect()
+}
+
+/// Describes the minimum value that meets `target`, as far as the runs determine it. `bold` marks it.
+fn describe_minimum(sizing: &Sizing, target: &str, bold: Style) -> String {
+    let Sizing { path, answer: min_sufficient, undecided, misses: max_insufficient, .. } = sizing;
+    let mut means = sizing.tried.iter().filter_map(|trial| trial.mean).peekable();
+    let confidence = if means.peek().is_some() && means.all(MeanEstimate::is_exact) {
+        "exact for this traffic".to_owned()
+    } else {
+        format!("{} % confidence", DEFAULT_CONFIDENCE * 100.0)
+    };
+    let Some(value) = min_sufficient else {
+        return format!(
+            "{bold}No value of {path} was shown to meet{bold:#} {target}.\nThis assumes that more is never worse, except where lines compete for channels.\n"
+        );
+    };
+    let describe_inconclusive = |lower_values: &str, value: &str| {
+        let verb = if undecided.len() == 1 { "is" } else { "are" };
+        format!(
+            "{bold}{path} = {value}{bold:#} meets {target} ({confidence}). The minimum may be lower: {lower_values} {verb} \
+             inconclusive.\n"
+        )
+    };
+    match (&undecided[..], max_insufficient) {
+        ([], Some(too_small)) => {
+            let minimum = name_minimum(too_small, value);
+            format!(
+                "{bold}{path} = {value}{bold:#} is {minimum} that meets {target} ({confidence}).\n"
+            )
+        }
+        ([], None) => format!(
+            "{bold}{path} = {value}{bold:#}, the smallest value in the range, meets {target} ({confidence}).\n"
+        ),
+        ([first, .., last], _) if undecided.len() > 3 => {
+            describe_inconclusive(&format!("{first} to {last}"), value)
+        }
+        _ => describe_inconclusive(&format::join_with_and(undecided), value),
+    }
+}
+
+/// Names the targets that rule out a smaller value. If server outages were simulated, also names
+/// the server whose failure is worst for each target at the smallest sufficient value.
+fn describe_limiting_targets(
+    Sizing { path, tried, answer: min_sufficient, misses: max_insufficient, .. }: &Sizing,
+) -> String {
+    let mut text = String::new();
+    for SizingTrial { value, target, without: failed_server, met: verdict, .. } in tried {
+        if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
+            let outage_clause = failed_server
+                .as_ref()
+                .map_or_else(String::new, |part| format!(" when {} is down", failure_title(part)));
+            let _ = writeln!(
+                text,
+                "Limiting target: {}, missed with {path} = {value}{outage_clause}.",
+                with_preferred_names(target)
+            );
+        }
+    }
+    for SizingTrial { value, target, without: failed_server, .. } in tried {
+        if let (true, Some(server)) = (Some(value) == min_sufficient.as_ref(), failed_server) {
+            let _ = writeln!(
+                text,
+                "Worst case for {} with {path} = {value}: {} fails.",
+                with_preferred_names(target),
+                failure_title(server)
+            );
+        }
+    }
+    text
+}
+
+/// Describes the server outage during which the targets must also be met.
+fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage) -> String {
+    let time_into_run = format::span(after.as_secs_f64());
+    let duration = duration.map_or_else(
+        || "until the end of the run".to_owned(),
+        |duration| format!("for {}", format::span(duration.as_secs_f64())),
+    );
+    format!(
+        "Each server in turn fails at {clock} ({time_into_run} into the run) and stays down {duration}.\n\
+         Targets must hold over the whole run and during the outage.\n"
+    )
+}
+
+/// Renders one row for each value tried and each target.
+fn tried_values_table(
+    Sizing { path, tried, outage, .. }: &Sizing,
+    is_single_target: bool,
+) -> String {
+    let mean_heading = match tried.first().map(display_scale) {
+        None | Some((_, "")) => "mean".to_owned(),
+        Some((_, unit)) => format!("mean in {unit}"),
+    };
+    let rows = tried.iter().map(|trial| {
+        let (factor, unit) = display_scale(trial);
+        let [mean_text, margin] = trial.mean.map_or_else(
+            || ["-".to_owned(), String::new()],
+            |mean| {
+                if unit == "s" && crate::record::service::is_unrecovered(mean.value) {
+                    return [format::span(mean.value), String::new()];
+                }
+                let scaled =
+                    |it: Interval| Interval { low: it.low * factor, high: it.high * factor };
+                format_estimate(mean.value * factor, mean.interval.map(scaled).as_ref(), "")
+            },
+        );
+        let verdict = match trial.met {
+            TargetVerdict::Yes => "met",
+            TargetVerdict::No if trial.mean.is_none() => "not met: most faxes never arrive",
+            TargetVerdict::No => "not met",
+            TargetVerdict::Undecided => "inconclusive",
+        };
+        let runs = trial.mean.map_or_else(|| "-".to_owned(), |mean| mean.count.to_string());
+        let (value, verdict) = (trial.value.clone(), verdict.to_owned());
+        let mut row = if is_single_target {
+            vec![value, mean_text, margin, runs, verdict]
+        } else {
+            vec![
+                value,
+                with_preferred_names(&trial.target),
+                mean_text,
+                margin,
+                unit.to_owned(),
+                runs,
+                verdict,
+            ]
+        };
+        // `without` is the server whose failure is the worst case.
+        row.extend(trial.without.as_deref().map(failure_title));
+        row
+    });
+    let (mut headings, numeric_columns) = if is_single_target {
+        (vec![path.as_str(), &mean_heading, "", "runs", ""], [1, 3])
+    // The columns without a heading hold the margin of error, the unit (if there are several
+    // targets)
+    // and the verdict.
+    } else {
+        (vec![path, "target", "mean", "", "", "runs", ""], [2, 5])
+    };
+    headings.extend(outage.as_ref().map(|_| "worst-case failure"));
+    render_table(headings, |column| numeric_columns.contains(&column), rows, None)
+}
+
+/// Returns the scale factor and unit for displaying a mean. A dimensionless metric (unit `1`) is
+/// shown as a percentage if the target's limit is written as a percentage.
+fn display_scale(trial: &SizingTrial) -> (f64, &'static str) {
+    match trial.unit {
+        "1" if trial.target.ends_with('%') => (100.0, "%"),
+        "1" => (1.0, ""),
+        unit => (1.0, unit),
+    }
+}
+
+/// Renders the estimates of formulas and rules of thumb. `resource` is "lines" or "channels".
+fn describe_analytic_estimates(estimates: &AnalyticEstimates, resource: &str) -> String {
+    let bold = Style::new().bold();
+    let AnalyticEstimates {
+        server,
+        own: server_load,
+        all: total_load,
+        other_lines,
+        holding: holding_time,
+        pages_a_minute: pages_per_minute,
+        ..
+    } = estimates;
+    let own_traffic = if *server_load > 0.0 {
+        format!("{server_load:.2} erlangs and {pages_per_minute:.2} pages per minute to {server}")
+    } else {
+        format!("none to {server} apart from any overflow")
+    };
+    let mut text = format!(
+        "{bold}Formulas and rules of thumb, for comparison{bold:#}\nOffered traffic: {own_traffic}, \
+         {total_load:.2} erlangs to all servers. Mean call duration: {}.\n",
+        format::span(*holding_time),
+    );
+    let rows = estimates.answers.iter().map(|(method, lines)| {
+        let required_text = lines.map_or_else(|| "none".to_owned(), |lines| lines.to_string());
+        vec![method.clone(), required_text]
+    });
+    text += &render_table(["", resource], |column| column == 1, rows, None);
+    if *other_lines > 0
+        && estimates.answers.iter().any(|(method, _)| method.ends_with(POOLED_SUFFIX))
+    {
+        let noun = if *other_lines == 1 { "line" } else { "lines" };
+        let _ = writeln!(
+            text,
+            "Pooled figures are in addition to the {other_lines} {noun} of the other servers."
+        );
+    }
+    if !estimates.differences.is_empty() {
+        let _ = writeln!(text, "These methods ignore: {}.", estimates.differences.join("; "));
+    }
+    text
+}
