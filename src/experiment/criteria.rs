@@ -323,7 +323,7 @@ impl Criteria {
     }
 
     /// Marks the checks of large batches, and the [minor hours](Self::mark_minor_hours) of an outage.
-    pub(super) fn prepare_for_screening(&mut self, scenario: &Scenario) {
+    pub(crate) fn prepare_for_screening(&mut self, scenario: &Scenario) {
         for check in 0..self.checks.len() {
             let source = FaxScope::of_metric(scenario, &self.probe_of(check).metric).source;
             let traffic = source.map(|source| &scenario.traffic[source]);

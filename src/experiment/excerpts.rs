@@ -64,7 +64,7 @@ impl ExcerptPlan {
 
     /// Covers every check that an excerpt can measure. Returns `None` if that leaves a target without
     /// any.
-    pub(super) fn for_all_targets(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
+    pub(crate) fn for_all_targets(scenario: &Scenario, criteria: &Criteria) -> Option<Self> {
         if has_rare_backlogs(scenario) || !scenario.has_separable_faxes() {
             return None;
         }

@@ -11,7 +11,6 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use super::baselines::BaselineCache;
 use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
-use super::proposal::{Remedy, RemedyList};
 use super::splicing::{Baseline, Replication};
 use crate::engine::chance;
 use crate::experiment::cases::CaseError;
@@ -32,6 +31,7 @@ use crate::scenario::{
     LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile, display_policy_name,
 };
 use crate::simulation::RunStopped;
+use crate::sizing::design::{Remedy, RemedyList};
 use crate::units::{Span, Time};
 
 /// A run with fewer faxes costs less than the checkpoints of its baseline.
@@ -99,7 +99,7 @@ pub(crate) struct FailoverDesign<'a> {
     pub(crate) remedies_each_kind_once: bool,
     /// Those of the scenario as written, before its run is shortened and its faults are removed.
     pub(crate) caveats: Vec<String>,
-    pub(super) policies: Vec<PolicyCases>,
+    pub(crate) policies: Vec<PolicyCases>,
     /// For each failure, the remedies under the first policy.
     remedies: Vec<Vec<RemedyCases>>,
     cases: Vec<Case>,
@@ -117,18 +117,18 @@ pub(super) type Cases = Vec<usize>;
 
 /// One policy's cases.
 #[derive(Debug)]
-pub(super) struct PolicyCases {
+pub(crate) struct PolicyCases {
     pub(super) policy: &'static str,
-    pub(super) baseline: Cases,
+    pub(crate) baseline: Cases,
     /// Pairs of the index of a failure and its cases.
-    pub(super) failures: Vec<(usize, Cases)>,
+    pub(crate) failures: Vec<(usize, Cases)>,
     /// Empty if every failure is simulated.
     lookalikes: Vec<Option<usize>>,
 }
 
 impl PolicyCases {
     /// Returns the position of an earlier failure whose sample includes the one at `position`.
-    pub(super) fn lookalike_of(&self, position: usize) -> Option<usize> {
+    pub(crate) fn lookalike_of(&self, position: usize) -> Option<usize> {
         *self.lookalikes.get(position)?
     }
 }
@@ -349,12 +349,12 @@ impl<'a> FailoverDesign<'a> {
     }
 
     /// Returns the case that has the `number`, or whose auxiliary runs do, and which of the two it is.
-    pub(super) const fn case_of(&self, number: usize) -> (usize, bool) {
+    pub(crate) const fn case_of(&self, number: usize) -> (usize, bool) {
         (number % self.cases.len(), number >= self.cases.len())
     }
 
     /// Returns the `--set` options of `case`.
-    pub(super) fn options(&self, case: usize) -> &[String] {
+    pub(crate) fn options(&self, case: usize) -> &[String] {
         &self.cases[case].set
     }
 
@@ -412,7 +412,7 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the position under the first policy of the failure of the part `name`, or of the identical
     /// one that stands for it.
-    pub(super) fn find_failure(&self, name: &str) -> Option<usize> {
+    pub(crate) fn find_failure(&self, name: &str) -> Option<usize> {
         let names = vec![name.to_owned()];
         let mut failures =
             self.policies[0].failures.iter().map(|(index, _)| &self.failures[*index]);
@@ -423,7 +423,7 @@ impl<'a> FailoverDesign<'a> {
         &self.measurements[self.cases[case].time]
     }
 
-    pub(super) fn criteria(&self, case: usize) -> &Criteria {
+    pub(crate) fn criteria(&self, case: usize) -> &Criteria {
         let measurement = self.measurement(case);
         // A remedy is judged only in its failure.
         if self.cases[case].baseline == case && case < self.failure_case_count {
@@ -435,7 +435,7 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the columns of a stored run that hold the values of `case`. Each outage time has its
     /// own.
-    pub(super) fn columns(&self, case: usize) -> Range<usize> {
+    pub(crate) fn columns(&self, case: usize) -> Range<usize> {
         let earlier = &self.measurements[..self.cases[case].time];
         let start = earlier.iter().map(Measurement::value_count).sum();
         start..start + self.measurement(case).value_count()

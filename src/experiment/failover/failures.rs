@@ -14,7 +14,7 @@ const PAIR: &str = "pair";
 pub(crate) struct Failure {
     /// One name as in `[[faults]]`, or two for a pair.
     pub(crate) names: Vec<String>,
-    pub(super) kind: &'static str,
+    pub(crate) kind: &'static str,
     pub(crate) parts: Vec<Part>,
     /// The `names` of the identical failures that this one stands for.
     pub(crate) identical: Vec<Vec<String>>,
@@ -22,7 +22,7 @@ pub(crate) struct Failure {
 
 impl Failure {
     /// Creates the failure of `parts`, which `[[faults]]` calls `name`.
-    pub(super) fn new(name: String, parts: Vec<Part>, scenario: &Scenario) -> Self {
+    pub(crate) fn new(name: String, parts: Vec<Part>, scenario: &Scenario) -> Self {
         let kind = match parts[..] {
             [part] if scenario.component(part).path() == name => match part {
                 Part::Server(id) if id == scenario.queue_id() => "shared queue",
@@ -36,14 +36,14 @@ impl Failure {
     }
 
     /// Returns whether the failure can occur under the scenario's policy.
-    pub(super) fn applies_to(&self, scenario: &Scenario) -> bool {
+    pub(crate) fn applies_to(&self, scenario: &Scenario) -> bool {
         let is_queue = |part: &Part| part.server() == Some(scenario.queue_id());
         let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.have_queue());
         has_queue || self.kind == DOMAIN_KIND || !self.parts.iter().any(is_queue)
     }
 
     /// Returns whether this is the failure of one part that has redundancy of its own.
-    pub(super) fn is_of_redundant_part(&self, scenario: &Scenario) -> bool {
+    pub(crate) fn is_of_redundant_part(&self, scenario: &Scenario) -> bool {
         self.kind != DOMAIN_KIND
             && matches!(self.parts[..], [part] if scenario.assumed_redundant().contains(&part))
     }
@@ -80,7 +80,7 @@ impl Failure {
 
 /// Returns the failure of each server, disk, fax unit, trunk, LAN, bridge and failure domain, and
 /// those of the shared queue and of the load balancers that have a place.
-pub(super) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
+pub(crate) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
     let servers = (0..scenario.servers.len()).flat_map(|index| {
         [Part::Server(index.into()), Part::Storage(index.into()), Part::Unit(index.into())]
     });

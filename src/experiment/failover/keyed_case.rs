@@ -13,8 +13,8 @@ pub(crate) struct KeyedCase<'d> {
     design: &'d FailoverDesign<'d>,
     /// The number of the case, or of its auxiliary runs.
     number: usize,
-    pub(super) key: String,
-    pub(super) scenario: Cow<'d, Scenario>,
+    pub(crate) key: String,
+    pub(crate) scenario: Cow<'d, Scenario>,
 }
 
 impl<'d> KeyedCase<'d> {

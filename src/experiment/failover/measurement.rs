@@ -31,10 +31,10 @@ const MAX_TRICKLE: f64 = 0.01;
 /// The definition of [`RunValues`].
 #[derive(Debug)]
 pub(crate) struct Measurement {
-    pub(super) criteria: Criteria,
+    pub(crate) criteria: Criteria,
     /// The criteria for the site without a failure, if they differ. Their probes extend those above.
     pub(super) normal: Option<Criteria>,
-    pub(super) outage: Window,
+    pub(crate) outage: Window,
     /// The indices of the probes for outgoing, incoming and any traffic.
     downtime_probes: [usize; 3],
     availability_probe: usize,
@@ -116,7 +116,7 @@ impl Measurement {
         })
     }
 
-    pub(super) fn normal_criteria(&self) -> &Criteria {
+    pub(crate) fn normal_criteria(&self) -> &Criteria {
         self.normal.as_ref().unwrap_or(&self.criteria)
     }
 

@@ -9,12 +9,11 @@
 //! - `proposal` lists the remedies, and searches for the cheapest changes with which the targets hold in every failure.
 
 mod baselines;
-mod design;
+pub(crate) mod design;
 pub(crate) mod failures;
 mod harm;
 mod keyed_case;
-mod measurement;
-pub(crate) mod proposal;
+pub(crate) mod measurement;
 mod splicing;
 
 use std::ops::Range;
@@ -196,7 +195,7 @@ pub(crate) fn analyse<E>(
 }
 
 /// An analysis in progress. Until it ends, findings are in the order of [`PolicyCases::failures`].
-struct Analysis<'a, 's, E> {
+pub(crate) struct Analysis<'a, 's, E> {
     design: &'a FailoverDesign<'a>,
     replications: u32,
     source: FailoverRuns<'s, E>,
@@ -208,7 +207,7 @@ struct Analysis<'a, 's, E> {
 }
 
 impl<'a, 's, E> Analysis<'a, 's, E> {
-    fn new(
+    pub(crate) fn new(
         design: &'a FailoverDesign<'a>,
         chosen: Option<u32>,
         source: FailoverRuns<'s, E>,
@@ -235,7 +234,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     }
 
     /// Chooses the times of some `failures`, and returns the runs at those that are always judged.
-    fn first_runs(&mut self, failures: &[[&Cases; 2]]) -> Result<Vec<(usize, u32)>, E> {
+    pub(crate) fn first_runs(&mut self, failures: &[[&Cases; 2]]) -> Result<Vec<(usize, u32)>, E> {
         self.execute("worst times", &pilot_runs_of(self.design, failures))?;
         let mut chosen = Vec::new();
         for &[cases, baseline] in failures {
@@ -271,7 +270,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(choice)
     }
 
-    fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
+    pub(crate) fn execute(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), E> {
         for &(case, number) in runs {
             // Short runs continue the numbers of their case.
             let case = if number > PILOT_RUNS { self.design.case_of(case).0 } else { case };
@@ -330,7 +329,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
 
     /// Returns the case with the worst of the outage times, and its impact. Each target has its
     /// worst result at any of the times that are judged.
-    fn worst_impact(
+    pub(crate) fn worst_impact(
         &mut self,
         cases: &Cases,
         baseline: Option<&Cases>,
@@ -374,7 +373,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
 
     /// Returns the finding of the failure at `position`. Lookalikes share one sample, which is that
     /// of the first. `earlier` has any findings of the first failures.
-    fn finding(
+    pub(crate) fn finding(
         &mut self,
         cases: &PolicyCases,
         position: usize,
@@ -417,7 +416,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         })
     }
 
-    fn policy_findings(&mut self, cases: &PolicyCases) -> Result<PolicyFindings, E> {
+    pub(crate) fn policy_findings(&mut self, cases: &PolicyCases) -> Result<PolicyFindings, E> {
         let (design, mut failures) = (self.design, Vec::new());
         for position in 0..cases.failures.len() {
             failures.push(self.finding(cases, position, &failures)?);

@@ -132,7 +132,7 @@ pub(super) fn has_redials(traffic: &Traffic) -> bool {
 }
 
 /// Returns whether the scenario has `[outgoing, incoming]` fax calls.
-pub(super) fn traffic_directions(scenario: &Scenario) -> [bool; 2] {
+pub(crate) fn traffic_directions(scenario: &Scenario) -> [bool; 2] {
     [scenario.active_traffic().any(is_outgoing), scenario.active_traffic().any(is_incoming)]
 }
 

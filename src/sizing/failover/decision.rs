@@ -7,7 +7,6 @@ use crate::analysis::store::RunStore;
 use crate::experiment::capacity::Situation;
 use crate::experiment::cases::{RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::failover::proposal::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::experiment::outage::Outage;
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
@@ -16,6 +15,7 @@ use crate::record::failover::FailoverFindings;
 use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, display_policy_name};
+use crate::sizing::design::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::sizing::report::failover::describe_unreachable;
 
 impl FailoverRequest {

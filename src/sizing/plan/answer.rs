@@ -3,7 +3,6 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
-use crate::experiment::failover::proposal::{add_changes, change_for};
 use crate::record::capacity::CapacityPlan;
 use crate::record::designs::DesignPlan;
 use crate::record::plan_advice::PlanAdvice;
@@ -12,6 +11,7 @@ use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
 use crate::report::{format, json};
 use crate::scenario::LoadedScenario;
+use crate::sizing::design::{add_changes, change_for};
 use crate::sizing::report::capacity::{self, advice, days, summary};
 use crate::sizing::report::json::plan;
 use crate::sizing::report::sizing;

@@ -5,11 +5,11 @@ use super::judge::SituationJudge;
 use crate::analysis::error::AnalysisError;
 use crate::experiment::capacity::assess;
 use crate::experiment::capacity::candidates::Candidates;
-use crate::experiment::failover::proposal::PlanDesigner;
 use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::designs::{Design, SizesByPart};
 use crate::record::proposal::Item;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::design::PlanDesigner;
 
 const PURPOSE: &str = "sizing each part";
 

@@ -15,7 +15,6 @@ use crate::experiment::capacity::designs::DesignRequest;
 use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::capacity::{outage_notes, plan_capacity};
 use crate::experiment::evaluation::{Judge, RunLimit};
-use crate::experiment::failover::proposal::change_for;
 use crate::experiment::formula::comparison;
 use crate::experiment::offered::PilotRuns;
 use crate::experiment::sizing::Search;
@@ -23,6 +22,7 @@ use crate::record::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetRe
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::report::format;
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
+use crate::sizing::design::change_for;
 use crate::sizing::report::capacity::summary::ResultColumn;
 use crate::sizing::report::capacity::{RunClock, details, verdict};
 use crate::study_store::manifest::StudyManifest;
