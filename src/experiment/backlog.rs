@@ -6,12 +6,12 @@ use crate::simulation::{Observer, TraceEvent};
 use crate::units::{Span, Time};
 
 /// The number of intervals in which the backlog is averaged.
-pub(super) const BACKLOG_INTERVALS: usize = 288;
+pub(crate) const BACKLOG_INTERVALS: usize = 288;
 
 /// The mean backlog in equal intervals of a window.
 #[derive(Clone, Debug)]
-pub(super) struct BacklogSeries {
-    pub(super) window: Window,
+pub(crate) struct BacklogSeries {
+    pub(crate) window: Window,
     level: u64,
     /// The time of the last change, in intervals since the start of the window.
     position: f64,
@@ -21,19 +21,19 @@ pub(super) struct BacklogSeries {
 }
 
 impl BacklogSeries {
-    pub(super) fn new(window: Window) -> Self {
+    pub(crate) fn new(window: Window) -> Self {
         Self { window, level: 0, position: 0.0, means: vec![0.0; BACKLOG_INTERVALS], peak: 0 }
     }
 
     /// Returns the start of each interval of `window`.
-    pub(super) fn interval_starts(window: Window) -> impl Iterator<Item = Time> {
+    pub(crate) fn interval_starts(window: Window) -> impl Iterator<Item = Time> {
         let length = u128::from(window.length().as_nanos());
         let start =
             move |index| Span::from_nanos((length * index / BACKLOG_INTERVALS as u128) as u64);
         (0..BACKLOG_INTERVALS as u128).map(move |index| window.from + start(index))
     }
 
-    pub(super) fn set(&mut self, now: Time, level: u64) {
+    pub(crate) fn set(&mut self, now: Time, level: u64) {
         let elapsed = now.clamp(self.window.from, self.window.until).since(self.window.from);
         let position =
             elapsed.as_secs_f64() / self.window.length().as_secs_f64() * BACKLOG_INTERVALS as f64;
@@ -46,13 +46,13 @@ impl BacklogSeries {
     }
 
     /// Returns the highest level between the previous call and `now`.
-    pub(super) fn take_peak(&mut self, now: Time) -> u64 {
+    pub(crate) fn take_peak(&mut self, now: Time) -> u64 {
         self.set(now, self.level);
         std::mem::take(&mut self.peak)
     }
 
     /// Returns the means, rounded to keep the journal short.
-    pub(super) fn finish(mut self) -> Vec<f64> {
+    pub(crate) fn finish(mut self) -> Vec<f64> {
         self.set(self.window.until, 0);
         self.means.iter().map(|mean| (mean * 100.0).round() / 100.0).collect()
     }

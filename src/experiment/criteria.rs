@@ -208,7 +208,7 @@ impl Criteria {
     }
 
     /// Adds the checks of all targets in `period`.
-    pub(super) fn add_period(&mut self, scenario: &Scenario, targets: &Targets, period: Period) {
+    pub(crate) fn add_period(&mut self, scenario: &Scenario, targets: &Targets, period: Period) {
         if let Some(add_released_checks) = targets.released_checks {
             return add_released_checks(self, scenario, targets, period);
         }
@@ -274,7 +274,7 @@ impl Criteria {
     }
 
     /// Adds the checks of all targets in a [repair hour](Scenario::repair_hour).
-    pub(super) fn add_repair_hour(&mut self, scenario: &Scenario, hour: Window) {
+    pub(crate) fn add_repair_hour(&mut self, scenario: &Scenario, hour: Window) {
         let is_known = |check: &TargetCheck| {
             check.is_of_repair && self.probes[check.value_probe].window == Some(hour)
         };
@@ -358,7 +358,7 @@ impl Criteria {
     }
 
     /// Returns these criteria with only the given `checks`.
-    pub(super) fn with_checks(&self, checks: Vec<TargetCheck>) -> Self {
+    pub(crate) fn with_checks(&self, checks: Vec<TargetCheck>) -> Self {
         Self { checks, ..self.clone() }
     }
 

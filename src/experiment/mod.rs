@@ -3,7 +3,7 @@
 //! (common random numbers), so all see the same arrivals, pages and faults. This module does no
 //! I/O.
 
-mod backlog;
+pub(crate) mod backlog;
 pub(crate) mod batches;
 pub mod busy_hour;
 pub(crate) mod capacity;
@@ -15,7 +15,6 @@ pub mod design;
 mod error;
 pub(crate) mod evaluation;
 pub(crate) mod excerpts;
-pub(crate) mod failover;
 pub mod findings;
 pub(crate) mod formula;
 pub mod in_order;
@@ -33,7 +32,6 @@ pub(crate) mod target_windows;
 pub mod theory;
 pub mod warm_up;
 pub mod workers;
-pub(crate) mod year;
 
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::sync::OnceLock;

@@ -3,6 +3,7 @@
 
 pub(crate) mod design;
 pub(crate) mod failover;
+pub(crate) mod failures;
 pub(crate) mod plan;
 pub(crate) mod released;
 pub(crate) mod report;

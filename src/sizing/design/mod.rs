@@ -59,12 +59,12 @@ pub(crate) use self::voice::VoiceGuard;
 use crate::experiment::capacity::missing_targets;
 use crate::experiment::cases::CaseError;
 use crate::experiment::evaluation::FaxBudget;
-use crate::experiment::failover::design::{FailoverDesign, FailureQuery};
 use crate::ordering::CompactMap;
 use crate::record::failover::PolicyFindings;
 use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_policy_name};
+use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
 
 /// Each design has its own outage times, so new cases could appear without end. The last design stands then,
 /// with whatever verdict confirmation gives it.

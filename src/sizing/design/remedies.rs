@@ -5,11 +5,11 @@ use std::cell::{OnceCell, RefCell};
 use super::actions::{self, Action, Edit, FAST_SWITCHOVER};
 use super::candidate::{next_size, size_path, sized_parts};
 use super::{new_parts, reservations};
-use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::proposal::{Delay, Item};
 use crate::scenario::{LoadedScenario, Scenario};
+use crate::sizing::failures::failures::Failure;
 
 pub(super) const HARDENED: Action = Action::Policy("hardened");
 

@@ -2,10 +2,10 @@
 
 use super::SearchError;
 use crate::experiment::evaluation::FaxBudget;
-use crate::experiment::failover::RunValues;
 use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
+use crate::sizing::failures::RunValues;
 
 /// Makes a replication of a scenario.
 type Simulate<'r> =

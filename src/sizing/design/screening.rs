@@ -9,8 +9,6 @@ use crate::experiment::criteria::Criteria;
 use crate::experiment::evaluation::worst_time::{PILOT_RUNS, Pilot};
 use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
 use crate::experiment::excerpts::ExcerptPlan;
-use crate::experiment::failover::design::FailoverDesign;
-use crate::experiment::failover::measurement::Measurement;
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::CaseRun;
 use crate::ordering::CompactMap;
@@ -19,6 +17,8 @@ use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::simulation;
+use crate::sizing::failures::design::FailoverDesign;
+use crate::sizing::failures::measurement::Measurement;
 
 /// Confirmation never gets as far as these seeds.
 const FIRST_SEED: u64 = 1_000_000;

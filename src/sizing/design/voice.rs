@@ -6,13 +6,13 @@ use crate::experiment::cases::add_voice_targets;
 use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::experiment::default_targets::VOICE_BLOCKING;
 use crate::experiment::evaluation::Evaluator;
-use crate::experiment::failover::RunValues;
 use crate::experiment::run_source::RunSource;
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation;
+use crate::sizing::failures::RunValues;
 
 /// No run that judges a target gets as far as these seeds.
 const FIRST_SEED: u64 = 4_000_000;

@@ -10,7 +10,6 @@ pub(crate) use self::study::FailureStudy;
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::with_resume_hint;
-use crate::experiment::year;
 use crate::record::decision::Decision;
 use crate::record::failover::FailoverFindings;
 use crate::record::failover_comparison::FailoverComparison;
@@ -20,6 +19,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::format::with_patent_name;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
+use crate::sizing::failures::year;
 use crate::sizing::report::json::failover;
 use crate::study_store::run_log;
 

@@ -12,16 +12,16 @@ use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
-use crate::experiment::failover::{
-    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
-    pilot_runs, settle_classes,
-};
 use crate::experiment::run_source::{Measured, RunSource, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 use crate::scenario::alignment::TrafficAlignment;
+use crate::sizing::failures::{
+    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
+    pilot_runs, settle_classes,
+};
 use crate::sizing::released;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;

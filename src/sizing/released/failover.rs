@@ -5,11 +5,11 @@ use super::peaks::ReleasedLoad;
 use super::{CaseRules, remedies, times};
 use crate::experiment::cases::CaseError;
 use crate::experiment::criteria::Period;
-use crate::experiment::failover::{
-    CaseChoice, FailoverDesign, FailureQuery, Measurement, RemedyChoice,
-};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
+use crate::sizing::failures::{
+    CaseChoice, FailoverDesign, FailureQuery, Measurement, RemedyChoice,
+};
 
 /// Lists the cases as the model `revision` did.
 pub(crate) fn failover_design<'a>(

@@ -3,11 +3,11 @@
 pub(super) mod revision5;
 
 use crate::experiment::design::path_of;
-use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
 use crate::record::failover::TWO_COPIES;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::design::Remedy;
+use crate::sizing::failures::failures::Failure;
 use crate::units::Span;
 
 const FAILOVER: &str = "failover=true";

@@ -4,9 +4,9 @@ use super::{
     HARDENED, Remedy, WITH_HARDENED, can_fail_over, copy_option, faster_rerouting, more_channels,
     more_lines, one_more_server, policy_changes, stranded_trunks, t38_redundancy,
 };
-use crate::experiment::failover::failures::Failure;
 use crate::ids::parts::Part;
 use crate::scenario::LoadedScenario;
+use crate::sizing::failures::failures::Failure;
 use crate::sizing::released::CaseRules;
 
 pub(in crate::sizing::released) fn propose(

@@ -10,8 +10,7 @@ use std::collections::BinaryHeap;
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::year::Obstacle;
-use crate::scenario::SiteFault;
-use crate::scenario::{FaultSchedule, Scenario};
+use crate::scenario::{FaultSchedule, Scenario, SiteFault};
 use crate::simulation::ServiceModel;
 
 /// States that are less likely than this, relative to the one without failures, are not visited.

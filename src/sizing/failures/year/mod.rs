@@ -13,7 +13,7 @@ mod takeovers;
 
 use self::chain::FaultChain;
 use self::missed::YearRun;
-use super::run_source::RunSource;
+use crate::experiment::run_source::RunSource;
 use crate::ordering::StableSort as _;
 use crate::record::year::{PartShare, Year};
 use crate::scenario::calendar::WEEK;

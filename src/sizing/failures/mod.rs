@@ -15,6 +15,7 @@ mod harm;
 mod keyed_case;
 pub(crate) mod measurement;
 mod splicing;
+pub(crate) mod year;
 
 use std::ops::Range;
 
@@ -22,10 +23,10 @@ pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery, RemedyCh
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::keyed_case::KeyedCase;
 pub(crate) use self::measurement::{Measurement, RunValues};
-use super::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
-use super::evaluation::{Evaluator, Judge, RunLimit};
-use super::run_source::{CaseRun, Measured, RunSource};
 use crate::experiment::cases::moved_numbers;
+use crate::experiment::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
+use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
+use crate::experiment::run_source::{CaseRun, Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::capacity::{TargetResult, keep_worse_results};
