@@ -5,7 +5,6 @@ use std::hash::Hasher;
 use std::io;
 
 use crate::experiment::findings::Findings;
-use crate::experiment::sizing::Search;
 use crate::experiment::stopping::StoppingRule;
 use crate::ids::{FacsimileId, JobId, LanId, ServerId};
 use crate::network::facsimile::Coding;
@@ -27,6 +26,7 @@ use crate::report::comparison::RunsWriter;
 use crate::report::story::Sentence;
 use crate::scenario::{Disturbance, Scenario, ScenarioError};
 use crate::simulation::{Observer, Simulation};
+use crate::sizing::capacity::search::Search;
 use crate::sizing::what_if::WhatIfSession;
 use crate::station::{
     DestinationQueues, IncomingKey, PageState, PendingEncodings, Reservation, Reservations,

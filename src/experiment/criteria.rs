@@ -302,7 +302,7 @@ impl Criteria {
 
     /// If `targets` cover only the whole run, adds probes for their peak hours, and returns the criteria
     /// that would judge those.
-    pub(super) fn observe_peak_hours(
+    pub(crate) fn observe_peak_hours(
         &mut self,
         scenario: &Scenario,
         targets: &Targets,
@@ -436,14 +436,14 @@ impl Criteria {
     }
 
     /// Adds the probes for estimating a `metric` that is no target.
-    pub(super) fn observe(&mut self, metric: &str, window: Option<Window>) -> TargetCheck {
+    pub(crate) fn observe(&mut self, metric: &str, window: Option<Window>) -> TargetCheck {
         let weight_probe = self.ensure_weight_probe(metric, window);
         let value_probe = self.ensure_probe(metric, window);
         TargetCheck { value_probe, weight_probe, ..TargetCheck::default() }
     }
 
     /// Estimates the metric of `check` from `runs`, each of which holds one value per probe.
-    pub(super) fn estimate(
+    pub(crate) fn estimate(
         &self,
         check: &TargetCheck,
         runs: &[impl AsRef<[Option<f64>]>],
@@ -456,7 +456,7 @@ impl Criteria {
     }
 
     /// Returns whether every check covers the whole run.
-    pub(super) fn averages_over_run(&self) -> bool {
+    pub(crate) fn averages_over_run(&self) -> bool {
         let mut probes = self.checks.iter().map(|check| &self.probes[check.value_probe]);
         probes.all(|probe| {
             probe.window.is_none() && metrics::without_busy_hour(&probe.metric) == probe.metric
@@ -482,7 +482,7 @@ impl Criteria {
             && !FaxScope::of_metric(&remaining, metric).has_faxes(*window)
     }
 
-    pub(super) fn is_in_outage(&self, check: usize) -> bool {
+    pub(crate) fn is_in_outage(&self, check: usize) -> bool {
         self.probe_of(check).window.is_some_and(|window| self.outage_windows.contains(&window))
     }
 

@@ -22,7 +22,7 @@ use crate::units::{Span, Time};
 const MIN_LEAD_IN: Span = Span::from_secs(900);
 /// If a fax of a full run waits this long for a line or channel, a longer backlog on another day
 /// could outlast the lead-in.
-pub(super) const LONG_LINE_WAIT: Span = Span::from_secs(300);
+pub(crate) const LONG_LINE_WAIT: Span = Span::from_secs(300);
 /// The lead-in also covers this many mean call durations, where the scenario states them.
 const LEAD_IN_CALLS: f64 = 8.0;
 /// Excerpts are worthwhile only up to this fraction of the faxes of a run.

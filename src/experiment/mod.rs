@@ -6,7 +6,6 @@
 pub(crate) mod backlog;
 pub(crate) mod batches;
 pub mod busy_hour;
-pub(crate) mod capacity;
 pub(crate) mod cases;
 pub(crate) mod causes;
 pub(crate) mod criteria;
@@ -16,7 +15,6 @@ mod error;
 pub(crate) mod evaluation;
 pub(crate) mod excerpts;
 pub mod findings;
-pub(crate) mod formula;
 pub mod in_order;
 pub(crate) mod lan_load;
 pub mod offered;
@@ -24,7 +22,6 @@ pub(crate) mod outage;
 mod peak_hours;
 pub(crate) mod run_source;
 pub(crate) mod saved_version;
-pub mod sizing;
 mod source;
 pub(crate) mod steady_state;
 pub mod stopping;
@@ -33,6 +30,7 @@ pub mod theory;
 pub mod warm_up;
 pub mod workers;
 
+pub use crate::sizing::capacity::search as sizing;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::sync::OnceLock;
 

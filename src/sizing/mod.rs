@@ -1,6 +1,7 @@
 //! Sizes a site: `faxsim plan`, `faxsim failover` and the what-if page. `README.md` in this folder describes
 //! the modules and the searches.
 
+pub(crate) mod capacity;
 pub(crate) mod design;
 pub(crate) mod failover;
 pub(crate) mod failures;

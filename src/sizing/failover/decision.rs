@@ -4,7 +4,6 @@ use super::request::{CaseOptions, FailoverRequest};
 use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
-use crate::experiment::capacity::Situation;
 use crate::experiment::cases::{RelaxedBatches, Requirements};
 use crate::experiment::evaluation::RunLimit;
 use crate::experiment::outage::Outage;
@@ -15,6 +14,7 @@ use crate::record::failover::FailoverFindings;
 use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, display_policy_name};
+use crate::sizing::capacity::Situation;
 use crate::sizing::design::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::sizing::report::failover::describe_unreachable;
 

@@ -1,11 +1,11 @@
 //! Tests the logic that selects the sentences of a capacity report. Most tests use both a scenario
 //! that must produce a sentence and one that must not.
 
-use crate::experiment::capacity::CapacityRequest;
-use crate::experiment::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
 use crate::record::plan_advice::PlanAdvice;
 use crate::report::origin::Command;
+use crate::sizing::capacity::CapacityRequest;
+use crate::sizing::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
 use crate::sizing::report::capacity::costs;
 use crate::sizing::report::capacity::details::{
     self, describe_formula, describe_headroom, describe_main_wait, describe_peak_hours,

@@ -4,13 +4,13 @@
 
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::experiment::capacity::PlanRuns;
-use crate::experiment::capacity::candidates::Candidates;
-use crate::experiment::capacity::designs::DesignRequest;
 use crate::ordering::StableSort as _;
 use crate::record::designs::EquipmentPrices;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, unquote};
+use crate::sizing::capacity::PlanRuns;
+use crate::sizing::capacity::candidates::Candidates;
+use crate::sizing::capacity::designs::DesignRequest;
 
 /// The most designs in one search. Few are simulated, but the search keeps track of all.
 const MAX_DESIGNS: usize = 100_000;

@@ -2,12 +2,12 @@
 
 use super::PlanSearch;
 use crate::analysis::error::AnalysisError;
-use crate::experiment::capacity::Situation;
-use crate::experiment::capacity::candidates::Candidates;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
+use crate::sizing::capacity::Situation;
+use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::design::{DesignJudge, VoiceGuard};
 
 pub(super) struct SituationJudge<'a> {

@@ -3,12 +3,12 @@
 use super::PlanSearch;
 use super::judge::SituationJudge;
 use crate::analysis::error::AnalysisError;
-use crate::experiment::capacity::assess;
-use crate::experiment::capacity::candidates::Candidates;
 use crate::record::capacity::{CapacityPlan, SituationKind};
 use crate::record::designs::{Design, SizesByPart};
 use crate::record::proposal::Item;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::assess;
+use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::design::PlanDesigner;
 
 const PURPOSE: &str = "sizing each part";

@@ -2,8 +2,6 @@
 
 use super::criteria::{as_released, criteria};
 use super::{CaseRules, times};
-use crate::experiment::capacity::resource::SizedResource;
-use crate::experiment::capacity::{BlindSpotProbes, Situation, SituationBuilder};
 use crate::experiment::cases::{CaseError, Requirements, period_of};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
@@ -11,6 +9,8 @@ use crate::experiment::excerpts::ExcerptPlan;
 use crate::record::capacity::SituationKind;
 use crate::record::metrics::{self, Better};
 use crate::scenario::LoadedScenario;
+use crate::sizing::capacity::resource::SizedResource;
+use crate::sizing::capacity::{BlindSpotProbes, Situation, SituationBuilder};
 
 const OUTDATED_OUTAGE: &str = "The saved search tested only one outage, which may not be the worst, and not \
     its first hour. The details of single outages are from new runs. To search again, add --force.";

@@ -5,9 +5,9 @@
 use std::cell::Cell;
 use std::path::Path;
 
-use crate::experiment::capacity::{RunObservation, RunSpec, Situation};
 use crate::experiment::run_source::{Measured, RunSource};
 use crate::scenario::Scenario;
+use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
 use crate::study_store::run_log::RunLog;
 
 /// Parts of today's notes, each with its wording in revision 5.

@@ -4,8 +4,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::capacity::CapacityRequest;
-use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
@@ -19,6 +17,8 @@ use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
     unquote,
 };
+use crate::sizing::capacity::CapacityRequest;
+use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::what_if::page::{Control, ControlKind};
 use crate::systems;
 use crate::units::Span;

@@ -2,10 +2,10 @@
 
 use super::load::{BusyHourLoad, Sharing, whole_run};
 use super::{apply_formula, has_fixed_times, ignored_effects};
-use crate::experiment::capacity::resource::SizedResource;
 use crate::experiment::offered::{OfferedLoad, UNLIMITED_LINES, sum};
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX};
 use crate::scenario::{MetricClaim, Scenario};
+use crate::sizing::capacity::resource::SizedResource;
 
 /// The servers of a group count as equally loaded if none has more than this multiple of their mean.
 const MAX_EVEN_RATIO: f64 = 1.1;

@@ -230,8 +230,8 @@ impl IncrementalPlanner {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::capacity::tests::{build_request, inbound_scenario, solve};
     use crate::record::sizing::TargetVerdict;
+    use crate::sizing::capacity::tests::{build_request, inbound_scenario, solve};
 
     #[test]
     fn incremental_answer_converges_to_the_batch_answer() {

@@ -7,9 +7,9 @@
 //! ACM Transactions on Database Systems 28, 140-174), with a bound on the cost.
 
 use super::candidates::Point;
-use crate::experiment::sizing::Search;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::search::Search;
 
 /// The number of minimal points to find if there are costs: the cheapest and two runners-up.
 const CHEAPEST_POINTS: usize = 3;

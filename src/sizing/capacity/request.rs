@@ -7,11 +7,10 @@ use super::trial::{Situation, Trial};
 use crate::experiment::cases::{CaseError, Requirements, changed_design, has_rate};
 use crate::experiment::criteria::Targets;
 use crate::experiment::evaluation::RunLimit;
-use crate::experiment::formula;
 use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
-use crate::scenario::LoadedScenario;
-use crate::scenario::Scenario;
 use crate::scenario::traffic_load::profile::LoadProfile;
+use crate::scenario::{LoadedScenario, Scenario};
+use crate::sizing::capacity::formula;
 
 /// A capacity planning problem.
 #[derive(Clone, Debug)]

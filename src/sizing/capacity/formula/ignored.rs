@@ -2,8 +2,8 @@
 
 use super::load::{BusyHourLoad, splitter};
 use super::{has_redials, traffic_directions};
-use crate::experiment::capacity::resource::SizedResource;
 use crate::scenario::{Routing, Scenario, Traffic};
+use crate::sizing::capacity::resource::SizedResource;
 use crate::units::Span;
 
 /// Returns the effects in `scenario` that the Erlang formulas ignore.

@@ -9,7 +9,7 @@ mod target;
 use self::ignored::ignored_effects;
 use self::load::{BusyHourLoad, Sharing, active_servers, mean_call, mean_turnaround_secs};
 use self::target::{ErlangTarget, is_about_incoming};
-use super::capacity::resource::SizedResource;
+use super::resource::SizedResource;
 use crate::record::capacity::{FormulaEstimate, SituationKind, SituationResult};
 use crate::record::metrics;
 use crate::scenario::{Arrivals, Direction, MetricClaim, Route, Scenario, Traffic};

@@ -11,8 +11,6 @@ use super::resource::SizedResource;
 use super::staffing::Staffing;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{RemedyRuns, contention, effort, remedy};
-use crate::experiment::formula;
-use crate::experiment::sizing::Search;
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
 use crate::record::capacity::{
@@ -20,6 +18,8 @@ use crate::record::capacity::{
     SituationKind, SituationResult, TargetResult,
 };
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::formula;
+use crate::sizing::capacity::search::Search;
 
 /// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;

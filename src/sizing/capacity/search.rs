@@ -3,8 +3,8 @@
 
 use std::ops::Range;
 
-use super::evaluation::judge::met_if;
-use super::evaluation::{Judge, RunLimit};
+use crate::experiment::evaluation::judge::met_if;
+use crate::experiment::evaluation::{Judge, RunLimit};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::MetricClaim;
 use crate::statistics::moments::Moments;

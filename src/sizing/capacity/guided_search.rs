@@ -2,8 +2,8 @@
 //! finds the likely answer from cheap runs and proves nothing. The second starts there and decides
 //! each candidate with the confidence of the search.
 
-use crate::experiment::sizing::Search;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::search::Search;
 
 /// How a candidate is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
