@@ -82,7 +82,7 @@ fn on_time_targets(scenario: &Scenario, direction: Direction) -> Vec<String> {
 }
 
 /// Returns the metric for the faxes of `traffic` in `direction` that arrive within `limit`.
-pub(super) fn on_time_metric(traffic: &Traffic, direction: Direction, limit: Span) -> String {
+pub(crate) fn on_time_metric(traffic: &Traffic, direction: Direction, limit: Span) -> String {
     let directions = traffic.directions();
     if directions.len() > 1 && directions.contains(&Direction::Incoming) {
         format!("{}.{}.within({limit})", traffic.name, direction.name())

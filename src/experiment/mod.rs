@@ -6,14 +6,10 @@
 pub(crate) mod backlog;
 pub(crate) mod batches;
 pub mod busy_hour;
-pub(crate) mod cases;
 pub(crate) mod causes;
-pub(crate) mod criteria;
 pub(crate) mod default_targets;
 pub mod design;
 mod error;
-pub(crate) mod evaluation;
-pub(crate) mod excerpts;
 pub mod findings;
 pub mod in_order;
 pub(crate) mod lan_load;

@@ -20,7 +20,7 @@ pub struct Precision {
 
 /// The number of replications to run before precision is first checked. With fewer, confidence
 /// intervals are often far too narrow.
-pub(super) const MIN_REPLICATIONS: u32 = 10;
+pub(crate) const MIN_REPLICATIONS: u32 = 10;
 
 /// Decides how many replications each variation gets.
 #[derive(Clone, Debug, PartialEq)]

@@ -18,7 +18,7 @@ pub(crate) struct TargetWindows<'s> {
 }
 
 /// Returns whether a bad hour can make `metric` miss a limit that a longer period meets.
-pub(super) fn is_diluted_by_time(metric: &str) -> bool {
+pub(crate) fn is_diluted_by_time(metric: &str) -> bool {
     !metrics::is_count(metric) && metrics::is_about_jobs(metric)
 }
 

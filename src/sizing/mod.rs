@@ -2,6 +2,7 @@
 //! the modules and the searches.
 
 pub(crate) mod capacity;
+pub(crate) mod cases;
 pub(crate) mod design;
 pub(crate) mod failover;
 pub(crate) mod failures;

@@ -5,12 +5,12 @@
 //! An agreement claim says that the mean equals an exact value known from theory. Its `limit` is
 //! that value.
 
-use crate::experiment::evaluation::judge;
 use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::sizing::TargetVerdict;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::{Comparison, MetricClaim};
+use crate::sizing::cases::evaluation::judge;
 use crate::statistics::binomial::max_chance_failures;
 use crate::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};

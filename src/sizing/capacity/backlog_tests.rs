@@ -3,8 +3,8 @@
 
 use super::CapacityRequest;
 use super::tests::{build_request, solve};
-use crate::experiment::evaluation::RunLimit;
 use crate::experiment::run_source::{Extent, KeyedRun as _};
+use crate::sizing::cases::evaluation::RunLimit;
 use crate::tests::size::{first_if_quick, quick_or_full};
 
 const INBOUND_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";

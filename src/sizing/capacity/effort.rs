@@ -1,8 +1,8 @@
 //! Limits the number of runs and candidates. Large sites get fewer, because one line more or less
 //! makes little difference there and every run is expensive.
 
-use crate::experiment::evaluation::{RunLimit, has_uneven_runs, is_large_site};
 use crate::scenario::Scenario;
+use crate::sizing::cases::evaluation::{RunLimit, has_uneven_runs, is_large_site};
 
 /// The limit on the runs for each step of headroom, if a run has `MANY_FAXES`.
 const HEADROOM_RUNS: u32 = 24;

@@ -40,8 +40,6 @@ pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::situation_builder::SituationBuilder;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
-use crate::experiment::cases::moved_numbers;
-use crate::experiment::evaluation::RunLimit;
 use crate::experiment::run_source::{Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
@@ -49,6 +47,8 @@ use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, Sit
 use crate::record::failover::MovedNumber;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Scenario, SiteFault, short_list};
+use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::cases::moved_numbers;
 use planner::Planner;
 use trial::Trial;
 
@@ -193,9 +193,9 @@ pub(crate) mod tests {
 
     use super::resource::SizedResource;
     use super::*;
-    use crate::experiment::cases::Requirements;
     use crate::experiment::run_source::KeyedRun as _;
     use crate::scenario::{Overrides, parse};
+    use crate::sizing::cases::Requirements;
 
     /// Plans capacity for the scenario `text`, in the baseline and in `extra_situations`. If
     /// `targets` is empty, the default targets apply.

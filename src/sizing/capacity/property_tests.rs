@@ -10,9 +10,9 @@ use rand_chacha::ChaCha8Rng;
 
 use super::CapacityRequest;
 use super::tests::{build_request, solve};
-use crate::experiment::evaluation::RunLimit;
 use crate::record::capacity::SituationResult;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::cases::evaluation::RunLimit;
 use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 

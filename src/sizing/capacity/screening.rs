@@ -2,11 +2,11 @@
 //! that give a verdict, so a search that picks the luckiest design does not also confirm it.
 
 use super::trial::{PlanRuns, Situation};
-use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
-use crate::experiment::excerpts::ExcerptPlan;
 use crate::experiment::run_source::{CaseRun, Extent};
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
+use crate::sizing::cases::excerpts::ExcerptPlan;
 
 /// No run that judges a target gets as far as these seeds.
 const FIRST_SEED: u32 = 1_000_000;

@@ -3,10 +3,10 @@
 
 use std::ops::Range;
 
-use crate::experiment::evaluation::judge::met_if;
-use crate::experiment::evaluation::{Judge, RunLimit};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::MetricClaim;
+use crate::sizing::cases::evaluation::judge::met_if;
+use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::statistics::moments::Moments;
 
 /// A bisection search over candidate values, identified by index. The search assumes that each

@@ -9,10 +9,6 @@ use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::{self, Case, CaseError};
-use crate::experiment::criteria::{Criteria, Targets};
-use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
-use crate::experiment::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::experiment::run_source::{
     CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue,
 };
@@ -27,6 +23,10 @@ use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
 use crate::simulation::{self, RunStopped};
+use crate::sizing::cases::criteria::{Criteria, Targets};
+use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
+use crate::sizing::cases::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
+use crate::sizing::cases::{self, Case, CaseError};
 use crate::units::{Span, Time};
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.

@@ -10,13 +10,13 @@ use super::binding::Case;
 use super::candidate::{Candidate, Structure};
 use super::screening::Effort;
 use super::{Search, SearchError, new_parts, reservations, sizing};
-use crate::experiment::evaluation::judge::GROSS_SLACK;
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::capacity::TargetResult;
 use crate::record::failover::DOMAIN_KIND;
 use crate::record::proposal::Miss;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::cases::evaluation::judge::GROSS_SLACK;
 
 /// The most steps that one repair takes.
 const MAX_STEPS: usize = 24;

@@ -1,10 +1,10 @@
 //! The runs of a search, in the form in which a store makes and keeps them.
 
 use super::SearchError;
-use crate::experiment::evaluation::FaxBudget;
 use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
+use crate::sizing::cases::evaluation::FaxBudget;
 use crate::sizing::failures::RunValues;
 
 /// Makes a replication of a scenario.

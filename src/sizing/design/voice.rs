@@ -2,16 +2,16 @@
 //! clearly above both its usual limit and its present value.
 
 use super::runs::{CaseRuns, SearchRun};
-use crate::experiment::cases::add_voice_targets;
-use crate::experiment::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::experiment::default_targets::VOICE_BLOCKING;
-use crate::experiment::evaluation::Evaluator;
 use crate::experiment::run_source::RunSource;
 use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation;
+use crate::sizing::cases::add_voice_targets;
+use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
+use crate::sizing::cases::evaluation::Evaluator;
 use crate::sizing::failures::RunValues;
 
 /// No run that judges a target gets as far as these seeds.

@@ -4,8 +4,6 @@ use super::request::{CaseOptions, FailoverRequest};
 use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
-use crate::experiment::cases::{RelaxedBatches, Requirements};
-use crate::experiment::evaluation::RunLimit;
 use crate::experiment::outage::Outage;
 use crate::record::batch_advice::BatchAdvice;
 use crate::record::capacity::SituationKind;
@@ -15,6 +13,8 @@ use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, display_policy_name};
 use crate::sizing::capacity::Situation;
+use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::cases::{RelaxedBatches, Requirements};
 use crate::sizing::design::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::sizing::report::failover::describe_unreachable;
 

@@ -13,11 +13,6 @@ use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
 use super::splicing::{Baseline, Replication};
 use crate::engine::chance;
-use crate::experiment::cases::CaseError;
-use crate::experiment::cases::times::{self, TimeHints};
-use crate::experiment::criteria::{Criteria, TargetOrigin, Targets};
-use crate::experiment::evaluation::has_uneven_runs;
-use crate::experiment::evaluation::worst_time::PILOT_RUNS;
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::Measured;
 use crate::ordering::CompactMap;
@@ -31,6 +26,11 @@ use crate::scenario::{
     LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile, display_policy_name,
 };
 use crate::simulation::RunStopped;
+use crate::sizing::cases::CaseError;
+use crate::sizing::cases::criteria::{Criteria, TargetOrigin, Targets};
+use crate::sizing::cases::evaluation::has_uneven_runs;
+use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
+use crate::sizing::cases::times::{self, TimeHints};
 use crate::sizing::design::{Remedy, RemedyList};
 use crate::units::{Span, Time};
 
@@ -58,7 +58,7 @@ pub(crate) struct FailureQuery<'a> {
     pub(crate) at: Option<Moment>,
     pub(crate) duration: Option<Span>,
     pub(crate) targets: Targets,
-    /// The measured [peaks of work](crate::experiment::cases::WorkPeaks).
+    /// The measured [peaks of work](crate::sizing::cases::WorkPeaks).
     pub(crate) work_peaks: Vec<Time>,
     /// Whether every failure is judged at all times, so that alternatives can be compared at each.
     pub(crate) compares_times: bool,

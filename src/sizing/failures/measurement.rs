@@ -4,7 +4,6 @@
 use super::failures::Failure;
 use super::harm::{FURTHER_COUNTS, HarmTally};
 use crate::experiment::backlog::BACKLOG_INTERVALS;
-use crate::experiment::criteria::{Criteria, Period, Targets};
 use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;
 use crate::record::failover::{HarmEstimates, Impact};
@@ -14,6 +13,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{Content, HasContent};
+use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::statistics::estimate::{Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 

@@ -23,9 +23,6 @@ pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery, RemedyCh
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::keyed_case::KeyedCase;
 pub(crate) use self::measurement::{Measurement, RunValues};
-use crate::experiment::cases::moved_numbers;
-use crate::experiment::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
-use crate::experiment::evaluation::{Evaluator, Judge, RunLimit};
 use crate::experiment::run_source::{CaseRun, Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
@@ -38,6 +35,9 @@ use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::simulation::ServiceModel;
+use crate::sizing::cases::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
+use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
+use crate::sizing::cases::moved_numbers;
 
 /// The number of runs of each case, unless the user chooses it.
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;

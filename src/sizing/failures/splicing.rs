@@ -297,9 +297,9 @@ mod tests {
     use rand_chacha::ChaCha8Rng;
 
     use super::*;
-    use crate::experiment::cases::Requirements;
     use crate::experiment::outage::Outage;
     use crate::scenario::{Overrides, parse};
+    use crate::sizing::cases::Requirements;
     use crate::statistics::moments::Moments;
     use crate::tests::seeds::first_seed;
     use crate::tests::size::quick_or_full;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::RunStore;
-use crate::experiment::evaluation::FaxBudget;
 use crate::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::scenario::Scenario;
+use crate::sizing::cases::evaluation::FaxBudget;
 
 /// The faxes that all advice may simulate, unless those are fewer than [`MIN_ADVICE_RUNS`] have.
 const ADVICE_FAXES: f64 = 1_000_000.0;

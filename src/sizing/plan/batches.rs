@@ -2,9 +2,9 @@
 
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
-use crate::experiment::cases::RelaxedBatches;
 use crate::record::batch_advice::BatchAdvice;
 use crate::scenario::unquote;
+use crate::sizing::cases::RelaxedBatches;
 use crate::sizing::report::capacity::format_capacity;
 
 impl PlanSearch<'_> {

@@ -1,9 +1,9 @@
 //! Converts the errors of the searches of `plan` and `failover` into those of an analysis.
 
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::experiment::cases::CaseError;
 use crate::sizing::capacity::candidates::CandidateError;
 use crate::sizing::capacity::designs::MissingPrice;
+use crate::sizing::cases::CaseError;
 use crate::sizing::released::Unanswered;
 
 impl From<Unanswered> for AnalysisError {

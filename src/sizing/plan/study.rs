@@ -9,8 +9,6 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
 use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns};
-use crate::experiment::cases::CaseError;
-use crate::experiment::criteria::Criteria;
 use crate::experiment::design::{Design, WorkUnit, variations};
 use crate::experiment::run_source::{KeyedRun as _, Measured, RunSource, ShouldContinue};
 use crate::ordering::CompactMap;
@@ -21,6 +19,8 @@ use crate::record::window::WindowedMetric;
 use crate::scenario::Combine;
 use crate::sizing::capacity::candidates::{CandidateError, Candidates};
 use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
+use crate::sizing::cases::CaseError;
+use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::released::Unanswered;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.

@@ -2,8 +2,8 @@
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::RunStore;
-use crate::experiment::cases::WorkPeaks;
 use crate::scenario::Scenario;
+use crate::sizing::cases::WorkPeaks;
 use crate::units::Time;
 
 impl RunStore {

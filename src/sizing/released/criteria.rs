@@ -2,12 +2,12 @@
 
 use super::peaks::ReleasedLoad;
 use super::{CaseRules, times};
-use crate::experiment::cases::outage_windows::needs_own_window;
-use crate::experiment::criteria::{Criteria, Period, TargetCheck, TargetOrigin, Targets};
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::DAY;
+use crate::sizing::cases::criteria::{Criteria, Period, TargetCheck, TargetOrigin, Targets};
+use crate::sizing::cases::outage_windows::needs_own_window;
 use crate::units::Span;
 
 pub(super) const HOUR: Span = Span::from_secs(3_600);

@@ -3,10 +3,10 @@
 use super::criteria::{HOUR, as_released, criteria};
 use super::peaks::ReleasedLoad;
 use super::{CaseRules, remedies, times};
-use crate::experiment::cases::CaseError;
-use crate::experiment::criteria::Period;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
+use crate::sizing::cases::CaseError;
+use crate::sizing::cases::criteria::Period;
 use crate::sizing::failures::{
     CaseChoice, FailoverDesign, FailureQuery, Measurement, RemedyChoice,
 };

@@ -2,15 +2,15 @@
 
 use super::criteria::{as_released, criteria};
 use super::{CaseRules, times};
-use crate::experiment::cases::{CaseError, Requirements, period_of};
-use crate::experiment::criteria::Targets;
-use crate::experiment::evaluation::RunLimit;
-use crate::experiment::excerpts::ExcerptPlan;
 use crate::record::capacity::SituationKind;
 use crate::record::metrics::{self, Better};
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{BlindSpotProbes, Situation, SituationBuilder};
+use crate::sizing::cases::criteria::Targets;
+use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::cases::excerpts::ExcerptPlan;
+use crate::sizing::cases::{CaseError, Requirements, period_of};
 
 const OUTDATED_OUTAGE: &str = "The saved search tested only one outage, which may not be the worst, and not \
     its first hour. The details of single outages are from new runs. To search again, add --force.";

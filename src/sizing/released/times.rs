@@ -3,12 +3,12 @@
 use super::criteria::HOUR;
 use super::peaks::{Peak, ReleasedLoad};
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::{CaseError, RunExtent};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::{DAY, Moment};
 use crate::scenario::traffic_load::busy_hour::busy_periods;
+use crate::sizing::cases::{CaseError, RunExtent};
 use crate::units::{Span, Time};
 
 const QUARTER_HOUR: Span = Span::from_secs(900);

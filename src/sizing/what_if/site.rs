@@ -4,9 +4,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
-use crate::experiment::criteria::Targets;
-use crate::experiment::evaluation::RunLimit;
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::KeyedRun as _;
 use crate::ids::parts::Part;
@@ -19,6 +16,9 @@ use crate::scenario::{
 };
 use crate::sizing::capacity::CapacityRequest;
 use crate::sizing::capacity::resource::SizedResource;
+use crate::sizing::cases::criteria::Targets;
+use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
 use crate::sizing::what_if::page::{Control, ControlKind};
 use crate::systems;
 use crate::units::Span;

@@ -3,7 +3,7 @@
 //! limited to a time window.
 
 use super::evaluation::has_uneven_runs;
-use super::target_windows::{TargetWindows, is_diluted_by_time};
+use crate::experiment::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name, is_clear_majority, needs_deliveries};
 use crate::record::window::{Window, WindowedMetric};

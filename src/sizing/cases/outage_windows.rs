@@ -1,6 +1,5 @@
 //! Chooses the time windows in which a target must hold in a situation, with or without an outage.
 
-use crate::experiment::criteria::{Period, TargetOrigin, Targets};
 use crate::experiment::target_windows::{HOUR, TargetWindows, is_diluted_by_time};
 use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name};
@@ -8,6 +7,7 @@ use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
+use crate::sizing::cases::criteria::{Period, TargetOrigin, Targets};
 use crate::units::Span;
 
 /// Unless a target has a time limit, a fax counts as unfinished for this long.

@@ -3,12 +3,12 @@
 
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
-use crate::experiment::criteria::Criteria;
-use crate::experiment::excerpts::CorrectedEstimate;
 use crate::experiment::run_source::{CaseRun, Extent, RunSource};
 use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
+use crate::sizing::cases::criteria::Criteria;
+use crate::sizing::cases::excerpts::CorrectedEstimate;
 
 /// A check that excerpts can measure gets up to this many of them for each full run.
 const EXCERPTS_PER_RUN: u32 = 10;

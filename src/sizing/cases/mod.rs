@@ -9,7 +9,10 @@
 
 mod backlogs;
 mod batches;
+pub(crate) mod criteria;
 mod error;
+pub(crate) mod evaluation;
+pub(crate) mod excerpts;
 mod moved_numbers;
 pub(crate) mod outage_windows;
 mod parts;
@@ -19,13 +22,13 @@ pub(crate) mod times;
 mod work_peaks;
 
 pub(crate) use self::batches::RelaxedBatches;
+use self::criteria::Period;
 pub(crate) use self::error::{CaseError, RunExtent};
 pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;
-use super::criteria::Period;
-use super::outage::Outage;
 use crate::engine::Distribution;
+use crate::experiment::outage::Outage;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
 use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};

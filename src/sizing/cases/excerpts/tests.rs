@@ -2,9 +2,9 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::*;
-use crate::experiment::criteria::{Period, Targets};
 use crate::scenario::{Overrides, parse};
 use crate::simulation::measure_probes;
+use crate::sizing::cases::criteria::{Period, Targets};
 use crate::statistics::interval::mean_from_moments;
 use crate::tests::size::quick_or_full;
 
@@ -27,7 +27,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     );
     let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
     let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
-    let targets = Targets::new(claims, crate::experiment::criteria::TargetOrigin::Default);
+    let targets = Targets::new(claims, crate::sizing::cases::criteria::TargetOrigin::Default);
     let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
     (loaded.scenario, criteria)
 }

@@ -9,11 +9,10 @@
 //! - every other half hour, unless one of the candidates is as bad in every respect;
 //! - the [measured moments](super::work_peaks) at which a part holds most work, or a backlog goes out.
 //!
-//! Runs [choose among them](crate::experiment::evaluation::worst_time).
+//! Runs [choose among them](crate::sizing::cases::evaluation::worst_time).
 
 use super::error::{CaseError, RunExtent};
 use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::cases::outage_windows::time_limit;
 use crate::ordering::StableSort as _;
 use crate::record::metrics;
 use crate::record::window::Window;
@@ -21,6 +20,7 @@ use crate::scenario::calendar::{DAY, Moment};
 use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
+use crate::sizing::cases::outage_windows::time_limit;
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
