@@ -7,24 +7,14 @@
 //! the helper.
 
 pub(crate) mod alternatives;
-pub(crate) mod batch_advice;
-pub(crate) mod capacity;
 pub mod causes;
 pub(crate) mod conclusion;
-pub(crate) mod decision;
-pub(crate) mod designs;
 pub(crate) mod events;
-pub(crate) mod failover;
-pub(crate) mod failover_comparison;
-pub(crate) mod failover_ranking;
-pub(crate) mod failure_changes;
 pub(crate) mod file_changes;
 pub(crate) mod findings;
 pub(crate) mod lateness;
 pub(crate) mod load_balance;
 pub mod metrics;
-pub(crate) mod plan_advice;
-pub(crate) mod proposal;
 pub(crate) mod ranking;
 pub(crate) mod reruns;
 mod results;
@@ -44,7 +34,6 @@ pub mod time_series;
 pub(crate) mod timeline;
 pub mod verdict;
 pub(crate) mod window;
-pub(crate) mod year;
 
 pub use results::{ExtendedMetrics, Results};
 pub(crate) use results::{FaxStats, Unobserved};

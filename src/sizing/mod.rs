@@ -9,4 +9,5 @@ pub(crate) mod failures;
 pub(crate) mod plan;
 pub(crate) mod released;
 pub(crate) mod report;
+pub(crate) mod results;
 pub mod what_if;

@@ -3,10 +3,10 @@
 use super::candidates::{CandidateError, Candidates, Evaluation, TriedCandidates};
 use super::contention;
 use super::trial::{PlanRuns, Trial};
-use crate::record::capacity::BusyDaySizing;
 use crate::scenario::{Axis, unquote};
 use crate::sizing::capacity::search::Search;
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::capacity::BusyDaySizing;
 
 /// A finished search along the only axis of some candidates.
 pub(crate) struct Bisection {

@@ -4,13 +4,13 @@
 use super::observer::RunObservation;
 use super::trial::Trial;
 use crate::experiment::default_targets::{VOICE_BLOCKING, capacity_targets, voice_metrics};
-use crate::record::capacity::{BlindSpot, Counter};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::sizing::capacity::formula::{is_incoming, is_outgoing, traffic_directions};
 use crate::sizing::cases::criteria::{Criteria, TargetCheck};
+use crate::sizing::results::capacity::{BlindSpot, Counter};
 
 const ANSWERED_METRIC: &str = "calls.incoming.answered";
 const ON_TIME_METRIC: &str = "outgoing.within(15 min)";

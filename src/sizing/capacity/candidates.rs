@@ -5,15 +5,15 @@ use super::resource::SizedResource;
 use super::situation_builder::SituationBuilder;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{assess, contention};
-use crate::record::capacity::{
-    Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
-};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::sizing::cases::{CaseError, changed_design};
+use crate::sizing::results::capacity::{
+    Assessment, Bottleneck, SituationKind, TargetResult, keep_worse_results,
+};
 
 /// A candidate: the index of its value on each axis. Without any, it is the scenario as written.
 pub(crate) type Point = Vec<usize>;

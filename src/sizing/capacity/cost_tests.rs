@@ -5,8 +5,8 @@ use std::convert::Infallible;
 use super::tests::build_request;
 use super::{CapacityRequest, RunSpec, plan_capacity};
 use crate::experiment::run_source::KeyedRun as _;
-use crate::record::capacity::CapacityPlan;
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::capacity::CapacityPlan;
 
 /// Plans the site `text` as `faxsim plan` does. Returns the answer, and the faxes simulated up to
 /// the first verdict and in all, as multiples of one run.

@@ -6,10 +6,10 @@ use super::candidates::{CandidateError, Candidates, Point, TriedCandidates};
 use super::contention;
 use super::frontier::{self, CostFn};
 use super::trial::PlanRuns;
-use crate::record::designs::{Design, DesignPlan, EquipmentPrices, SearchedRange};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, Scenario, unquote};
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::designs::{Design, DesignPlan, EquipmentPrices, SearchedRange};
 
 /// A kind of item in which the designs differ, although it has no price.
 #[derive(Clone, Copy, Debug, thiserror::Error)]

@@ -5,12 +5,12 @@ use super::trial::{PlanRuns, Situation, Trial};
 use super::{effort, guided_search};
 use crate::engine::Distribution;
 use crate::ordering::CompactMap;
-use crate::record::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Arrivals, Scenario};
 use crate::sizing::capacity::search::Search;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::sizing::cases::has_rate;
+use crate::sizing::results::capacity::{Headroom, PlanningInput, SituationKind, SituationResult};
 
 /// The rough share of a call that its pages take. It only decides where a search starts.
 const PAGE_SHARE: f64 = 0.7;

@@ -15,10 +15,10 @@ use super::trial::Situation;
 use super::{CapacityRequest, RunSpec, plan_capacity, preliminary_answer};
 use crate::experiment::run_source::{Extent, KeyedRun as _, Measured};
 use crate::ordering::CompactMap;
-use crate::record::capacity::CapacityPlan;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::sizing::cases::criteria::Criteria;
+use crate::sizing::results::capacity::CapacityPlan;
 
 /// The number of runs at each curve point before the search for the required capacity starts.
 const INITIAL_CURVE_RUNS: u32 = 2;

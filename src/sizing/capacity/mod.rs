@@ -43,12 +43,14 @@ pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::run_source::{Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
-use crate::record::capacity::{Assessment, Bottleneck, CapacityPlan, Counter, SituationResult};
-use crate::record::failover::MovedNumber;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Scenario, SiteFault, short_list};
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::moved_numbers;
+use crate::sizing::results::capacity::{
+    Assessment, Bottleneck, CapacityPlan, Counter, SituationResult,
+};
+use crate::sizing::results::failover::MovedNumber;
 use planner::Planner;
 use trial::Trial;
 

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use super::resource::SizedResource;
 use crate::ids::parts::Part;
-use crate::record::capacity::{Counter, Counters};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Annotation, AnnotationKind, Obstacle};
 use crate::record::window::Window;
@@ -16,6 +15,7 @@ use crate::scenario::content_hash::has_content;
 use crate::simulation::{
     CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
 };
+use crate::sizing::results::capacity::{Counter, Counters};
 use crate::units::{Span, Time};
 use call_rates::CallRates;
 

@@ -13,13 +13,13 @@ use super::trial::{PlanRuns, Situation, Trial};
 use super::{RemedyRuns, contention, effort, remedy};
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
-use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, Counter, JointCapacity, Remedy, RequiredCapacity,
-    SituationKind, SituationResult, TargetResult,
-};
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::formula;
 use crate::sizing::capacity::search::Search;
+use crate::sizing::results::capacity::{
+    Assessment, BlindSpot, Bottleneck, Counter, JointCapacity, Remedy, RequiredCapacity,
+    SituationKind, SituationResult, TargetResult,
+};
 
 /// Minimum runs for each point of a curve that plots a metric against capacity.
 pub(super) const MIN_CURVE_RUNS: u32 = 10;

@@ -10,9 +10,9 @@ use rand_chacha::ChaCha8Rng;
 
 use super::CapacityRequest;
 use super::tests::{build_request, solve};
-use crate::record::capacity::SituationResult;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::capacity::SituationResult;
 use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 
@@ -306,7 +306,7 @@ fn assert_total_outage_misses_targets(seed: u64) {
     );
     let bottleneck = planned.remedy.map(|remedy| remedy.bottleneck);
     let is_single_point =
-        matches!(bottleneck, Some(crate::record::capacity::Bottleneck::SinglePoint(_)));
+        matches!(bottleneck, Some(crate::sizing::results::capacity::Bottleneck::SinglePoint(_)));
     assert!(is_single_point, "seed {seed}: {extra_situation}\n{text}\n{bottleneck:?}");
 }
 

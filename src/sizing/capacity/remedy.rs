@@ -7,13 +7,13 @@ use super::resource::SizedResource;
 use super::trial::{PlanRuns, RunSpec, Situation, Trial};
 use crate::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
 use crate::ids::parts::Part;
-use crate::record::capacity::{Bottleneck, Counter};
 use crate::record::causes::Cause;
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
 use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
+use crate::sizing::results::capacity::{Bottleneck, Counter};
 use crate::units::Span;
 
 /// A test of a shortage simulates about this many faxes, in at least `MIN_TEST_RUNS` runs.

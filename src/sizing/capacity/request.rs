@@ -4,13 +4,13 @@
 use super::resource::SizedResource;
 use super::situation_builder::SituationBuilder;
 use super::trial::{Situation, Trial};
-use crate::record::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
 use crate::scenario::traffic_load::profile::LoadProfile;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::capacity::formula;
 use crate::sizing::cases::criteria::Targets;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::{CaseError, Requirements, changed_design, has_rate};
+use crate::sizing::results::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
 
 /// A capacity planning problem.
 #[derive(Clone, Debug)]

@@ -1,10 +1,10 @@
 //! The resource that capacity planning sizes: the channels of trunks, or the lines of servers.
 
 use crate::experiment::offered::UNLIMITED_LINES;
-use crate::record::capacity::SizedTrunk;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::{Axis, LoadedScenario, Scenario};
 use crate::sizing::cases::CaseError;
+use crate::sizing::results::capacity::SizedTrunk;
 
 /// A channel count larger than any real trunk's, used to detect which trunk a varied scenario key
 /// belongs to.

@@ -3,10 +3,10 @@
 
 use super::trial::{PlanRuns, Situation};
 use crate::experiment::run_source::{CaseRun, Extent};
-use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::ExcerptPlan;
+use crate::sizing::results::capacity::TargetResult;
 
 /// No run that judges a target gets as far as these seeds.
 const FIRST_SEED: u32 = 1_000_000;

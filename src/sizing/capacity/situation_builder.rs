@@ -2,10 +2,10 @@
 
 use super::resource::SizedResource;
 use super::trial::Situation;
-use crate::record::capacity::SituationKind;
 use crate::scenario::LoadedScenario;
 use crate::sizing::cases::criteria::Targets;
 use crate::sizing::cases::{self, CaseError, Requirements};
+use crate::sizing::results::capacity::SituationKind;
 
 /// Makes the situations in which a design must meet its targets.
 pub(crate) trait SituationBuilder {

@@ -14,7 +14,6 @@ use crate::experiment::run_source::{
 };
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{Assessment, Counter, Counters, SituationKind, TargetResult};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
@@ -27,6 +26,9 @@ use crate::sizing::cases::criteria::{Criteria, Targets};
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::{ExcerptPlan, LONG_LINE_WAIT};
 use crate::sizing::cases::{self, Case, CaseError};
+use crate::sizing::results::capacity::{
+    Assessment, Counter, Counters, SituationKind, TargetResult,
+};
 use crate::units::{Span, Time};
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.

@@ -3,10 +3,10 @@
 use super::error::CaseError;
 use crate::experiment::batches::{batch_time, outgoing_sources, yielding_priority};
 use crate::experiment::default_targets::on_time_metric;
-use crate::record::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
 use crate::record::events::Direction::Outgoing;
 use crate::record::metrics;
 use crate::scenario::LoadedScenario;
+use crate::sizing::results::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
 
 /// A site and its targets, after the advice has been followed.
 pub(crate) struct RelaxedBatches {

@@ -31,9 +31,9 @@ use crate::engine::Distribution;
 use crate::experiment::outage::Outage;
 use crate::ids::parts::Part;
 use crate::ordering::CompactSet;
-use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Scenario, Traffic};
+use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 
 /// One scenario of a situation. For example, "server down" has one case for each server.
 #[derive(Clone, Debug)]

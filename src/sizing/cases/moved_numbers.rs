@@ -4,9 +4,9 @@
 use crate::ids::parts::Part;
 use crate::ids::{ServerId, TrunkId};
 use crate::ordering::CompactSet;
-use crate::record::failover::MovedNumber;
 use crate::scenario::{FaxNumber, Scenario};
 use crate::simulation::{Access, TrunkAccess};
+use crate::sizing::results::failover::MovedNumber;
 
 /// The way on which a carrier delivers calls.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

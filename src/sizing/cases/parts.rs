@@ -3,8 +3,8 @@
 
 use super::error::CaseError;
 use crate::ids::parts::Part;
-use crate::record::capacity::{OutageSubject, PartSelection};
 use crate::scenario::{LoadedScenario, Scenario};
+use crate::sizing::results::capacity::{OutageSubject, PartSelection};
 
 /// The most combinations of several failed parts in one situation.
 const MAX_COMBINATIONS: usize = 120;

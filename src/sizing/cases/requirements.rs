@@ -5,10 +5,10 @@ use super::{situations, times};
 use crate::experiment::default_targets::{
     VOICE_BLOCKING, default_targets, file_targets, voice_metrics,
 };
-use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::scenario::calendar::Moment;
 use crate::scenario::{Comparison, LoadedScenario, MetricClaim, Scenario};
 use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
+use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::units::{Span, Time};
 
 /// Returns the starts of an outage with a duration.

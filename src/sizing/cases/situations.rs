@@ -4,9 +4,9 @@
 use super::error::CaseError;
 use super::parts::select_parts;
 use super::requirements::Requirements;
-use crate::record::capacity::{OutageSpec, SituationKind};
 use crate::scenario::LoadedScenario;
 use crate::scenario::calendar::Moment;
+use crate::sizing::results::capacity::{OutageSpec, SituationKind};
 use crate::units::Span;
 
 /// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as

@@ -8,11 +8,11 @@ use super::candidate::Candidate;
 use super::screening::{Effort, Screening};
 use super::{Search, SearchError};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
-use crate::record::failover::Impact;
-use crate::record::proposal::Miss;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::judge::GROSS_SLACK;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::failover::Impact;
+use crate::sizing::results::proposal::Miss;
 
 /// A value that screening leaves undecided is worth a confirmation from this slack on.
 const PROMISING_SLACK: f64 = 0.15;

@@ -5,10 +5,10 @@ use super::{new_parts, reservations};
 use crate::experiment::batches::lower_priorities;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
-use crate::record::failover::TWO_COPIES;
-use crate::record::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_policy_name};
 use crate::sizing::capacity::formula::traffic_directions;
+use crate::sizing::results::failover::TWO_COPIES;
+use crate::sizing::results::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
 use crate::units::{Octets, Span};
 
 /// The values to which a delay can be cut, in seconds.

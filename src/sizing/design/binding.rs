@@ -3,8 +3,8 @@
 use super::actions::Action;
 use super::candidate::Structure;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::capacity::TargetResult;
-use crate::record::proposal::Miss;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::proposal::Miss;
 
 /// A failure at a time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

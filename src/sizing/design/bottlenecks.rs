@@ -5,11 +5,11 @@ use std::slice;
 use super::actions::{self, Action};
 use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
 use crate::ids::parts::Part;
-use crate::record::capacity::{Bottleneck, BottleneckChange, CapacityPlan};
 use crate::record::findings::Component;
-use crate::record::proposal::Delay;
 use crate::scenario::LoadedScenario;
 use crate::sizing::failures::failures::Failure;
+use crate::sizing::results::capacity::{Bottleneck, BottleneckChange, CapacityPlan};
+use crate::sizing::results::proposal::Delay;
 
 /// Gives `plan` the change to `site` for each of its bottlenecks.
 pub(crate) fn add_changes(plan: &mut CapacityPlan, site: &LoadedScenario) {

@@ -7,10 +7,10 @@ use super::actions::{self, Action, Edit};
 use super::reservations::reserved;
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::proposal::{ChangeKind, Item, PriceList};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 use crate::sizing::failures::failures::{self, Failure};
+use crate::sizing::results::proposal::{ChangeKind, Item, PriceList};
 
 /// The user's site, without faults.
 pub(super) struct Site {

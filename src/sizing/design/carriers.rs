@@ -5,7 +5,7 @@ use super::acceptance::Tolerance;
 use super::actions::name_list;
 use super::candidate::{Candidate, Site, Structure};
 use super::{Search, SearchError};
-use crate::record::proposal::{CarrierAlternative, Change, ChangeKind, Item};
+use crate::sizing::results::proposal::{CarrierAlternative, Change, ChangeKind, Item};
 
 impl Search<'_, '_> {
     /// Returns the alternative to the new trunks of `design`, if it is cheaper and passes the binding cases.

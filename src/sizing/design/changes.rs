@@ -9,10 +9,10 @@ use super::candidate::{Candidate, SizeGroup, Structure};
 use super::{Search, SearchError};
 use crate::experiment::design::path_of;
 use crate::ordering::StableSort as _;
-use crate::record::failover::PolicyFindings;
-use crate::record::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
+use crate::sizing::results::failover::PolicyFindings;
+use crate::sizing::results::proposal::{Change, ChangeKind, ChangedKey, Delay, Miss};
 
 /// A change, and the design that lacks only this change.
 pub(super) struct ListedChange {

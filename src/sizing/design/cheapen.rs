@@ -11,8 +11,8 @@ use super::repair::Grade;
 use super::sizing::{MIN_SAVING, SizedDesign};
 use super::{Search, SearchError};
 use crate::ordering::StableSort as _;
-use crate::record::proposal::Item;
 use crate::scenario::Scenario;
+use crate::sizing::results::proposal::Item;
 
 /// A design with only the settings that the binding cases need.
 pub(super) struct CheapenedDesign {

@@ -8,12 +8,12 @@ use super::candidate::Candidate;
 use super::runs::{CaseRuns, SearchRuns};
 use crate::experiment::run_source::{KeyedRun as _, Measured, RunSource};
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::failover::{Impact, PolicyFindings};
 use crate::scenario::content_hash::hash_of;
 use crate::sizing::cases::WorkPeaks;
 use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
 use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
 use crate::sizing::failures::{Analysis, DEFAULT_REPLICATIONS, KeyedCase, RunValues};
+use crate::sizing::results::failover::{Impact, PolicyFindings};
 
 pub(super) struct Confirmer<'a> {
     /// Has the options of the user's site, and no list of policies.

@@ -9,11 +9,11 @@ use super::changes::changed_keys;
 use super::sizer::{Fit, Sizer, by_kind};
 use super::{price_list, reservations, sizing};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
-use crate::record::plan_advice::SettingAdvice;
-use crate::record::proposal::{Change, Item, PriceList};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, ScenarioError};
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::plan_advice::SettingAdvice;
+use crate::sizing::results::proposal::{Change, Item, PriceList};
 
 /// Judges changed sites in the situations of a plan.
 pub(crate) trait DesignJudge {

@@ -7,9 +7,9 @@ use super::candidate::Candidate;
 use super::screening::Effort;
 use super::{Search, SearchError};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{TargetResult, keep_worse_results};
-use crate::record::failover::Impact;
 use crate::sizing::cases::evaluation::worst_time::TimeChoice;
+use crate::sizing::results::capacity::{TargetResult, keep_worse_results};
+use crate::sizing::results::failover::Impact;
 
 /// The number of times that confirmation may contradict the screening.
 const MAX_CONTRADICTIONS: usize = 6;

@@ -57,14 +57,14 @@ use self::screening::Screener;
 use self::sizing::SizedDesign;
 pub(crate) use self::voice::VoiceGuard;
 use crate::ordering::CompactMap;
-use crate::record::failover::PolicyFindings;
-use crate::record::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError, display_policy_name};
 use crate::sizing::capacity::missing_targets;
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::evaluation::FaxBudget;
 use crate::sizing::failures::design::{FailoverDesign, FailureQuery};
+use crate::sizing::results::failover::PolicyFindings;
+use crate::sizing::results::proposal::{ChangeKind, Item, Miss, PriceList, Proposal};
 
 /// Each design has its own outage times, so new cases could appear without end. The last design stands then,
 /// with whatever verdict confirmation gives it.

@@ -9,8 +9,8 @@ use super::candidate::{next_size, size_path, sized_parts};
 use crate::ids::parts::Part;
 use crate::ids::{LanId, ServerId};
 use crate::ordering::StableSort as _;
-use crate::record::proposal::{ChangeKind, Item, NewPart};
 use crate::scenario::{LoadedScenario, Scenario};
+use crate::sizing::results::proposal::{ChangeKind, Item, NewPart};
 
 /// The keys that describe the role of a model, rather than its make.
 const SERVER_ROLE: [&str; 3] = ["peers", "proxy", "own-lines"];

@@ -7,9 +7,9 @@ use super::candidate::{next_size, size_path, sized_parts};
 use super::{new_parts, reservations};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::proposal::{Delay, Item};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::failures::failures::Failure;
+use crate::sizing::results::proposal::{Delay, Item};
 
 pub(super) const HARDENED: Action = Action::Policy("hardened");
 

@@ -12,11 +12,11 @@ use super::screening::Effort;
 use super::{Search, SearchError, new_parts, reservations, sizing};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
-use crate::record::failover::DOMAIN_KIND;
-use crate::record::proposal::Miss;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::judge::GROSS_SLACK;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::failover::DOMAIN_KIND;
+use crate::sizing::results::proposal::Miss;
 
 /// The most steps that one repair takes.
 const MAX_STEPS: usize = 24;

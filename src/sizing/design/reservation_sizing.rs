@@ -9,7 +9,7 @@ use super::candidate::{Candidate, SizeGroup, Structure};
 use super::sizing::MIN_SAVING;
 use super::{Search, SearchError, reservations};
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::proposal::{ChangeKind, Item, Miss};
+use crate::sizing::results::proposal::{ChangeKind, Item, Miss};
 
 /// The lines or channels that a design keeps for callers, by the name of their part.
 type Reservations = CompactMap<String, (Item, u32)>;

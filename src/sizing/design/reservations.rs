@@ -5,12 +5,12 @@ use super::candidate::{listed_sizes, size_path, sized_parts};
 use super::sizing::{lines_for, peak_erlangs};
 use crate::call_logs::Direction;
 use crate::ids::parts::Part;
-use crate::record::capacity::TargetResult;
-use crate::record::proposal::{ChangeKind, Item};
 use crate::record::window::Window;
 use crate::record::{events, metrics};
 use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::{LoadedScenario, Scenario};
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::proposal::{ChangeKind, Item};
 
 /// The blocking probability of the reserved lines alone. It leaves room for retries and dropped calls.
 const BLOCKING: f64 = 0.002;

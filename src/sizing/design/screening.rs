@@ -8,7 +8,6 @@ use super::runs::{CaseRuns, SearchRuns};
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::CaseRun;
 use crate::ordering::CompactMap;
-use crate::record::capacity::TargetResult;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
@@ -19,6 +18,7 @@ use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::ExcerptPlan;
 use crate::sizing::failures::design::FailoverDesign;
 use crate::sizing::failures::measurement::Measurement;
+use crate::sizing::results::capacity::TargetResult;
 
 /// Confirmation never gets as far as these seeds.
 const FIRST_SEED: u64 = 1_000_000;

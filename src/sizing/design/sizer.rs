@@ -5,7 +5,7 @@ use std::slice;
 
 use super::candidate::{Candidate, SizeGroup};
 use crate::ordering::StableSort as _;
-use crate::record::proposal::{Item, PriceList};
+use crate::sizing::results::proposal::{Item, PriceList};
 
 /// The steps by which a design grows, each in tenths of the largest part of its kind. Ample sizes follow.
 const GROWTH_TENTHS: [u32; 6] = [1, 2, 4, 6, 10, 10];

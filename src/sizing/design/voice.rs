@@ -4,7 +4,6 @@
 use super::runs::{CaseRuns, SearchRun};
 use crate::experiment::default_targets::VOICE_BLOCKING;
 use crate::experiment::run_source::RunSource;
-use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, Scenario};
@@ -13,6 +12,7 @@ use crate::sizing::cases::add_voice_targets;
 use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::sizing::cases::evaluation::Evaluator;
 use crate::sizing::failures::RunValues;
+use crate::sizing::results::capacity::TargetResult;
 
 /// No run that judges a target gets as far as these seeds.
 const FIRST_SEED: u64 = 4_000_000;

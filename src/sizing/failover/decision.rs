@@ -5,11 +5,6 @@ use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
 use crate::experiment::outage::Outage;
-use crate::record::batch_advice::BatchAdvice;
-use crate::record::capacity::SituationKind;
-use crate::record::decision::Decision;
-use crate::record::failover::FailoverFindings;
-use crate::record::proposal::{Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, display_policy_name};
 use crate::sizing::capacity::Situation;
@@ -17,6 +12,11 @@ use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::{RelaxedBatches, Requirements};
 use crate::sizing::design::{SearchError, SearchRun, VoiceGuard, propose};
 use crate::sizing::report::failover::describe_unreachable;
+use crate::sizing::results::batch_advice::BatchAdvice;
+use crate::sizing::results::capacity::SituationKind;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::FailoverFindings;
+use crate::sizing::results::proposal::{Miss, Proposal};
 
 impl FailoverRequest {
     /// Searches for a design, which is meant for `file`. If the search is cancelled, it is the best

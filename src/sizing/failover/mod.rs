@@ -10,9 +10,6 @@ pub(crate) use self::study::FailureStudy;
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::with_resume_hint;
-use crate::record::decision::Decision;
-use crate::record::failover::FailoverFindings;
-use crate::record::failover_comparison::FailoverComparison;
 use crate::record::file_changes::FileChanges;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
@@ -21,6 +18,9 @@ use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::sizing::failures::year;
 use crate::sizing::report::json::failover;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::FailoverFindings;
+use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::study_store::run_log;
 
 /// The result of [`Analysis::failover`].

@@ -14,7 +14,6 @@ use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::run_source::{Measured, RunSource, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::record::failover::FailoverFindings;
 use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 use crate::scenario::alignment::TrafficAlignment;
@@ -23,6 +22,7 @@ use crate::sizing::failures::{
     pilot_runs, settle_classes,
 };
 use crate::sizing::released;
+use crate::sizing::results::failover::FailoverFindings;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::shard::Shard;

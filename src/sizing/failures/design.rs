@@ -16,7 +16,6 @@ use crate::engine::chance;
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::Measured;
 use crate::ordering::CompactMap;
-use crate::record::failover::DOMAIN_KIND;
 use crate::record::metrics::MetricSpec;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
@@ -32,6 +31,7 @@ use crate::sizing::cases::evaluation::has_uneven_runs;
 use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
 use crate::sizing::cases::times::{self, TimeHints};
 use crate::sizing::design::{Remedy, RemedyList};
+use crate::sizing::results::failover::DOMAIN_KIND;
 use crate::units::{Span, Time};
 
 /// A run with fewer faxes costs less than the checkpoints of its baseline.

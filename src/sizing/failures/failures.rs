@@ -3,9 +3,9 @@
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
-use crate::record::failover::DOMAIN_KIND;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 use crate::simulation::Access;
+use crate::sizing::results::failover::DOMAIN_KIND;
 
 const PAIR: &str = "pair";
 

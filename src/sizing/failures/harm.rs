@@ -5,12 +5,12 @@ use std::cell::RefCell;
 use crate::experiment::backlog::BacklogSeries;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::record::failover::HarmEstimates;
 use crate::record::findings::HarmKind;
 use crate::record::lateness::LateLimits;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Settlement, TraceEvent, classify_harm};
+use crate::sizing::results::failover::HarmEstimates;
 use crate::units::Time;
 
 /// The counts that follow those of [`HarmEstimates::NAMES`]: the received faxes that nobody can read,

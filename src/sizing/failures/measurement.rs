@@ -4,9 +4,7 @@
 use super::failures::Failure;
 use super::harm::{FURTHER_COUNTS, HarmTally};
 use crate::experiment::backlog::BACKLOG_INTERVALS;
-use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;
-use crate::record::failover::{HarmEstimates, Impact};
 use crate::record::metrics;
 use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
@@ -14,6 +12,8 @@ use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{Content, HasContent};
 use crate::sizing::cases::criteria::{Criteria, Period, Targets};
+use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
+use crate::sizing::results::failover::{HarmEstimates, Impact};
 use crate::statistics::estimate::{Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 

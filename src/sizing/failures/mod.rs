@@ -26,11 +26,7 @@ pub(crate) use self::measurement::{Measurement, RunValues};
 use crate::experiment::run_source::{CaseRun, Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::record::capacity::{TargetResult, keep_worse_results};
 use crate::record::events::Direction;
-use crate::record::failover::{
-    DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
-};
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
@@ -38,6 +34,10 @@ use crate::simulation::ServiceModel;
 use crate::sizing::cases::evaluation::worst_time::{PILOT_RUNS, Pilot, TimeChoice};
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::moved_numbers;
+use crate::sizing::results::capacity::{TargetResult, keep_worse_results};
+use crate::sizing::results::failover::{
+    DOMAIN_KIND, FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding,
+};
 
 /// The number of runs of each case, unless the user chooses it.
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;

@@ -5,8 +5,8 @@ use super::judge::SituationJudge;
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
 use crate::experiment::outage::Outage;
-use crate::record::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
 use crate::scenario::Scenario;
+use crate::sizing::results::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
 
 /// Counts all lines and channels.
 fn total_size(scenario: &Scenario) -> u32 {

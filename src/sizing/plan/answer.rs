@@ -3,9 +3,6 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
-use crate::record::capacity::CapacityPlan;
-use crate::record::designs::DesignPlan;
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::revision::REVISION;
 use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
@@ -15,6 +12,9 @@ use crate::sizing::design::{add_changes, change_for};
 use crate::sizing::report::capacity::{self, advice, days, summary};
 use crate::sizing::report::json::plan;
 use crate::sizing::report::sizing;
+use crate::sizing::results::capacity::CapacityPlan;
+use crate::sizing::results::designs::DesignPlan;
+use crate::sizing::results::plan_advice::PlanAdvice;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Answer {

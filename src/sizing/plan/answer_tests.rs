@@ -1,8 +1,6 @@
 //! Tests the logic that selects the sentences of a capacity report. Most tests use both a scenario
 //! that must produce a sentence and one that must not.
 
-use crate::record::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
-use crate::record::plan_advice::PlanAdvice;
 use crate::report::origin::Command;
 use crate::sizing::capacity::CapacityRequest;
 use crate::sizing::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
@@ -12,6 +10,8 @@ use crate::sizing::report::capacity::details::{
 };
 use crate::sizing::report::capacity::verdict::{self, describe_needed};
 use crate::sizing::report::page::capacity::{ScenarioSource, html};
+use crate::sizing::results::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
+use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::tests::size::quick_or_full;
 use crate::units::Span;
 

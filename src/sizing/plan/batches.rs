@@ -2,10 +2,10 @@
 
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
-use crate::record::batch_advice::BatchAdvice;
 use crate::scenario::unquote;
 use crate::sizing::cases::RelaxedBatches;
 use crate::sizing::report::capacity::format_capacity;
+use crate::sizing::results::batch_advice::BatchAdvice;
 
 impl PlanSearch<'_> {
     /// Returns the advice, if following it gives a smaller design than `plan`.

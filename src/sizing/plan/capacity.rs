@@ -3,10 +3,10 @@
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::SituationKind;
 use crate::scenario::{Axis, unquote};
 use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{CapacityRequest, PlanRuns, plan_capacity};
+use crate::sizing::results::capacity::SituationKind;
 
 /// The usual runs of a size that nobody will buy, because a free setting does as well.
 const UNWANTED_SIZE_RUNS: u32 = 50;

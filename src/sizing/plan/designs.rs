@@ -5,12 +5,12 @@
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::ordering::StableSort as _;
-use crate::record::designs::EquipmentPrices;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, unquote};
 use crate::sizing::capacity::PlanRuns;
 use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::capacity::designs::DesignRequest;
+use crate::sizing::results::designs::EquipmentPrices;
 
 /// The most designs in one search. Few are simulated, but the search keeps track of all.
 const MAX_DESIGNS: usize = 100_000;

@@ -3,12 +3,12 @@
 use super::PlanSearch;
 use crate::analysis::error::AnalysisError;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::Situation;
 use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::design::{DesignJudge, VoiceGuard};
+use crate::sizing::results::capacity::TargetResult;
 
 pub(super) struct SituationJudge<'a> {
     search: PlanSearch<'a>,

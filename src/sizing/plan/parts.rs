@@ -3,13 +3,13 @@
 use super::PlanSearch;
 use super::judge::SituationJudge;
 use crate::analysis::error::AnalysisError;
-use crate::record::capacity::{CapacityPlan, SituationKind};
-use crate::record::designs::{Design, SizesByPart};
-use crate::record::proposal::Item;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::assess;
 use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::design::PlanDesigner;
+use crate::sizing::results::capacity::{CapacityPlan, SituationKind};
+use crate::sizing::results::designs::{Design, SizesByPart};
+use crate::sizing::results::proposal::Item;
 
 const PURPOSE: &str = "sizing each part";
 

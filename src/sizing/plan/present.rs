@@ -3,13 +3,13 @@
 use super::PlanSearch;
 use super::judge::SituationJudge;
 use crate::analysis::error::AnalysisError;
-use crate::record::capacity::SituationKind;
-use crate::record::plan_advice::{PlanAdvice, PresentSite};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::Situation;
 use crate::sizing::design::PlanDesigner;
 use crate::sizing::report::capacity::advice::describe_present;
+use crate::sizing::results::capacity::SituationKind;
+use crate::sizing::results::plan_advice::{PlanAdvice, PresentSite};
 
 const PURPOSE: &str = "is the site enough as it is?";
 

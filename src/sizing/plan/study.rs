@@ -12,7 +12,6 @@ use crate::analysis::store::study::{Simulator, StudyRuns};
 use crate::experiment::design::{Design, WorkUnit, variations};
 use crate::experiment::run_source::{KeyedRun as _, Measured, RunSource, ShouldContinue};
 use crate::ordering::CompactMap;
-use crate::record::capacity::SituationKind;
 use crate::record::metrics::{canonical_name, offered_metric};
 use crate::record::study::ReplicationValues;
 use crate::record::window::WindowedMetric;
@@ -22,6 +21,7 @@ use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::released::Unanswered;
+use crate::sizing::results::capacity::SituationKind;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.
 const TAKEOVER_METRICS: [&str; 2] = ["offered", "takeovers"];

@@ -2,7 +2,6 @@
 
 use super::criteria::{as_released, criteria};
 use super::{CaseRules, times};
-use crate::record::capacity::SituationKind;
 use crate::record::metrics::{self, Better};
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::resource::SizedResource;
@@ -11,6 +10,7 @@ use crate::sizing::cases::criteria::Targets;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::excerpts::ExcerptPlan;
 use crate::sizing::cases::{CaseError, Requirements, period_of};
+use crate::sizing::results::capacity::SituationKind;
 
 const OUTDATED_OUTAGE: &str = "The saved search tested only one outage, which may not be the worst, and not \
     its first hour. The details of single outages are from new runs. To search again, add --force.";

@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use crate::record::failover::failure_title;
 use crate::record::metrics::with_preferred_names;
 use crate::record::sizing::{
     AnalyticEstimates, POOLED_SUFFIX, ServerOutage, Sizing, SizingTrial, TargetVerdict,
@@ -12,6 +11,7 @@ use crate::record::sizing::{
 use crate::report::comparison::format_estimate;
 use crate::report::format;
 use crate::report::tables::render_table;
+use crate::sizing::results::failover::failure_title;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of

@@ -5,11 +5,11 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use crate::record::events::Direction;
-use crate::record::failover::failure_title;
-use crate::record::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
 use crate::report::format::{self, availability};
 use crate::report::headline::format_thousands;
 use crate::report::text_table::render_table;
+use crate::sizing::results::failover::failure_title;
+use crate::sizing::results::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
 
 pub(super) const HEADING: &str = "An average year";
 pub(super) const COLUMNS: [&str; 6] =

@@ -18,12 +18,12 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::ordering::CompactMap;
-use crate::record::capacity::{CapacityPlan, SizedTrunk};
 use crate::report::{format, tables};
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
 use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::sizing::design::add_changes;
+use crate::sizing::results::capacity::{CapacityPlan, SizedTrunk};
 use crate::sizing::what_if::page::{SliderResult, WhatIfView, render_controls, render_outputs};
 use peaks::PeakPlanners;
 use site::Site;

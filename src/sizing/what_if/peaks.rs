@@ -1,8 +1,8 @@
 //! Sizes one resource for an outage at each peak of traffic. The worst peak gives the answer.
 
-use crate::record::capacity::{CapacityPlan, JointCapacity, Remedy};
 use crate::simulation::RunStopped;
 use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
+use crate::sizing::results::capacity::{CapacityPlan, JointCapacity, Remedy};
 
 /// A planner for each peak, or a single one without an outage. They run one after the other.
 pub(super) struct PeakPlanners(pub(super) Vec<IncrementalPlanner>);

@@ -8,7 +8,6 @@ use crate::experiment::outage::Outage;
 use crate::experiment::run_source::KeyedRun as _;
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::report::format;
 use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
@@ -19,6 +18,7 @@ use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::cases::criteria::Targets;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
+use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::sizing::what_if::page::{Control, ControlKind};
 use crate::systems;
 use crate::units::Span;

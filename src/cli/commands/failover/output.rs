@@ -9,8 +9,6 @@ use crate::cli::exit::Failure;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
 use crate::cli::study::output::report_location;
-use crate::record::failover::FailoverFindings;
-use crate::record::failover_comparison::FailoverComparison;
 use crate::report::diagram::Diagram;
 use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
 use crate::report::origin::Command;
@@ -19,6 +17,8 @@ use crate::sizing::released::SavedProposal;
 use crate::sizing::report::failover::{csv, render_text, render_warnings, summary};
 use crate::sizing::report::page::failover;
 use crate::sizing::report::page::failover::ComparisonView;
+use crate::sizing::results::failover::FailoverFindings;
+use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::study_store::result_files::ResultFiles;
 
 /// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is

@@ -4,9 +4,9 @@ use clap::Args;
 
 use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
-use crate::record::capacity::Prices;
-use crate::record::designs::EquipmentPrices;
 use crate::scenario::MAX_PRICE;
+use crate::sizing::results::capacity::Prices;
+use crate::sizing::results::designs::EquipmentPrices;
 use crate::units::Span;
 
 /// Explains the syntax of `--line-cost`.

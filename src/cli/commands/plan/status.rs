@@ -1,11 +1,11 @@
 //! The exit status of `faxsim plan`.
 
 use crate::cli::exit::{Exit, Failure};
-use crate::record::capacity::{CapacityPlan, Remedy, SituationKind};
-use crate::record::designs::Design;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::plan::{Answer, Plan};
 use crate::sizing::report::capacity;
+use crate::sizing::results::capacity::{CapacityPlan, Remedy, SituationKind};
+use crate::sizing::results::designs::Design;
 
 pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
     let condition = if advice.settings.is_some() { " without the free change" } else { "" };

@@ -4,11 +4,11 @@
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
 use crate::experiment::run_source::{CaseRun, Extent, RunSource};
-use crate::record::capacity::{FailedParts, ServiceTarget, TargetResult};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::cases::excerpts::CorrectedEstimate;
+use crate::sizing::results::capacity::{FailedParts, ServiceTarget, TargetResult};
 
 /// A check that excerpts can measure gets up to this many of them for each full run.
 const EXCERPTS_PER_RUN: u32 = 10;

@@ -3,8 +3,8 @@
 
 use super::judge::AMPLE_SLACK;
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
 use crate::record::sizing::TargetVerdict;
+use crate::sizing::results::capacity::TargetResult;
 
 /// Enough runs to reveal a time at which three more faxes miss than a target allows.
 pub(crate) const PILOT_RUNS: u32 = 4;

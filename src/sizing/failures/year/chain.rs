@@ -9,9 +9,9 @@ use std::collections::BinaryHeap;
 
 use crate::ids::parts::Part;
 use crate::ordering::CompactMap;
-use crate::record::year::Obstacle;
 use crate::scenario::{FaultSchedule, Scenario, SiteFault};
 use crate::simulation::ServiceModel;
+use crate::sizing::results::year::Obstacle;
 
 /// States that are less likely than this, relative to the one without failures, are not visited.
 const MIN_WEIGHT: f64 = 1e-14;

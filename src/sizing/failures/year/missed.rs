@@ -6,11 +6,11 @@ use super::outages::{Outage, OutageSampler};
 use crate::engine::{RandomStream, RandomStreams};
 use crate::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
 use crate::record::service::is_unrecovered;
-use crate::record::year::{Obstacle, PartShare, YEAR, YearlyMissed};
 use crate::scenario::calendar::{DAY, Moment, WEEK};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{Arrivals, FaultSchedule, RateStage, Scenario, SiteFault};
 use crate::simulation::{self, RunStopped, ServiceModel};
+use crate::sizing::results::year::{Obstacle, PartShare, YEAR, YearlyMissed};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
 use crate::units::{Span, Time};
 

@@ -15,10 +15,10 @@ use self::chain::FaultChain;
 use self::missed::YearRun;
 use crate::experiment::run_source::RunSource;
 use crate::ordering::StableSort as _;
-use crate::record::year::{PartShare, Year};
 use crate::scenario::calendar::WEEK;
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
+use crate::sizing::results::year::{PartShare, Year};
 use crate::units::Span;
 
 type YearRuns<'r, E> = &'r mut dyn for<'s> RunSource<YearRun<'s>, (f64, bool), E>;

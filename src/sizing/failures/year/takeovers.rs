@@ -11,9 +11,9 @@ use super::downtime::{self, AgeClasses, AgedFault};
 use super::outages::{Outage, OutageSampler};
 use crate::engine::RandomStreams;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::year::{Obstacle, PartShare, YearlyDowntime};
 use crate::scenario::Scenario;
 use crate::simulation::{ReactionReplay, Reactions, Served, ServiceModel, is_service_down};
+use crate::sizing::results::year::{Obstacle, PartShare, YearlyDowntime};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
 use crate::units::{Span, Time};
 

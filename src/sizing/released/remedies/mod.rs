@@ -4,10 +4,10 @@ pub(super) mod revision5;
 
 use crate::experiment::design::path_of;
 use crate::ids::parts::Part;
-use crate::record::failover::TWO_COPIES;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::design::Remedy;
 use crate::sizing::failures::failures::Failure;
+use crate::sizing::results::failover::TWO_COPIES;
 use crate::units::Span;
 
 const FAILOVER: &str = "failover=true";

@@ -1,9 +1,9 @@
 //! Phrases the results for traffic whose volume varies from day to day.
 
-use crate::record::capacity::BusyDaySizing;
 use crate::record::sizing::Sizing;
 use crate::report::format;
 use crate::sizing::report::sizing::name_minimum;
+use crate::sizing::results::capacity::BusyDaySizing;
 
 /// Describes the volume of a busy day, such as "45 % more faxes".
 pub(super) fn describe_excess(busy_day_factor: f64) -> String {

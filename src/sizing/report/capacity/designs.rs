@@ -7,13 +7,13 @@ use super::terminal::BOLD;
 use super::{
     RunClock, TargetLabels, advice, describe_condition, details, kind_label, verdict, with_commas,
 };
-use crate::record::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
-use crate::record::designs::{Design, DesignPlan, SearchedRange};
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::format::{capitalise, join_with_and};
 use crate::report::text_table::render_table;
+use crate::sizing::results::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
+use crate::sizing::results::designs::{Design, DesignPlan, SearchedRange};
+use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 /// The most inconclusive designs that the table lists.

@@ -7,10 +7,6 @@
 //! current capacity.
 
 use super::{RunClock, TargetLabels, days, format_approx, name_parts, parts, rate_period, trunks};
-use crate::record::capacity::{
-    Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
-    TargetResult,
-};
 use crate::record::causes::FailureReason;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -19,6 +15,10 @@ use crate::report::format;
 use crate::report::format::spell_out_span;
 use crate::report::metric_labels::describe_late_limits;
 use crate::sizing::report::failover::MIN_NAMED_FAXES;
+use crate::sizing::results::capacity::{
+    Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
+    TargetResult,
+};
 
 /// The smallest fraction of calls worth mentioning.
 const MIN_REPORTED_FRACTION: f64 = 0.005;

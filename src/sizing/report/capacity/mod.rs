@@ -32,14 +32,14 @@ pub(crate) mod verdict;
 pub(crate) use self::target::TargetLabels;
 use self::target::format_percent;
 pub(crate) use self::terminal::render_text;
-use crate::record::capacity::{
-    CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, PartSelection, SituationKind,
-    SituationResult,
-};
 use crate::record::findings::Component;
 use crate::record::window::Window;
 use crate::report::format::{self, capitalise, spell_out_span};
 use crate::report::headline::component_name;
+use crate::sizing::results::capacity::{
+    CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, PartSelection, SituationKind,
+    SituationResult,
+};
 use crate::units::{Span, Time};
 
 /// Formats `number` with thousands separators, rounded to a whole number of at most three
@@ -307,7 +307,7 @@ pub(crate) fn format_questions(plan: &CapacityPlan) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::capacity::ServiceTarget;
+    use crate::sizing::results::capacity::ServiceTarget;
 
     #[test]
     fn percentages_are_never_rounded_up_to_the_target() {

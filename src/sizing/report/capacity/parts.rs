@@ -3,12 +3,12 @@
 use super::designs::format_cost;
 use super::verdict::describe_bottleneck;
 use super::{RunClock, describe_condition};
-use crate::record::capacity::{CapacityPlan, SituationKind};
-use crate::record::designs::SizesByPart;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::join_with_and;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::sizing::report::failover::set_options;
+use crate::sizing::results::capacity::{CapacityPlan, SituationKind};
+use crate::sizing::results::designs::SizesByPart;
 
 fn count_of(size: u32, plural: &str) -> String {
     format!("{size} {}", if size == 1 { plural.trim_end_matches('s') } else { plural })

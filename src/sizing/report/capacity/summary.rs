@@ -4,14 +4,14 @@ use super::{
     RunClock, TargetLabels, advice, capacity_scope, costs, describe_change, designs, details,
     trunks, verdict,
 };
-use crate::record::capacity::{
-    Assessment, Bottleneck, CapacityPlan, SituationKind, TargetResult, keep_worse_results,
-};
-use crate::record::designs::{DesignPlan, SizesByPart};
-use crate::record::plan_advice::{PlanAdvice, PresentSite};
 use crate::record::sizing::{Sizing, TargetVerdict};
 use crate::report::screen::{Cell, Summary, Table, Tone};
 use crate::sizing::report::sizing;
+use crate::sizing::results::capacity::{
+    Assessment, Bottleneck, CapacityPlan, SituationKind, TargetResult, keep_worse_results,
+};
+use crate::sizing::results::designs::{DesignPlan, SizesByPart};
+use crate::sizing::results::plan_advice::{PlanAdvice, PresentSite};
 
 const MAX_DESIGN_ROWS: usize = 5;
 

@@ -2,12 +2,12 @@
 //! such as "at most 1 % of calls get a busy signal". A metric with the unit `"1"` is a fraction or
 //! a count.
 
-use crate::record::capacity::{ServiceTarget, TargetResult};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise, spell_out_span};
 use crate::report::screen::numbers::{self, Rounding};
+use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
 use crate::statistics::interval::MeanEstimate;
 
 /// The display texts for a target.

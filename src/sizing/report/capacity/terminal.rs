@@ -10,10 +10,12 @@ use super::{
     RunClock, TargetLabels, capacity_scope, costs, designs, details, has_baseline_targets, parts,
     situation_name, verdict,
 };
-use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult, TargetResult};
-use crate::record::plan_advice::PlanAdvice;
 use crate::report::format;
 use crate::report::text_table::render_table;
+use crate::sizing::results::capacity::{
+    CapacityPlan, SituationKind, SituationResult, TargetResult,
+};
+use crate::sizing::results::plan_advice::PlanAdvice;
 
 pub(super) const BOLD: Style = Style::new().bold();
 

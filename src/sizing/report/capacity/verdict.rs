@@ -8,17 +8,17 @@ use super::{
     format_volume, is_or_are, name_parts, parts,
 };
 use crate::ids::parts::Part;
-use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, BottleneckChange, CapacityPlan, Counter, JointCapacity,
-    Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
-};
 use crate::record::findings::Component;
 use crate::record::metrics;
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, capitalise};
 use crate::report::headline::component_name;
 use crate::sizing::report::failover::set_options;
+use crate::sizing::results::capacity::{
+    Assessment, BlindSpot, Bottleneck, BottleneckChange, CapacityPlan, Counter, JointCapacity,
+    Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
+};
+use crate::sizing::results::plan_advice::PlanAdvice;
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations

@@ -1,8 +1,8 @@
 //! Finds and words the harm that the changes of a proposal add, although they may meet every target.
 
 use super::changes::names;
-use crate::record::failover::{Impact, PolicyFindings, failure_title};
 use crate::report::format::number;
+use crate::sizing::results::failover::{Impact, PolicyFindings, failure_title};
 use crate::statistics::interval::MeanEstimate;
 
 /// The unreadable faxes have no confidence interval. They have risen if they exceed this multiple of

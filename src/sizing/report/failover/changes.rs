@@ -1,12 +1,12 @@
 //! Says in plain words what to change, from what to what, and why.
 
 use super::{MAX_LISTED, list};
-use crate::record::failover::failure_title;
-use crate::record::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::results::failover::failure_title;
+use crate::sizing::results::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 
 pub(super) fn names(names: &[String]) -> String {
     list(names.to_vec(), MAX_LISTED)

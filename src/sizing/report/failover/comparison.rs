@@ -5,13 +5,6 @@ use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
-use crate::record::capacity::TargetResult;
-use crate::record::failover::{FailoverFindings, Impact, failure_title};
-use crate::record::failover_comparison::{ComparedFailure, FailoverComparison};
-use crate::record::failover_ranking::FailoverLead;
-use crate::record::failure_changes::{
-    FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
-};
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::conclusion::name_or_count;
@@ -21,6 +14,13 @@ use crate::report::format::{join_with_and, policy_name};
 use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
 use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::failover::{FailoverFindings, Impact, failure_title};
+use crate::sizing::results::failover_comparison::{ComparedFailure, FailoverComparison};
+use crate::sizing::results::failover_ranking::FailoverLead;
+use crate::sizing::results::failure_changes::{
+    FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
+};
 
 impl<'a> FailoverComparison<'a> {
     /// Compares the policies of all `files`, whose later ones have these `changes`. Returns `None` if there

@@ -4,11 +4,11 @@ use std::io::Write;
 
 use csv::{Result, Writer};
 
-use crate::record::failover::{FailoverFindings, HarmEstimates, Impact};
-use crate::record::failover_comparison::FailoverComparison;
 use crate::report::csv::text_cell;
 use crate::report::json::round_portably;
 use crate::sizing::report::json::plan::verdict_name;
+use crate::sizing::results::failover::{FailoverFindings, HarmEstimates, Impact};
+use crate::sizing::results::failover_comparison::FailoverComparison;
 
 pub(crate) const COMPARISON_FILE: &str = "comparison.csv";
 pub(crate) const COMPARED_BACKLOG_FILE: &str = "comparison-backlog.csv";

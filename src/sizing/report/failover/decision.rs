@@ -2,13 +2,13 @@
 
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
-use crate::record::capacity::TargetResult;
-use crate::record::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
 use crate::sizing::report::capacity::{TargetLabels, format_approx};
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 use crate::units::Span;
 
 /// Returns the verdict under the first policy, and the sentences below it.

@@ -24,12 +24,7 @@ pub(crate) use self::terminal::{render_text, render_warnings};
 use super::batch_advice;
 use super::capacity::{RunClock, TargetLabels};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
 use crate::record::events::Direction;
-use crate::record::failover::{
-    FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
-    failure_title, is_above_zero,
-};
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::synonyms::preferred_option;
@@ -38,6 +33,11 @@ use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
 use crate::report::screen::numbers;
 use crate::scenario::ACCEPT_ONE_COPY;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::failover::{
+    FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
+    failure_title, is_above_zero,
+};
 
 const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
 

@@ -3,15 +3,15 @@
 use super::tables::{self, COUNT_HEADINGS};
 use super::{MAX_LISTED, clock, list};
 use crate::ordering::{CompactSet, StableSort as _};
-use crate::record::failover::{Impact, failure_title};
-use crate::record::failure_changes::{
-    FailureChange, PairComparison, Respect, Trend, tried_failure,
-};
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format;
 use crate::report::format::join_with_and;
+use crate::sizing::results::failover::{Impact, failure_title};
+use crate::sizing::results::failure_changes::{
+    FailureChange, PairComparison, Respect, Trend, tried_failure,
+};
 
 /// The number of failures that a headline names in one place.
 const MAX_NAMED: usize = 4;

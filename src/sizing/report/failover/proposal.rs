@@ -5,20 +5,22 @@ use super::changes::names;
 use super::tables::TextTable;
 use super::{clock, describe_count, policy_clause};
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
-use crate::record::decision::Decision;
-use crate::record::designs::EquipmentPrices;
 use crate::record::events::Direction;
-use crate::record::failover::{
-    DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
-};
 use crate::record::metrics;
-use crate::record::proposal::{CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, join_with_and, shell_quote};
 use crate::report::headline::pluralise;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::designs::EquipmentPrices;
+use crate::sizing::results::failover::{
+    DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
+};
+use crate::sizing::results::proposal::{
+    CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal,
+};
 
 const ABOUT_HARDENED: &str =
     "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";

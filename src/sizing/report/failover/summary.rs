@@ -5,18 +5,18 @@ use super::{
     remedy_notes, set_options, tables,
 };
 use crate::ordering::StableSort as _;
-use crate::record::capacity::TargetResult;
-use crate::record::decision::Decision;
-use crate::record::failover::{FailoverFindings, FailureFinding, Impact, PolicyFindings};
-use crate::record::failover_comparison::FailoverComparison;
-use crate::record::failure_changes::FailoverAlternative;
 use crate::record::file_changes::FileChanges;
-use crate::record::proposal::{ChangeKind, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::headline::pluralise;
 use crate::report::screen::{Budget, Cell, Summary, Table, Tone, numbers};
 use crate::sizing::report::capacity::designs::format_cost;
 use crate::sizing::report::year;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::{FailoverFindings, FailureFinding, Impact, PolicyFindings};
+use crate::sizing::results::failover_comparison::FailoverComparison;
+use crate::sizing::results::failure_changes::FailoverAlternative;
+use crate::sizing::results::proposal::{ChangeKind, Proposal};
 
 const MAX_FAILURES: usize = 5;
 const MAX_FAILURES_BESIDE_PROPOSAL: usize = 2;

@@ -1,14 +1,14 @@
 //! The headings and cells of the tables of failures and remedies.
 
 use super::{clock, label};
-use crate::record::capacity::TargetResult;
-use crate::record::decision::Decision;
-use crate::record::failover::{
-    FailoverFindings, FailureFinding, HarmEstimates, Impact, RemedyFinding, is_above_zero,
-};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::format::number;
+use crate::sizing::results::capacity::TargetResult;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::{
+    FailoverFindings, FailureFinding, HarmEstimates, Impact, RemedyFinding, is_above_zero,
+};
 use crate::statistics::interval::MeanEstimate;
 
 /// The name of the row that holds the totals of the runs without a failure.

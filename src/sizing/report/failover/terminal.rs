@@ -9,13 +9,13 @@ use super::tables::{self, TextTable};
 use super::{
     changes, conclusions, method, notes, proposal, remedy_notes, replay_command, set_options,
 };
-use crate::record::decision::Decision;
-use crate::record::failover::FailoverFindings;
-use crate::record::failover_comparison::FailoverComparison;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::format::warning;
 use crate::report::text_table::render_table;
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::FailoverFindings;
+use crate::sizing::results::failover_comparison::FailoverComparison;
 
 /// Longer names of rows continue on further lines.
 const NAME_WIDTH: usize = 48;

@@ -2,8 +2,6 @@
 //! have a row for each failure and a column for each alternative.
 
 use super::outcome_cells::{OutcomeCells, WORSE_SIGN};
-use crate::record::failover::{Impact, failure_title};
-use crate::record::failover_comparison::{FailoverComparison, FailureSummary};
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
@@ -13,6 +11,8 @@ use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{BACKLOG_NAME, OUTCOMES_NAME};
 use crate::sizing::report::failover::csv;
+use crate::sizing::results::failover::{Impact, failure_title};
+use crate::sizing::results::failover_comparison::{FailoverComparison, FailureSummary};
 
 /// The most rows in the file of each chart. There can be thousands of pairs.
 const MAX_OUTCOMES: usize = 60;

@@ -3,8 +3,6 @@
 
 use plotters::style::text_anchor::{HPos, VPos};
 
-use crate::record::failover::Impact;
-use crate::record::failover_comparison::FailureSummary;
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::plotting::{
     Bounds, Canvas, INK, PALE, bold_style, bold_width, draw_swatch, draw_text, draw_whisker,
@@ -13,6 +11,8 @@ use crate::report::chart::plotting::{
 use crate::report::chart::series::{HARM_STYLE, NEUTRAL_STYLE, SUCCESS_STYLE, colour_of};
 use crate::report::figure::grid::{Cells, draw_missing_part};
 use crate::report::format::number;
+use crate::sizing::results::failover::Impact;
+use crate::sizing::results::failover_comparison::FailureSummary;
 
 // Lengths in the drawing units of `Size`.
 const SIGN_WIDTH: i32 = 14;

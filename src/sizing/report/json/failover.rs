@@ -3,17 +3,17 @@
 use serde_json::{Value as Json, json};
 
 use super::plan::{target_json, verdict_name, window_json};
-use crate::record::decision::Decision;
-use crate::record::failover::{
+use crate::record::metrics::Better;
+use crate::report::json::{interval_json, pretty_print, round_portably, study, with_warnings};
+use crate::sizing::report::failover::{changes, proposal, replay_command, verbatim_options};
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
     failure_name,
 };
-use crate::record::failover_comparison::FailoverComparison;
-use crate::record::failure_changes::PairComparison;
-use crate::record::metrics::Better;
-use crate::record::proposal::{Change, Item};
-use crate::report::json::{interval_json, pretty_print, round_portably, study, with_warnings};
-use crate::sizing::report::failover::{changes, proposal, replay_command, verbatim_options};
+use crate::sizing::results::failover_comparison::FailoverComparison;
+use crate::sizing::results::failure_changes::PairComparison;
+use crate::sizing::results::proposal::{Change, Item};
 
 /// Renders the findings. The top level has those of the first policy. `file` is the path of the
 /// scenario, for commands.

@@ -2,21 +2,21 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::record::capacity::{
-    Assessment, BlindSpot, Bottleneck, BusyDaySizing, CapacityPlan, CostAnalysis, Counter,
-    FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
-    SituationResult, TargetResult,
-};
-use crate::record::designs::{Design, DesignPlan, SizesByPart};
 use crate::record::findings::Component;
 use crate::record::metrics;
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
 use crate::report::json::{estimator_name, interval_json, round_portably, with_warnings};
 use crate::sizing::report::batch_advice;
 use crate::sizing::report::capacity::advice::describe_changes;
 use crate::sizing::report::capacity::{describe_change, designs, verdict};
+use crate::sizing::results::capacity::{
+    Assessment, BlindSpot, Bottleneck, BusyDaySizing, CapacityPlan, CostAnalysis, Counter,
+    FailedParts, Headroom, OutageSubject, PlanningInput, Remedy, RequiredCapacity, SituationKind,
+    SituationResult, TargetResult,
+};
+use crate::sizing::results::designs::{Design, DesignPlan, SizesByPart};
+use crate::sizing::results::plan_advice::PlanAdvice;
 
 /// Renders the capacity assessment of a scenario's lines or channels in each situation. A situation
 /// is the scenario as written (the baseline) or a variant of it, such as one with an outage.

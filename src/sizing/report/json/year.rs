@@ -3,9 +3,9 @@
 use serde_json::{Value as Json, json};
 
 use crate::record::events::Direction;
-use crate::record::year::{PartShare, YEAR, Year};
 use crate::report::json::{interval_json, round_portably};
 use crate::sizing::report::year::{describe_obstacle, notes};
+use crate::sizing::results::year::{PartShare, YEAR, Year};
 
 /// Returns the year as an object. A figure that is not estimated is `null`, and `not_estimated`
 /// gives the reason.

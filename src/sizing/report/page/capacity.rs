@@ -14,9 +14,7 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use super::capacity_charts::{hourly_usage_chart, other_target_chart, target_chart};
-use crate::record::capacity::{CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult};
 use crate::record::causes::MIN_NOTICEABLE_DELAY;
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::diagram::Diagram;
 use crate::report::format::{self, capitalise, lowercase_first, spell_out_span};
@@ -31,6 +29,10 @@ use crate::sizing::report::capacity::{
     TargetLabels, capacity_scope, costs, format_questions, format_volume, has_baseline_targets,
     parts, situation_label, situation_name, verdict,
 };
+use crate::sizing::results::capacity::{
+    CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult,
+};
+use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 pub(crate) const STYLE: &str = include_str!("../../../report/page/capacity.css");

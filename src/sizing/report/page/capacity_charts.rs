@@ -2,7 +2,6 @@
 
 use maud::{Markup, html};
 
-use crate::record::capacity::{CapacityPlan, SituationResult, TargetResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::axis::{linear_ticks, tick_labels};
 use crate::report::chart::lines::{HEIGHT, Line, LineChart, Stroke};
@@ -13,6 +12,7 @@ use crate::sizing::report::capacity::details::describe_peak_hours;
 use crate::sizing::report::capacity::{
     TargetLabels, capacity_scope, format_approx, situation_name,
 };
+use crate::sizing::results::capacity::{CapacityPlan, SituationResult, TargetResult};
 
 /// The part of the width that stays free for the labels of the y axis.
 const LABEL_MARGIN: f64 = 0.1;

@@ -7,13 +7,13 @@ use maud::{Markup, PreEscaped, html};
 
 use super::capacity::{STYLE, ScenarioSource, data_url, render_header, render_target_result};
 use crate::ordering::StableSort as _;
-use crate::record::designs::{Design, DesignPlan};
-use crate::record::plan_advice::PlanAdvice;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::report::page::{prose, render_page_with_head, site_figure, what_if_link};
 use crate::sizing::report::capacity::designs;
+use crate::sizing::results::designs::{Design, DesignPlan};
+use crate::sizing::results::plan_advice::PlanAdvice;
 
 /// Keeps the columns of the tables close together.
 const TABLE_STYLE: &str = ".list{width:auto;margin:.6rem 0}.list td,.list th{padding-right:1.6rem}\

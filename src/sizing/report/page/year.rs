@@ -2,9 +2,9 @@
 
 use maud::{Markup, html};
 
-use crate::record::year::Year;
 use crate::report::page::numeric_table;
 use crate::sizing::report::year::{COLUMNS, HEADING, notes, rows, summary};
+use crate::sizing::results::year::Year;
 
 pub(super) fn section(year: &Year) -> Markup {
     html! { section #year {

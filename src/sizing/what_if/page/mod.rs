@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use crate::record::capacity::{CapacityPlan, SituationKind, SituationResult};
 use crate::record::sizing::TargetVerdict;
 use crate::report;
 use crate::report::format;
@@ -22,6 +21,7 @@ use crate::sizing::report::capacity::{
 };
 use crate::sizing::report::page::capacity::{concat_paths, render_target_result, waits_table};
 use crate::sizing::report::page::capacity_charts::{hourly_usage_chart, target_chart};
+use crate::sizing::results::capacity::{CapacityPlan, SituationKind, SituationResult};
 
 #[cfg(feature = "cli")]
 pub(crate) use page::page;

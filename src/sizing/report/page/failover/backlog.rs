@@ -5,12 +5,12 @@ use std::ops::Range;
 
 use maud::html;
 
-use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::file_names::{BACKLOG_FILE, backlog_chart_name};
 use crate::report::format;
+use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
 
 /// The position and height of the plot area, in pixels.
 const TOP: i32 = 16;

@@ -3,7 +3,6 @@
 use maud::{Markup, PreEscaped, html};
 
 use super::{STYLE, table};
-use crate::record::failover_comparison::FailoverComparison;
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::FAILOVER_JSON_FILE;
@@ -14,6 +13,7 @@ use crate::report::page::{
     render_warning, site_figures, warnings_link,
 };
 use crate::sizing::report::figure::failover::FailoverCharts;
+use crate::sizing::results::failover_comparison::FailoverComparison;
 
 /// The failures that fit the first screen of a desktop.
 const MAX_ROWS: usize = 14;

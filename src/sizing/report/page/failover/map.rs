@@ -2,12 +2,14 @@
 
 use super::anchor;
 use crate::ordering::CompactMap;
-use crate::record::failover::{FailureFinding, PolicyFindings, failure_title, is_above_zero};
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
 use crate::report::format;
 use crate::scenario::Scenario;
 use crate::sizing::report::failover::describe_harm;
+use crate::sizing::results::failover::{
+    FailureFinding, PolicyFindings, failure_title, is_above_zero,
+};
 
 const TITLE: &str = "Additional faxes undelivered / late if a part fails";
 

@@ -10,8 +10,6 @@ mod targets;
 use maud::{Markup, PreEscaped, html};
 
 pub(crate) use self::comparison::ComparisonView;
-use crate::record::decision::Decision;
-use crate::record::failover::{FailoverFindings, FailureFinding};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::file_names::{
     BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, MAP_NAME, PROPOSED_MAP_NAME,
@@ -25,6 +23,8 @@ use crate::report::page::{
 use crate::scenario::Scenario;
 use crate::sizing::report::failover as text;
 use crate::sizing::report::failover::tables::{self, TextTable};
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
 
 const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
     date. To simulate again and search for changes, repeat the command with --force.";

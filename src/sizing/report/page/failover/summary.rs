@@ -4,11 +4,6 @@ use maud::{Markup, html};
 
 use super::{anchor, targets};
 use crate::ordering::StableSort as _;
-use crate::record::decision::Decision;
-use crate::record::failover::{
-    FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
-};
-use crate::record::proposal::{Change, ChangeKind, Proposal};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::headline::pluralise;
@@ -16,6 +11,11 @@ use crate::report::metric_labels::describe_late_limits;
 use crate::report::page::{collapsible, prose, status_icon};
 use crate::scenario::Scenario;
 use crate::sizing::report::failover::{self as text, changes, decision, proposal, tables};
+use crate::sizing::results::decision::Decision;
+use crate::sizing::results::failover::{
+    FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
+};
+use crate::sizing::results::proposal::{Change, ChangeKind, Proposal};
 
 /// The number of failures that matter most.
 const MAX_ROWS: usize = 10;

@@ -2,11 +2,11 @@
 
 use maud::{Markup, html};
 
-use crate::record::failover::{PolicyFindings, failure_title};
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::svg;
 use crate::report::page::status_icon;
 use crate::sizing::report::capacity::TargetLabels;
+use crate::sizing::results::failover::{PolicyFindings, failure_title};
 
 pub(super) fn table(now: &PolicyFindings, changed: Option<&PolicyFindings>) -> Markup {
     let designs: Vec<_> = [now].into_iter().chain(changed).collect();

@@ -2,7 +2,7 @@
 //! scenario keys, such as the number of servers and the lines of each.
 
 use super::capacity::{Assessment, Bottleneck, BottleneckChange, SituationKind};
-use super::sizing::TargetVerdict;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::units::{Span, Time};
 

@@ -2,12 +2,12 @@
 //! the remedies for the worst ones.
 
 use super::capacity::{TargetResult, keep_worse_results};
-use super::events::Direction;
-use super::lateness::LateLimits;
-use super::sizing::TargetVerdict;
-use super::synonyms::preferred_part;
-use super::window::Window;
 use crate::ordering::CompactSet;
+use crate::record::events::Direction;
+use crate::record::lateness::LateLimits;
+use crate::record::sizing::TargetVerdict;
+use crate::record::synonyms::preferred_part;
+use crate::record::window::Window;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
 

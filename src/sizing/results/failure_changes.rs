@@ -3,10 +3,10 @@
 
 use super::capacity::TargetResult;
 use super::failover::{FailoverFindings, HarmEstimates, Impact, PolicyFindings};
-use super::file_changes::FileChanges;
-use super::sizing::TargetVerdict;
-use super::window::Window;
 use crate::ordering::{CompactMap, StableSort as _};
+use crate::record::file_changes::FileChanges;
+use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate, mean_from_moments};
 use crate::statistics::moments::Moments;
 use crate::statistics::significance::{self, Difference, PairedVerdict};

@@ -6,11 +6,13 @@
 //! that a metric must satisfy. A "situation" is a condition under which the targets must hold, such
 //! as normal operation, higher load or an outage.
 
-use super::causes::Cause;
 use super::designs::SizesByPart;
-use super::findings::Component;
-use super::sizing::TargetVerdict;
-use super::window::Window;
+use crate::record::causes::Cause;
+use crate::record::findings::Component;
+use crate::record::lateness::LateLimits;
+use crate::record::metrics;
+use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 use crate::scenario::equipment::Equipment;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
@@ -286,7 +288,7 @@ pub(crate) struct Assessment {
     /// The single hours in which targets are evaluated apart from any outage.
     pub(crate) peak_hours: Vec<Window>,
     /// Set if a target counts late results.
-    pub(crate) late_limits: Option<super::lateness::LateLimits>,
+    pub(crate) late_limits: Option<LateLimits>,
     pub(crate) blind_spots: Vec<BlindSpot>,
     /// The results of the targets that cover only the whole run, in a peak hour that misses them.
     pub(crate) missed_peaks: Vec<TargetResult>,
@@ -471,7 +473,7 @@ impl TargetResult {
     }
 
     pub(crate) fn is_of_voice(&self) -> bool {
-        super::metrics::voice_trunk(&self.target.metric).is_some()
+        metrics::voice_trunk(&self.target.metric).is_some()
     }
 }
 

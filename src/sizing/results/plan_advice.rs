@@ -3,7 +3,7 @@
 use super::batch_advice::BatchAdvice;
 use super::capacity::{SituationKind, SituationResult, TargetResult};
 use super::proposal::Change;
-use super::sizing::TargetVerdict;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::units::{Span, Time};
 

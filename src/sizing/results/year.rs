@@ -29,7 +29,7 @@ pub(crate) enum Obstacle {
     FiniteTraffic(String),
 }
 
-/// The expected downtime in a year, in seconds, as in [`super::service::ServiceRecord`].
+/// The expected downtime in a year, in seconds, as in [`crate::record::service::ServiceRecord`].
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct YearlyDowntime {
     pub(crate) any: f64,

@@ -6,10 +6,10 @@ use super::failover_ranking::{FailoverLead, FailoverRanking};
 use super::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Trend, match_failures, tried_failure,
 };
-use super::file_changes::{Condition, FileChanges};
-use super::sizing::TargetVerdict;
-use super::window::Window;
 use crate::ordering::{CompactMap, StableSort as _};
+use crate::record::file_changes::{Condition, FileChanges};
+use crate::record::sizing::TargetVerdict;
+use crate::record::window::Window;
 
 /// One failure at one time, or the runs without a failure.
 #[derive(Debug)]
