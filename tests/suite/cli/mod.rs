@@ -7,11 +7,10 @@
 
 mod analysis;
 mod checking;
-mod failover;
 mod output;
-mod plan;
 mod records;
 mod scenarios;
+mod sizing;
 mod studies;
 
 use std::ffi::{OsStr, OsString};

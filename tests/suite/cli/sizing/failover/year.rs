@@ -51,7 +51,7 @@ fn assert_close(value: &Value, expected: f64, tolerance: f64) {
 
 #[test]
 fn two_servers_and_a_trunk_are_down_for_17_hours() {
-    let dir = TestDir::new(include_str!("../../../../scenarios/failover/year.toml"));
+    let dir = TestDir::new(include_str!("../../../../../scenarios/failover/year.toml"));
     let text = dir.faxsim("failover office.toml --part sip --replications 2 --report out").stdout;
     let sentence = "Service is down for 17.2 h a year, so it is 99.80 % available.";
     assert!(text.contains(sentence), "{text}");

@@ -267,7 +267,7 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
 
 #[test]
 fn retries_on_a_dead_trunk_are_attributed_to_it() {
-    let dir = TestDir::new(include_str!("../../../../scenarios/failover/backlog.toml"));
+    let dir = TestDir::new(include_str!("../../../../../scenarios/failover/backlog.toml"));
     let text = dir.faxsim("run office.toml --report out").expect_success();
     let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
     for report in [&text, &page] {

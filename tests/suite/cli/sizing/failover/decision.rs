@@ -13,7 +13,7 @@ use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{doc_figures, showcase};
 
 #[cfg(unix)]
-const EXAMPLE: &str = include_str!("../../../../scenarios/two-data-centres.toml");
+const EXAMPLE: &str = include_str!("../../../../../scenarios/two-data-centres.toml");
 
 /// Returns a small site in which `servers` share the traffic of one number.
 fn site(servers: u32, lines: u32, extra: &str) -> String {
@@ -398,7 +398,7 @@ fn page_denies_a_single_point_of_failure_only_if_the_targets_hold() {
 #[test]
 #[ignore = "searches for a design"]
 fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable() {
-    let dir = TestDir::new(include_str!("../../../fixtures/two-laboratories.toml"));
+    let dir = TestDir::new(include_str!("../../../../fixtures/two-laboratories.toml"));
     let findings = dir.faxsim("failover office.toml --for 4h --report page --json").json();
     let proposal = &findings["proposal"];
     let page = read_page(&dir);

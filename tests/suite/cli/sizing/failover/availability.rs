@@ -4,8 +4,8 @@ use std::fs;
 
 use crate::cli::TestDir;
 
-const BACKLOG: &str = include_str!("../../../../scenarios/failover/backlog.toml");
-const YEAR: &str = include_str!("../../../../scenarios/failover/year.toml");
+const BACKLOG: &str = include_str!("../../../../../scenarios/failover/backlog.toml");
+const YEAR: &str = include_str!("../../../../../scenarios/failover/year.toml");
 
 #[test]
 fn service_metrics_are_found_by_their_usual_names() {

@@ -73,7 +73,7 @@ fn voice_decides_neither_an_outage_nor_the_targets_of_a_command() {
 fn the_free_change_for_a_batch_leaves_voice_its_channels() {
     let dir = fixture("phones-batch");
     let plan = dir.faxsim("plan office.toml --json --replications 60").json();
-    let site = include_str!("../../../fixtures/plans/phones-batch.toml");
+    let site = include_str!("../../../../fixtures/plans/phones-batch.toml");
     let options = set_options(&plan["free_change"]["set"]);
     let mut set: Vec<_> = options.split("--set").skip(1).map(|set| set.trim().to_owned()).collect();
     set.extend(["warm-up=1 h", "length=2 h"].map(str::to_owned));

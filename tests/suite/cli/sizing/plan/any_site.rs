@@ -186,7 +186,7 @@ fn no_example_is_refused_for_its_sizes_or_lacks_a_value() {
 fn an_interrupt_keeps_the_free_change() {
     let limit = Arc::new(AtomicU64::new(0));
     let shared = Arc::clone(&limit);
-    let text = include_str!("../../../fixtures/plans/priority.toml");
+    let text = include_str!("../../../../fixtures/plans/priority.toml");
     let site = Analysis::parse("office.toml", text, &[]).unwrap();
     let site = site.on_progress(move |runs| runs < shared.load(Ordering::Relaxed));
     let mut last_status = String::new();
@@ -219,7 +219,7 @@ fn only_a_real_difference_puts_an_outage_on_a_late_day() {
         outages.map(|outage| outage[0].as_f64().unwrap()).fold(0.0, f64::max)
     };
     assert!(last_start(&fixture("month")) < 2.0 * DAY);
-    let month = include_str!("../../../fixtures/plans/month.toml");
+    let month = include_str!("../../../../fixtures/plans/month.toml");
     let month_end = format!("{month}\n[[traffic]]\nat = '28 d'\nbatch = 80\ndeadline = '2 h'\n");
     assert!(last_start(&TestDir::new(&month_end)) >= 28.0 * DAY);
 }

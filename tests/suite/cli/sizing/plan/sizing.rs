@@ -87,7 +87,7 @@ fn invalid_target_is_rejected() {
 /// of the reference cases in `tests/scenarios/reference`, and it reuses the scenario of case O02.
 #[test]
 fn result_matches_erlang_b_where_it_is_exact() {
-    let office = include_str!("../../../scenarios/reference/O02-erlang-b-5-lines.toml");
+    let office = include_str!("../../../../scenarios/reference/O02-erlang-b-5-lines.toml");
     let dir = TestDir::new(office);
     let arguments = [
         "plan",
