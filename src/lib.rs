@@ -228,6 +228,7 @@ mod trace;
 pub mod units;
 mod user_files;
 pub mod verify;
+mod words;
 
 pub use crate::sizing::what_if;
 

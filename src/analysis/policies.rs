@@ -5,6 +5,7 @@ use crate::protocol::SelectionStrategy;
 use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 use crate::systems::BUILT_IN_POLICIES;
+use crate::words::by_count;
 
 /// Returns a warning if any of `policies` compares queues that are always empty. The warning names
 /// the setting that lets faxes queue at another server. Without it, a strategy chooses only among
@@ -29,7 +30,7 @@ pub(crate) fn queue_warning<'r>(
         policies.into_iter().filter(is_ineffective).map(format::policy_name).collect();
     let affected: Vec<&str> = affected.iter().map(AsRef::as_ref).collect();
     let protocol = affected.first()?.split('/').next()?;
-    let verb = if affected.len() == 1 { "compares" } else { "compare" };
+    let verb = by_count(affected.len(), "compares", "compare");
     Some(format!(
         "{} {verb} queue lengths (`waiting`) only among servers with an idle line, whose queues are empty; \
          set settings.{protocol}.waits-at=\"shortest-queue\" to let faxes queue at another server",

@@ -29,6 +29,7 @@ use crate::record::revision::REVISION;
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
+use crate::words::capitalise;
 
 #[doc(hidden)]
 #[deprecated]
@@ -68,9 +69,7 @@ pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> Stri
         let rows = study.ranking_rows(ranking, MAX_RANKS);
         if rows.len() > 2 {
             if study.sole_ranking().is_none() {
-                text = text
-                    + &format::capitalise(study.condition(&ranking.group).trim_start())
-                    + ":\n";
+                text = text + &capitalise(study.condition(&ranking.group).trim_start()) + ":\n";
             }
             text = text + &render_table(RANKING_HEADINGS, |column| column == 0, rows, None) + "\n";
         }

@@ -4,7 +4,6 @@
 use super::comparison::verdict_label;
 use super::file_changes::conditions_prefix;
 use super::format;
-use super::headline::pluralise;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
 use super::sweep_verdict::SweepWording;
 use crate::ordering::StableSort as _;
@@ -19,9 +18,13 @@ use crate::record::study::FILE_PREFIX;
 use crate::record::sweep_ranges::SweepRanges;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
+use crate::words::{by_count, capitalise, join_truncated, join_with_and, pluralise};
 
 /// The number of items that a sentence lists before it shortens a long list.
 const MAX_LISTED: usize = 3;
+
+/// The longest list in a sentence. Its last item may be the count of those left out.
+pub(super) const MAX_JOINED: usize = MAX_LISTED + 1;
 /// Upper limit on the number of replications to recommend.
 const MAX_ADVISED_REPLICATIONS: f64 = 2_000.0;
 pub(super) const RANKING_HEADINGS: [&str; 3] = ["rank", "alternative", "reason"];
@@ -70,7 +73,7 @@ impl RankedStudy<'_> {
     }
 
     pub(super) fn names(&self, group: &Group, members: &[Alternative]) -> String {
-        join_truncated(members.iter().map(|&member| self.name(group, member)).collect())
+        join_truncated(members.iter().map(|&member| self.name(group, member)).collect(), MAX_JOINED)
     }
 
     /// Formats a mean with its unit, to the precision that its confidence interval supports.
@@ -348,7 +351,7 @@ impl RankedStudy<'_> {
     fn name_winners(&self, ranking: &Ranking) -> Option<String> {
         let mut winners = ranking.winners();
         winners.stable_sort();
-        let verb = if winners.len() == 1 { "is" } else { "are" };
+        let verb = by_count(winners.len(), "is", "are");
         (!winners.is_empty()).then(|| format!("{} {verb}", self.names(&ranking.group, &winners)))
     }
 
@@ -377,20 +380,26 @@ impl RankedStudy<'_> {
                 sentences.push(format!("{winners} best under every {condition}."));
             }
             [(winners, conditions)] => {
-                sentences.push(format!("{winners} best {}.", join_truncated(conditions.clone())));
+                sentences.push(format!(
+                    "{winners} best {}.",
+                    join_truncated(conditions.clone(), MAX_JOINED)
+                ));
                 sentences.push(format!("Elsewhere, no {noun} is clearly better than another."));
             }
             _ => {
                 sentences.push(format!("The best {noun} depends on the {condition}."));
                 for (winners, conditions) in by_winners.into_iter().take(MAX_LISTED) {
-                    sentences.push(format!("{winners} best {}.", join_truncated(conditions)));
+                    sentences.push(format!(
+                        "{winners} best {}.",
+                        join_truncated(conditions, MAX_JOINED)
+                    ));
                 }
             }
         }
         if !undecided.is_empty() {
             sentences.push(format!(
                 "The best is undecided {}; more `--replications` may decide it.",
-                join_truncated(undecided)
+                join_truncated(undecided, MAX_JOINED)
             ));
         }
         sentences
@@ -550,10 +559,8 @@ impl RankedStudy<'_> {
     /// Says why `win` is not sure, and how many runs may decide it.
     fn describe_undecided(&self, ranking: &Ranking, win: &Win) -> Vec<String> {
         let group = &ranking.group;
-        let mut sentences = vec![
-            format::capitalise(&self.describe_leaders(ranking)) + ".",
-            self.describe_win(group, win),
-        ];
+        let mut sentences =
+            vec![capitalise(&self.describe_leaders(ranking)) + ".", self.describe_win(group, win)];
         if let Some(doubt) = &win.doubt {
             if doubt.contrast.criterion.metric != win.metric() {
                 sentences.push(format!(
@@ -605,8 +612,7 @@ impl RankedStudy<'_> {
             ![gap.own, gap.other].iter().any(|&side| group.is_reference(side, plan))
         });
         if let Some((group, gap)) = self.most_relevant_gap(&gaps, &main.group) {
-            let means =
-                format::capitalise(&self.describe_means(group, gap.metric, [gap.own, gap.other]));
+            let means = capitalise(&self.describe_means(group, gap.metric, [gap.own, gap.other]));
             let means = format!("{means}{}.", self.condition(group));
             if self.criteria_of(self.subject).is_empty() {
                 return vec![means, self.describe_difference(gap)];
@@ -767,7 +773,7 @@ pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
 /// Joins the `names` of alternatives, or counts them if they are too long for a headline.
 pub(crate) fn name_or_count(names: &[String]) -> String {
     const MAX_LENGTH: usize = 45;
-    let joined = format::join_with_and(names);
+    let joined = join_with_and(names);
     if names.len() > 1 && joined.len() > MAX_LENGTH {
         format!("{} alternatives", names.len())
     } else {
@@ -777,14 +783,4 @@ pub(crate) fn name_or_count(names: &[String]) -> String {
 
 pub(super) fn without_file_key(name: &str) -> &str {
     name.strip_prefix(FILE_PREFIX).unwrap_or(name)
-}
-
-/// Joins `items` with commas and "and". If two or more items follow the first `MAX_LISTED`, they
-/// are replaced by their count.
-pub(super) fn join_truncated(mut items: Vec<String>) -> String {
-    if items.len() > MAX_LISTED + 1 {
-        let omitted = items.split_off(MAX_LISTED).len();
-        items.push(format!("{omitted} more"));
-    }
-    format::join_with_and(&items)
 }

@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::record::service::is_unrecovered;
 use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
+use crate::words::format_count;
 
 #[doc(hidden)]
 #[deprecated]
@@ -234,33 +235,12 @@ pub(crate) fn short_span(seconds: f64) -> String {
     text.replace(".0 s", " s")
 }
 
-/// Converts the first letter of `text` to upper case.
-pub(crate) fn capitalise(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
-}
-
-/// Converts the first letter of `text` to lower case.
-pub(crate) fn lowercase_first(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_lowercase().chain(chars).collect())
-}
-
 /// Returns the suffix that marks a mean of percentiles or extremes, or nothing for another `metric`.
 pub(crate) fn per_run_note(metric: &str) -> &'static str {
     match metric.rsplit('.').next() {
         Some("p50" | "p95" | "p99") => " (mean of per-run percentiles)",
         Some("max") => " (mean of per-run maxima)",
         _ => "",
-    }
-}
-
-/// Joins `items` as in "a, b and c".
-pub(crate) fn join_with_and(items: &[String]) -> String {
-    match items {
-        [] => String::new(),
-        [only] => only.clone(),
-        [items @ .., last] => format!("{} and {last}", items.join(", ")),
     }
 }
 
@@ -460,21 +440,12 @@ pub(crate) fn spell_out_span(span: Span) -> String {
         _ if seconds.is_multiple_of(60) => (seconds / 60, "minute"),
         _ => (seconds, "second"),
     };
-    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+    format_count(count, unit)
 }
 
 /// Marks a sentence as a warning.
 pub(crate) fn warning(sentence: &str) -> String {
     format!("Warning: {sentence}")
-}
-
-/// Joins `items` as in "a, b and c", shortening a list of more than `limit`.
-pub(crate) fn join_truncated(mut items: Vec<String>, limit: usize) -> String {
-    if items.len() > limit {
-        let omitted = items.split_off(limit - 1).len();
-        items.push(format!("{omitted} more"));
-    }
-    join_with_and(&items)
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, FaxCounts, RunFindings, TimeBreakdown};
 use crate::record::lateness::LateLimits;
+use crate::words::{capitalise, format_thousands, join_with_and, pluralise};
 
 /// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,22 +58,6 @@ pub(crate) fn for_messages(results: &Results, scenario: &crate::scenario::Scenar
         Some(summary) => Headline { result: summary, cause: format!("{result} {cause}") },
         None => Headline { result, cause },
     }
-}
-
-/// Formats `count` followed by `singular` or `plural`, as in "10 callers gave up".
-pub(crate) fn pluralise(count: u64, singular: &str, plural: &str) -> String {
-    format!("{} {}", format_thousands(count), if count == 1 { singular } else { plural })
-}
-
-/// Formats `count` with thousands separators.
-pub(crate) fn format_thousands(count: u64) -> String {
-    let digits = count.to_string();
-    let needs_comma = |index: usize| index > 0 && (digits.len() - index).is_multiple_of(3);
-    digits.chars().enumerate().fold(String::new(), |mut text, (index, digit)| {
-        text.extend(needs_comma(index).then_some(','));
-        text.push(digit);
-        text
-    })
 }
 
 /// Describes the undelivered, duplicate, damaged and late faxes, then the delivered ones, then any that
@@ -152,7 +137,7 @@ fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
     let items = counts.iter().filter(|(count, ..)| *count > 0);
     let items: Vec<_> =
         items.map(|&(count, singular, plural)| pluralise(count, singular, plural)).collect();
-    (!items.is_empty()).then(|| format::join_with_and(&items))
+    (!items.is_empty()).then(|| join_with_and(&items))
 }
 
 /// The most sentences of each kind.
@@ -251,7 +236,7 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
             causes.iter().take(MAX_CAUSES).filter(|(_, seconds)| *seconds >= total / 100.0);
         let milestone = if *direction == Direction::Outgoing { "delivered" } else { "stored" };
         let causes: Vec<_> = notable.map(format_cause).collect();
-        let direction_name = format::capitalise(direction.name());
+        let direction_name = capitalise(direction.name());
         format!(
             "{direction_name} faxes took {} on average to be {milestone}: {}.",
             span(*mean),

@@ -10,6 +10,7 @@ use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyMetric};
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::Difference;
+use crate::words::{capitalise, join_with_and};
 
 /// Returns the title of a metric, for use within a sentence.
 pub(super) fn metric_title(name: &str) -> String {
@@ -34,13 +35,13 @@ pub(crate) fn describe_late_limits(limits: &LateLimits) -> String {
         others.push(format!("{} for {source}", format::short_span(deadline.as_secs_f64())));
     }
     if !others.is_empty() {
-        text = format!("{text}, or {}", format::join_with_and(&others));
+        text = format!("{text}, or {}", join_with_and(&others));
     }
     text
 }
 
 pub(super) fn metric_heading(name: &str) -> String {
-    format::capitalise(&metric_title(name))
+    capitalise(&metric_title(name))
 }
 
 pub(super) const fn direction_hint(better: Option<Better>) -> &'static str {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::format::{self, short_span, span};
-use super::headline::{component_name, delay_phrase, format_thousands, pluralise};
+use super::headline::{component_name, delay_phrase};
 use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::record::causes::{Cause, FailureReason};
@@ -13,8 +13,10 @@ use crate::record::findings::{
 };
 use crate::record::window::Window;
 use crate::record::{Record, Results};
-use crate::report::format::join_truncated;
 use crate::units::{Span, Time};
+use crate::words::{
+    by_count, capitalise, format_thousands, join_truncated, join_with_and, pluralise,
+};
 
 /// The most sources or servers that a sentence names.
 const MAX_NAMES: usize = 3;
@@ -55,7 +57,7 @@ fn describe_harm(harm: &Harm, record: &Record, findings: &RunFindings) -> String
         HarmKind::Failed => format!("{faxes} undelivered"),
         HarmKind::Late => format!("{faxes} late"),
         HarmKind::Duplicated => {
-            let verb = if count == 1 { "was" } else { "were" };
+            let verb = by_count(count, "was", "were");
             format!(
                 "{} of {direction} faxes {verb} delivered",
                 pluralise(count, "duplicate", "duplicates")
@@ -218,7 +220,7 @@ fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindin
         (2, _) => format!("twice, for {duration} in total"),
         (count, _) => format!("{} times, for {duration} in total", format_thousands(count)),
     };
-    let mut text = format::capitalise(&format!("{} {period}", describe_state(component, state)));
+    let mut text = capitalise(&format!("{} {period}", describe_state(component, state)));
     text.extend(
         failed_domain(component, findings).map(|domain| format!(", with the rest of {domain}")),
     );
@@ -230,12 +232,12 @@ fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindin
         let items: Vec<_> = items
             .map(|(direction, count)| format!("{} {}", format_thousands(*count), direction.name()))
             .collect();
-        let faxes = if delayed_total == 1 { "fax" } else { "faxes" };
+        let faxes = by_count(delayed_total, "fax", "faxes");
         let mean = span(delay / delayed_total as f64);
         let on_average = if delayed_total == 1 { "" } else { " on average" };
         text = format!(
             "{text}; {} {faxes} waited during or after that, for {mean}{on_average}",
-            format::join_with_and(&items)
+            join_with_and(&items)
         );
     }
     if *faxes_without_copy > 0 {

@@ -1,9 +1,8 @@
 //! Words the result of `compare --fail-if-worse`.
 
 use super::conclusion::advise_runs;
-use super::format;
-use super::headline::pluralise;
 use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
+use crate::words::{join_with_and, pluralise};
 
 /// The most judgements that a message lists.
 const MAX_LISTED: usize = 10;
@@ -84,7 +83,7 @@ pub(crate) fn describe_pass(study: &RankedStudy<'_>) -> String {
         "in {}, nothing is clearly worse than {} in {}",
         pluralise(*replications as u64, "replication", "replications"),
         study.name(group, group.baseline),
-        format::join_with_and(&judged)
+        join_with_and(&judged)
     );
     if !left_out.is_empty() {
         text += "; not judged, for lack of a value or a better direction: ";

@@ -1,14 +1,14 @@
 //! Describes the reruns that tested the causes of a run's harm.
 
-use super::format::{capitalise, join_with_and, shell_quote};
-use super::headline::{component_name, format_thousands, pluralise};
+use super::format::shell_quote;
+use super::headline::component_name;
 use super::observations::failed_domain;
 use crate::record::findings::{PartState, RunFindings};
 use crate::record::reruns::{
     Effect, EffectVerdict, HarmOutcome, Relief, ReliefKind, Rerun, TestStatus,
 };
-use crate::report::format::join_truncated;
 use crate::scenario::ACCEPT_ONE_COPY;
+use crate::words::{capitalise, format_thousands, join_truncated, join_with_and, pluralise};
 
 /// The most parts or changes that a sentence names.
 const MAX_NAMES: usize = 4;

@@ -1,10 +1,11 @@
 //! Summarises a run for one screen.
 
-use super::headline::{self, SentenceLimits, format_thousands};
+use super::headline::{self, SentenceLimits};
 use super::screen::{Summary, Table, Tone, numbers};
 use super::{format, takeovers};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::Results;
+use crate::words::format_thousands;
 
 /// The most servers and trunks that the table lists.
 const MAX_PARTS: usize = 4;

@@ -1,8 +1,7 @@
 //! The scoreboard of one ranking: a row for each alternative, from the best down. The page and the terminal
 //! only lay it out.
 
-use super::format::{self, join_with_and};
-use super::headline::pluralise;
+use super::format::{self};
 use super::metric_labels::{DisplayUnit, metric_title};
 use super::screen::numbers::{self, Rounding};
 use crate::ordering::StableSort as _;
@@ -12,6 +11,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE};
 use crate::record::ranking::{Aspect, Place, RankedStudy, Ranking, StudyCriterion, Win};
 use crate::statistics::interval::{Interval, MeanEstimate};
+use crate::words::{join_with_and, pluralise};
 
 /// More columns would not fit a phone.
 pub(super) const MAX_COLUMNS: usize = 4;

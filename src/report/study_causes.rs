@@ -5,6 +5,7 @@ use super::screen::numbers;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study_context::{Breakdown, Collapse, LOSS_SEGMENTS, TIME_SEGMENTS};
+use crate::words::capitalise;
 
 /// A sentence names a segment only if its difference is this fraction of the larger sum.
 const MIN_SHARE: f64 = 0.05;
@@ -55,7 +56,7 @@ impl RankedStudy<'_> {
         let [larger, smaller] = values;
         format!(
             "{}: {larger} {preposition} {first}, {smaller} {preposition} {second}.",
-            format::capitalise(label)
+            capitalise(label)
         )
     }
 

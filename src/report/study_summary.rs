@@ -3,7 +3,6 @@
 use super::comparison::{correlated_batches_warning, partial_values_warning};
 use super::conclusion::Figures;
 use super::file_changes::conditions_prefix;
-use super::format::capitalise;
 use super::metric_labels::metric_title;
 use super::scoreboard::{BoardBuilder, BoardSize, MISS_MARK, Scoreboard};
 use super::screen::{Cell, Summary, Table, Tone};
@@ -15,6 +14,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics::DELIVERED_SHARE;
 use crate::record::ranking::{Gap, RankedStudy, Ranking, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, SweepRanges};
+use crate::words::capitalise;
 
 /// The most values of a sweep that its table shows.
 const MAX_VALUES: usize = 10;

@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 
-use super::conclusion::{join_truncated, name_or_count, without_file_key};
-use super::format::{capitalise, join_with_and};
+use super::conclusion::{MAX_JOINED, name_or_count, without_file_key};
 use super::scoreboard::short_title;
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Dimension, LOAD_KEY};
 use crate::record::ranking::RankedStudy;
 use crate::record::sweep_ranges::{Attainment, Curve, Panel, SweepRanges};
+use crate::words::{capitalise, join_truncated, join_with_and};
 
 /// A headline has at most this many clauses, and a clause this many ranges.
 const MAX_CLAUSES: usize = 3;
@@ -176,7 +176,7 @@ impl SweepWording<'_> {
             names_key &= clause.extent() == clause.holds.len();
             // A sentence of one clause has room for long names.
             let names = match clauses {
-                [_] => join_truncated(self.curve_names(&clause.curves)),
+                [_] => join_truncated(self.curve_names(&clause.curves), MAX_JOINED),
                 _ => self.names(&clause.curves),
             };
             parts.push(format!("{names}{predicate} {values}"));

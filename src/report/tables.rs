@@ -20,6 +20,7 @@ use crate::record::{
     BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
 };
 use crate::units::Span;
+use crate::words::pluralise;
 
 #[doc(hidden)]
 #[deprecated]
@@ -69,11 +70,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     if omitted > 0 {
         causes.push(format!(
             "{} (`--all` shows all).",
-            headline::pluralise(
-                omitted as u64,
-                "more finding is not shown",
-                "more findings are not shown"
-            )
+            pluralise(omitted as u64, "more finding is not shown", "more findings are not shown")
         ));
     }
     let max_takeovers = if extent == Extent::All { usize::MAX } else { takeovers::MAX_SENTENCES };
@@ -493,7 +490,7 @@ impl MetricTables {
         let mut text = render_table(headings, |column| column == 4, rows, None);
         if combinations.len() > max_rows {
             let omitted = (combinations.len() - max_rows) as u64;
-            let omitted = headline::pluralise(omitted, "less frequent row", "less frequent rows");
+            let omitted = pluralise(omitted, "less frequent row", "less frequent rows");
             let _ = writeln!(text, "and {omitted}");
         }
         let cost_note = match format_count("takeovers.cost").as_str() {

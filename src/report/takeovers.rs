@@ -2,12 +2,12 @@
 
 use std::cmp::Reverse;
 
-use super::headline::pluralise;
 use crate::ids::ServerId;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
 use crate::record::{LanRecord, Results};
 use crate::scenario::{Part, Scenario};
+use crate::words::pluralise;
 
 /// The maximum number of sentences on takeovers, without `--all`.
 pub(super) const MAX_SENTENCES: usize = 3;

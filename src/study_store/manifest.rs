@@ -28,6 +28,7 @@ use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides};
 use crate::systems;
 use crate::user_files::{hashes, inputs, staging};
+use crate::words::by_count;
 
 pub(crate) const MANIFEST_FILE: &str = "study.json";
 
@@ -592,7 +593,7 @@ pub(crate) fn format_replications(plan: &StudyPlan, completed: &[u32]) -> String
     let [min, max] =
         [completed.iter().min(), completed.iter().max()].map(|it| it.copied().unwrap_or(0));
     let count = if min == max { max.to_string() } else { format!("{min} to {max}") };
-    let noun = if max == 1 { "replication" } else { "replications" };
+    let noun = by_count(max, "replication", "replications");
     match plan.batches {
         1 => format!("{count} {noun}"),
         batches => format!("{count} {noun} in {batches} batches"),

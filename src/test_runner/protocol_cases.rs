@@ -10,11 +10,11 @@ use super::runs::{runs_of, seeds};
 use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::PropertyKind;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::scenario::{FaultClass, FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
 use crate::systems::Rules;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System, TimerOrder};
 use crate::verify::fuzz::scenario_trial::Scope;
+use crate::words::pluralise;
 
 /// The situation without which no "eventually" is ever tested.
 pub(super) const SETTLED: &str = "the faults end and the system settles";

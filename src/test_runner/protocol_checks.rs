@@ -9,7 +9,6 @@ use super::runs::RunOutput;
 use super::{Host, TestError, saved_logs, violations};
 use crate::ordering::CompactMap;
 use crate::record::verdict::CheckVerdict;
-use crate::report::headline::pluralise;
 use crate::scenario::{FuzzCampaign, Overrides};
 use crate::systems::Rules;
 use crate::trace::RunError;
@@ -20,6 +19,7 @@ use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
+use crate::words::pluralise;
 
 /// The limit of a `check` without `max-states`.
 const DEFAULT_LIMIT: SizeLimit = SizeLimit::with_default_memory(5_000_000);

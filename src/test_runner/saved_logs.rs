@@ -7,7 +7,6 @@ use super::evaluate::CaseResult;
 use super::{Host, TestError, protocol_checks, violations};
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::scenario::ActionLog;
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{RunError, counterexample};
@@ -17,6 +16,7 @@ use crate::verify::fuzz::shrink::Counterexample;
 use crate::verify::fuzz::{retiming, trial};
 use crate::verify::log;
 use crate::verify::replay::replay;
+use crate::words::pluralise;
 
 /// The most runs in which the faults of a fuzzing log are tried at other times.
 const RETIMED_RUNS: usize = 300;

@@ -8,7 +8,6 @@ use super::replay::source::{self, RecordedReplay};
 use super::{TraceError, TraceSource as _, story};
 use crate::ids::JobId;
 use crate::report::format::{self, shell_quote};
-use crate::report::headline::pluralise;
 use crate::report::invariants;
 use crate::report::page::violation::ViolationReport;
 use crate::scenario::{ActionLog, Scenario};
@@ -25,6 +24,7 @@ use crate::verify::invariants::{
 };
 use crate::verify::log::{self, ActionLine, LogStart, format_comment};
 use crate::verify::replay::replay;
+use crate::words::pluralise;
 
 /// The number of lines shown from the start and from the end of a long story.
 const HEAD_AND_TAIL_LINES: (usize, usize) = (15, 30);

@@ -5,11 +5,11 @@ use crate::ordering::CompactMap;
 use crate::protocol::{DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Message, Node, Part};
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::report::sequence_svg::{Note, NoteTone};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Step, TraceEvent};
 use crate::units::{Span, Time};
+use crate::words::pluralise;
 
 /// An older diagnosis may no longer describe the server.
 const MAX_DIAGNOSIS_AGE: Span = Span::from_secs(1);

@@ -1,6 +1,7 @@
 //! Formats counts for the messages of violated invariants.
 
 use crate::ids::JobId;
+use crate::words::join_with;
 
 /// The most jobs that a message lists.
 const MAX_LISTED_JOBS: usize = 4;
@@ -12,22 +13,12 @@ pub(super) fn format_job_ids(jobs: impl IntoIterator<Item = JobId>, conjunction:
         let others = names.split_off(MAX_LISTED_JOBS - 1);
         names.push(format!("{} others", others.len()));
     }
-    match &names[..] {
-        [] => "no job".to_owned(),
-        [only] => only.clone(),
-        [first @ .., last] => format!("{} {conjunction} {last}", first.join(", ")),
-    }
+    if names.is_empty() { "no job".to_owned() } else { join_with(&names, conjunction) }
 }
 
 /// Formats a job count: "a job" or "2 jobs".
 pub(super) fn format_jobs(count: usize) -> String {
     if count == 1 { "a job".to_owned() } else { format!("{count} jobs") }
-}
-
-/// Formats a count with its noun: "1 page" or "2 pages".
-pub(super) fn format_count(count: impl Into<u64>, noun: &str) -> String {
-    let count = count.into();
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Formats a repetition count: "once", "twice" or "3 times".

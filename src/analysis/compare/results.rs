@@ -16,6 +16,7 @@ use crate::study_store::journal::Journal;
 use crate::study_store::manifest::{self, StudyManifest};
 use crate::study_store::pooling::StoredFindings;
 use crate::systems;
+use crate::words::capitalise;
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
@@ -126,7 +127,7 @@ impl<'m> StudyResults<'m> {
         facts.extend(plan.warm_up().map(|warm_up| format!("after a warm-up of {warm_up}")));
         facts.extend((!is_exact).then_some(runs));
         let mut summary = ranked.summary(&self.manifest.file_changes);
-        summary.caption = format::capitalise(&facts.join(", "));
+        summary.caption = capitalise(&facts.join(", "));
         summary.next_steps.extend(is_exact.then(|| EXACT_RESULTS.to_owned()));
         summary
     }

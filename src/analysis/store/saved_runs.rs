@@ -13,6 +13,7 @@ use crate::scenario::Scenario;
 use crate::study_store::builds::Build;
 use crate::study_store::revisions::evenly_spaced;
 use crate::systems;
+use crate::words::by_count;
 
 /// The code that a run exercises. A sample has some runs of every subject.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -136,7 +137,7 @@ impl SavedRuns {
 
     /// Returns the line on standard error, unless the folder had no runs for the command.
     pub(super) fn summary(&self) -> Option<String> {
-        let noun = if self.used == 1 { "run" } else { "runs" };
+        let noun = by_count(self.used, "run", "runs");
         let mut line = format!("used {} saved {noun}", self.used);
         if self.repeated > 0 {
             line = format!("{line}; a sample of {} gave the same results again", self.repeated);

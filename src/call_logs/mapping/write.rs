@@ -6,6 +6,7 @@ use std::fmt::{self, Display, Formatter, Write as _};
 use super::field::CallField;
 use super::rule::{Aspect, Origin, Rule};
 use super::{LegRule, Mapping, TableMapping, name_of};
+use crate::words::format_count;
 
 const INTRODUCTION: &str = "\
 # How faxsim reads a call log. Edit this file, and pass it with --mapping.
@@ -24,7 +25,7 @@ impl Mapping {
     }
 
     fn write_rule(&self, f: &mut Formatter<'_>, rule: &Rule) -> fmt::Result {
-        let calls = format!("{} call{}", rule.calls, if rule.calls == 1 { "" } else { "s" });
+        let calls = format_count(rule.calls, "call");
         if self.is_complete || matches!(rule.origin, Origin::User | Origin::Confirmed) {
             return writeln!(f, "    {rule}, # {calls}");
         }

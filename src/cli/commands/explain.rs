@@ -10,10 +10,10 @@ use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::{ScenarioArguments, file_name, help_footer};
 use crate::report::diagram::Diagram;
-use crate::report::headline::pluralise;
 use crate::report::lists;
 use crate::scenario::{Scenario, estimate_calls};
 use crate::user_files::{Signature, hashes};
+use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim explain office.toml
   faxsim explain office.toml --diagram site.svg

@@ -18,7 +18,6 @@ use crate::cli::{file_name, help_footer, load, option_args, runner};
 use crate::external;
 use crate::protocol::hardened::AnyMutant;
 use crate::report::format::{self, shell_quote};
-use crate::report::headline::pluralise;
 use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::report::page::campaign as page;
@@ -33,6 +32,7 @@ use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::invariants::Violation;
 use crate::verify::mutants;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
+use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim fuzz office.toml
   faxsim fuzz office.toml --policy hardened --runs 100000

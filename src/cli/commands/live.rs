@@ -23,13 +23,13 @@ use crate::live::{
 };
 use crate::ordering::CompactSet;
 use crate::record::revision::REVISION;
-use crate::report::headline::{format_thousands, pluralise};
 use crate::report::{format, invariants};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::units::{Span, Time};
 use crate::user_files::staging;
 use crate::verify::fuzz::trial::{self, TrialResult};
+use crate::words::{format_thousands, pluralise};
 
 const EXAMPLES: &str = "  faxsim live office.toml
   faxsim live office.toml --stop server1:25

@@ -1,9 +1,11 @@
 //! Describes the rows of a call log that do not become fax calls.
 
+use crate::words::by_count;
+
 /// Formats `(record type, count)` pairs as a list that explains each type.
 pub(in crate::cli) fn summarize(rows: &[(&'static str, u32)]) -> String {
     let descriptions = rows.iter().map(|&(kind, count)| {
-        let s = if count == 1 { "" } else { "s" };
+        let s = by_count(count, "", "s");
         format!("{count} {}", describe(kind, s))
     });
     descriptions.collect::<Vec<_>>().join(", ")

@@ -3,7 +3,7 @@
 use super::groups::{Groups, split_number};
 use super::wiring::{Kind, Relation};
 use crate::ordering::StableSort as _;
-use crate::report::headline::pluralise;
+use crate::words::pluralise;
 
 /// Longer lists of names end in "and N more".
 const MAX_LISTED: usize = 3;

@@ -5,7 +5,7 @@ use maud::html;
 
 use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
 use crate::report::format::abbreviate;
-use crate::report::headline::pluralise;
+use crate::words::pluralise;
 
 /// One bar of the chart.
 #[derive(Clone, Copy, Debug)]

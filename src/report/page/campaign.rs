@@ -9,9 +9,9 @@ use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure, status_icon};
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, bars};
-use crate::report::headline::{format_thousands, pluralise};
 use crate::report::invariants;
 use crate::report::origin::Command;
+use crate::words::{by_count, format_thousands, pluralise};
 
 #[doc(hidden)]
 #[deprecated]
@@ -101,7 +101,7 @@ pub(crate) fn html_with_diagram(
         marks: coverage,
     } = campaign;
     let title = if title.is_empty() { "A network" } else { title };
-    let run_or_runs = |runs: u64| if runs == 1 { "run" } else { "runs" };
+    let run_or_runs = |runs: u64| by_count(runs, "run", "runs");
     let reached_count = coverage.iter().filter(|(_, runs)| *runs > 0).count();
     let no_violation_text = match runs {
         0 => "No run finished.".to_owned(),

@@ -8,8 +8,8 @@ use crate::record::findings::RunFindings;
 use crate::record::reruns::HarmOutcome;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
 use crate::report::format::wrap;
-use crate::report::headline::format_thousands;
 use crate::report::reruns;
+use crate::words::format_thousands;
 
 pub(crate) const FILE: &str = "causes.csv";
 pub(super) const CAPTION: &str = "The same run with one thing removed, or with plenty of it. Bold changes help by more than chance explains.";

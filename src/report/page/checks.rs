@@ -13,8 +13,8 @@ use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::csv::text_cell;
 use crate::report::figure::{Figure, deviations};
-use crate::report::headline::pluralise;
 use crate::report::origin::Command;
+use crate::words::{by_count, pluralise};
 
 #[doc(hidden)]
 #[deprecated]
@@ -148,7 +148,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     // Verdicts are ordered by severity. The only one above `Failed` is for a check whose file is
     // invalid, so such checks count as failed too.
     let failed = not_passed.iter().filter(|it| it.verdict >= CheckVerdict::Failed).count();
-    let noun = if total == 1 { "check" } else { "checks" };
+    let noun = by_count(total, "check", "checks");
     let headline = match (failed, not_passed.len()) {
         (0, undecided) => format!("{undecided} of {total} {noun} could not be decided."),
         (failed, _) => format!("{failed} of {total} {noun} failed."),

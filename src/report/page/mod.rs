@@ -31,10 +31,10 @@ use super::chart::svg::{self, LegendEntry, SvgChart};
 use super::diagram::{self, Diagram};
 use super::figure::Figure;
 use super::format::warning;
-use super::headline::pluralise;
 use super::origin::Command;
 use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
+use crate::words::pluralise;
 
 #[doc(hidden)]
 #[deprecated]

@@ -9,9 +9,9 @@ use super::{collapsible, page_header, provenance, render_figure, render_page, st
 use crate::ordering::StableSort as _;
 use crate::report::chart::svg::css_percent;
 use crate::report::figure::{Figure, bars};
-use crate::report::headline::format_thousands;
 use crate::report::invariants;
 use crate::report::origin::Command;
+use crate::words::format_thousands;
 
 #[doc(hidden)]
 #[deprecated]

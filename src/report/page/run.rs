@@ -22,11 +22,12 @@ use crate::report::chart::svg::{self, SvgChart};
 use crate::report::diagram::{Diagram, Wiring, utilisation};
 use crate::report::figure::{Figure, over_time, topology};
 use crate::report::format;
-use crate::report::headline::{self, Headline, SentenceLimits, format_thousands};
+use crate::report::headline::{self, Headline, SentenceLimits};
 use crate::report::origin::Command;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
 use crate::units::Span;
+use crate::words::format_thousands;
 
 #[doc(hidden)]
 #[deprecated]

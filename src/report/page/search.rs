@@ -7,8 +7,8 @@ use maud::html;
 use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure};
 use crate::report::figure::{Figure, curves};
-use crate::report::headline::format_thousands;
 use crate::report::origin::Command;
+use crate::words::format_thousands;
 
 #[doc(hidden)]
 #[deprecated]

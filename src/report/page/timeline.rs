@@ -24,8 +24,8 @@ use crate::report::chart::svg::{
 };
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::format::{abbreviate, instant, short_span, time_in_run};
-use crate::report::headline::{format_thousands, pluralise};
 use crate::units::{Span, Time};
+use crate::words::{format_thousands, pluralise};
 
 /// The maximum number of rows for servers, and likewise for trunks.
 const MAX_ROWS: usize = 8;

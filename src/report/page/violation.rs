@@ -6,6 +6,7 @@ use maud::{Markup, html};
 use super::{collapsible, sequence_chart};
 use crate::ordering::StableSort as _;
 use crate::report::invariants;
+use crate::words::capitalise;
 
 #[doc(hidden)]
 #[deprecated]
@@ -61,11 +62,6 @@ fn consequence(invariant: &str) -> (usize, String) {
         },
         |rank| (rank, CONSEQUENCES[rank].1.to_owned()),
     )
-}
-
-fn capitalise(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }
 
 /// Returns `violations` sorted with the most severe first.

@@ -1,8 +1,8 @@
 //! Rounds numbers to the digits that their confidence intervals support.
 
 use crate::report::format;
-use crate::report::headline::format_thousands;
 use crate::statistics::interval::MeanEstimate;
+use crate::words::format_thousands;
 
 /// The side to which a value is rounded: the worse one, so that a miss never looks like a pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
-use super::{JobEvent, NetworkEvent, Sentence, join_names};
+use super::{JobEvent, NetworkEvent, Sentence};
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Message, Timer};
 use crate::units::Span;
+use crate::words::join_with_and;
 
 /// One line of a story, without its time.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,7 +54,7 @@ impl<'a> StoryLine<'a> {
         else {
             return None;
         };
-        let predicate = RecordMessage::decode(&message)?.describe(&join_names(to), sent.job);
+        let predicate = RecordMessage::decode(&message)?.describe(&join_with_and(to), sent.job);
         Some(format!("{} {predicate}", sent.from))
     }
 
@@ -113,7 +114,7 @@ impl<'a> StoryLine<'a> {
             Sentence::Message(message, to) => {
                 let clause = self
                     .record_clause()
-                    .unwrap_or_else(|| message.clause(&join_names(to), self.label()));
+                    .unwrap_or_else(|| message.clause(&join_with_and(to), self.label()));
                 format!("{clause}{}.", reason.unwrap_or_default())
             }
             _ => self.to_string(),

@@ -30,6 +30,7 @@ pub(crate) use context::StoryContext;
 
 use super::format::{self, Timestamp};
 use crate::units::{Span, Time};
+use crate::words::join_with_and;
 
 #[doc(hidden)]
 #[deprecated]
@@ -100,7 +101,7 @@ impl Sentence<'_> {
     /// Returns the text. `label` stands for the value of a custom message.
     fn text(&self, label: Option<&str>) -> String {
         match self {
-            Self::Message(message, to) => message.sentence(&join_names(to), label),
+            Self::Message(message, to) => message.sentence(&join_with_and(to), label),
             Self::Job(job, event) => event.sentence(*job, label),
             Self::Network(event) => event.to_string(),
         }
@@ -191,15 +192,6 @@ fn with_timestamp(at: Timestamp, sentence: &dyn fmt::Display) -> String {
         Timestamp::Step(_) => at.to_string(),
     };
     format!("{at:>TIMESTAMP_WIDTH$}  {sentence}")
-}
-
-/// Joins `names` as in "a, b and c".
-fn join_names(names: &[&str]) -> String {
-    match names {
-        [] => String::new(),
-        [name] => (*name).to_owned(),
-        [names @ .., last] => format!("{} and {last}", names.join(", ")),
-    }
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::fmt;
 use super::message::{Part, about_job, describe_offered_part};
 use crate::record::events::MessageFault;
 use crate::report::format;
+use crate::words::join_with_and;
 
 /// How a job ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,10 +169,7 @@ impl JobEvent<'_> {
             Self::Unhelped(server) => format!("No peer can help {server} with job {job} now."),
             Self::SetAside(server, parts, requester) => {
                 let parts: Vec<_> = parts.iter().map(|&part| describe_offered_part(part)).collect();
-                format!(
-                    "{server} reserves {} for {requester}'s job {job}.",
-                    super::join_names(&parts)
-                )
+                format!("{server} reserves {} for {requester}'s job {job}.", join_with_and(&parts))
             }
             Self::FreeAgain(server, requester) => {
                 format!(

@@ -24,6 +24,7 @@ use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::units::{Date, Span, Time};
+use crate::words::by_count;
 
 /// Builds the error for a file that cannot be read, from its path and the reason.
 pub(in crate::scenario) type ReadErrorFn<'a> = &'a dyn Fn(&Path, &str) -> ScenarioError;
@@ -137,7 +138,7 @@ impl FaxTable {
                 } else {
                     "one field per column, including"
                 };
-                let plural = if count == 1 { "" } else { "s" };
+                let plural = by_count(count, "", "s");
                 let message =
                     format!("this row has {count} field{plural}; expected {expected} {required}");
                 return Err(ScenarioError::new(format!("{file}:{line}:1"), message));

@@ -4,6 +4,7 @@
 use super::section::SectionDescription;
 use crate::ordering::StableSort as _;
 use crate::record::synonyms::WordKind;
+use crate::words::join_with_or;
 
 /// The maximum number of items that [`quoted_list`] prints.
 const MAX_LISTED: usize = 12;
@@ -16,15 +17,6 @@ pub(crate) fn quoted_list<S: AsRef<str>>(words: &[S]) -> String {
         listed.push(format!("and {} more", words.len() - MAX_LISTED));
     }
     listed.join(", ")
-}
-
-/// Formats `words` as "a, b or c".
-pub(super) fn join_with_or(words: &[&str]) -> String {
-    match words {
-        [] => String::new(),
-        [word] => (*word).to_owned(),
-        [leading @ .., last] => format!("{} or {last}", leading.join(", ")),
-    }
 }
 
 /// Returns a suggestion such as "did you mean `lines`?" if `word` is close to one of `candidates`,

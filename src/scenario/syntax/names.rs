@@ -6,7 +6,7 @@ use std::ops::Deref;
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::groups::{self, Group, Groups};
-use super::hints::{hint, join_with_or, quoted_list};
+use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
 use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
@@ -15,6 +15,7 @@ use crate::ordering::CompactMap;
 use crate::record::metrics;
 use crate::record::synonyms::WordKind;
 use crate::scenario::sections::strategy_names::is_builtin_strategy;
+use crate::words::join_with_or;
 
 /// The regular expression for valid names.
 pub(in crate::scenario) const NAME_PATTERN: &str = "^[A-Za-z][A-Za-z0-9_-]*$";

@@ -37,7 +37,6 @@ use crate::analysis::store::study::{check_replications, restart_note, revision_n
 use crate::analysis::{Analysis, check_least_replications};
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::join_with_and;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::sizing::capacity::candidates::Candidates;
@@ -53,6 +52,7 @@ use crate::sizing::results::designs::EquipmentPrices;
 use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::study_store::journal::read_headers;
 use crate::units::{Span, Time};
+use crate::words::join_with_and;
 
 /// The runs after which a search along one key gives up on a value that is near its limit.
 const KEY_SEARCH_RUNS: u32 = 1_000;

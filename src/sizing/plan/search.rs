@@ -11,7 +11,6 @@ use crate::analysis::store::folder::{Storage, StudyDir};
 use crate::analysis::store::study::StudyRuns;
 use crate::experiment::offered::PilotRuns;
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
-use crate::report::format;
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::sizing::capacity::bisection::{self, Bisection};
 use crate::sizing::capacity::candidates::{Assessments, Candidates};
@@ -28,6 +27,7 @@ use crate::sizing::results::capacity::{BusyDaySizing, OutageSpec, SituationKind,
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::run_log;
 use crate::units::Time;
+use crate::words::{capitalise, join_with_and};
 
 /// A smaller fraction of busy signals would be shown as 0.0 %.
 const MIN_BUSY_FRACTION: f64 = 0.0005;
@@ -296,7 +296,7 @@ impl PlanSearch<'_> {
             .filter(|_| search.answer().is_none());
         if let Some(cause) = bottleneck {
             let text = verdict::describe_bottleneck(cause, change_for(self.site, cause).as_slice());
-            let sentences = [format::capitalise(&text) + "."];
+            let sentences = [capitalise(&text) + "."];
             add_notes(reported_index, &sentences);
             add_findings(reported_index, &sentences);
         }
@@ -409,9 +409,6 @@ fn describe_other_peaks(scenario: &Scenario, outages: &[&OutageSpec]) -> String 
     let times = outages.iter().skip(1).map(|outage| scenario.start.after(outage.at).to_string());
     match &times.collect::<Vec<_>>()[..] {
         [] => String::new(),
-        times => format!(
-            "Each server also fails at {}, in separate runs.\n",
-            format::join_with_and(times)
-        ),
+        times => format!("Each server also fails at {}, in separate runs.\n", join_with_and(times)),
     }
 }

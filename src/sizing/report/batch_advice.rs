@@ -2,8 +2,9 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::report::format::{join_with_and, shell_quote};
+use crate::report::format::shell_quote;
 use crate::sizing::results::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
+use crate::words::join_with_and;
 
 /// Returns the finding, its consequence, and the lines to add.
 pub(crate) fn sentences(advice: Option<&BatchAdvice>) -> Vec<String> {

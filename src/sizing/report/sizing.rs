@@ -13,6 +13,7 @@ use crate::report::format;
 use crate::report::tables::render_table;
 use crate::sizing::results::failover::failure_title;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::words::{by_count, join_with_and};
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
 /// thumb.
@@ -88,7 +89,7 @@ fn describe_minimum(sizing: &Sizing, target: &str, bold: Style) -> String {
         );
     };
     let describe_inconclusive = |lower_values: &str, value: &str| {
-        let verb = if undecided.len() == 1 { "is" } else { "are" };
+        let verb = by_count(undecided.len(), "is", "are");
         format!(
             "{bold}{path} = {value}{bold:#} meets {target} ({confidence}). The minimum may be lower: {lower_values} {verb} \
              inconclusive.\n"
@@ -107,7 +108,7 @@ fn describe_minimum(sizing: &Sizing, target: &str, bold: Style) -> String {
         ([first, .., last], _) if undecided.len() > 3 => {
             describe_inconclusive(&format!("{first} to {last}"), value)
         }
-        _ => describe_inconclusive(&format::join_with_and(undecided), value),
+        _ => describe_inconclusive(&join_with_and(undecided), value),
     }
 }
 
@@ -254,7 +255,7 @@ fn describe_analytic_estimates(estimates: &AnalyticEstimates, resource: &str) ->
     if *other_lines > 0
         && estimates.answers.iter().any(|(method, _)| method.ends_with(POOLED_SUFFIX))
     {
-        let noun = if *other_lines == 1 { "line" } else { "lines" };
+        let noun = by_count(*other_lines, "line", "lines");
         let _ = writeln!(
             text,
             "Pooled figures are in addition to the {other_lines} {noun} of the other servers."

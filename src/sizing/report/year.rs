@@ -6,10 +6,10 @@ use anstyle::Style;
 
 use crate::record::events::Direction;
 use crate::report::format::{self, availability};
-use crate::report::headline::format_thousands;
 use crate::report::text_table::render_table;
 use crate::sizing::results::failover::failure_title;
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
+use crate::words::{format_thousands, join_with_and};
 
 pub(super) const HEADING: &str = "An average year";
 pub(super) const COLUMNS: [&str; 6] =
@@ -179,10 +179,7 @@ pub(super) fn notes(year: &Year) -> Vec<String> {
     let mut omitted: Vec<_> = year.scheduled_faults.iter().map(|it| format!("`{it}`")).collect();
     omitted.extend(year.omits_drains.then(|| "drains and disturbances".to_owned()));
     if !omitted.is_empty() {
-        notes.push(format!(
-            "Left out, as not recurring at random: {}.",
-            format::join_with_and(&omitted)
-        ));
+        notes.push(format!("Left out, as not recurring at random: {}.", join_with_and(&omitted)));
     }
     notes
 }

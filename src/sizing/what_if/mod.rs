@@ -25,6 +25,7 @@ use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::sizing::design::add_changes;
 use crate::sizing::results::capacity::{CapacityPlan, SizedTrunk};
 use crate::sizing::what_if::page::{SliderResult, WhatIfView, render_controls, render_outputs};
+use crate::words::capitalise;
 use peaks::PeakPlanners;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
@@ -153,7 +154,7 @@ impl WhatIfSession {
     fn show(&self) -> Json {
         let Some(site) = &self.site else { return json!({}) };
         if let Some(error) = &self.limit_error {
-            let say = format::escape_xml(&format::capitalise(&format!("{error}.")));
+            let say = format::escape_xml(&capitalise(&format!("{error}.")));
             return json!({ "html": { "asked": "", "say": say, "results": "", "more": "" } });
         }
         let (Some(first), Some(loaded)) = (self.planners.first(), &self.loaded) else {

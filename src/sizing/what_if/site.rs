@@ -22,6 +22,7 @@ use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind}
 use crate::sizing::what_if::page::{Control, ControlKind};
 use crate::systems;
 use crate::units::Span;
+use crate::words::capitalise;
 
 /// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;
@@ -197,7 +198,7 @@ impl Site {
             (SizedResource::Lines(servers), _) if scenario.servers.len() > 1 => {
                 ("lines".to_owned(), format!("Lines of {}", scenario.servers[servers[0]].name))
             }
-            _ => (resource.noun().to_owned(), format::capitalise(resource.noun())),
+            _ => (resource.noun().to_owned(), capitalise(resource.noun())),
         };
         let choices = capacities.iter().map(choice).collect();
         self.add_control(&name, &label, ControlKind::CapacitySlider, initial, choices);

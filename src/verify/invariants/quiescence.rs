@@ -4,8 +4,9 @@
 
 use crate::ids::JobId;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
-use crate::verify::plurals::{format_count, format_jobs};
+use crate::verify::plurals::format_jobs;
 use crate::verify::world::{ClientState, Job, JobProgress, RunState, World};
+use crate::words::format_count;
 
 /// Returns the number of permanently failed servers.
 fn dead_server_count(world: &World) -> u32 {

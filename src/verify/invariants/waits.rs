@@ -12,8 +12,9 @@
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, Node, Timer};
 use crate::station::Reservation;
-use crate::verify::plurals::{format_count, format_job_ids};
+use crate::verify::plurals::format_job_ids;
 use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
+use crate::words::format_count;
 
 /// Checks only protocols that declare this guarantee. The patent's protocol, for example, does not
 /// declare it: a job that waits for one of its server's own resources has no timer.

@@ -6,6 +6,7 @@ use std::str::FromStr;
 
 use crate::ids::TerminalId;
 use crate::protocol::JobOptions;
+use crate::words::by_count;
 
 /// The specification of a job to be submitted. Each `u32` is a page count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -67,7 +68,7 @@ impl fmt::Display for JobSpec {
             Self::Incoming(to, pages) => (pages, "for", to, JobOptions::PLAIN),
             Self::Nothing => return f.write_str("none"),
         };
-        let noun = if pages == 1 { "page" } else { "pages" };
+        let noun = by_count(pages, "page", "pages");
         let same_document_suffix = if matches!(self, Self::Again(..)) { SAME_DOCUMENT } else { "" };
         write!(
             f,

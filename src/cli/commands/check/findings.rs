@@ -10,7 +10,6 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::{checker_findings, counterexample_files};
 use crate::cli::runner;
-use crate::report::headline::pluralise;
 use crate::report::page::search as page;
 use crate::report::page::violation::ViolationReport;
 use crate::report::{format, invariants};
@@ -18,6 +17,7 @@ use crate::scenario::canonical_policy_name;
 use crate::trace::counterexample;
 use crate::verify::check::{Report, SearchSpace, SizeLimit, System};
 use crate::verify::own_marks::{MarkKind, OwnMarks};
+use crate::words::pluralise;
 
 pub(super) struct Findings<'s> {
     policy_name: &'s str,

@@ -5,6 +5,7 @@ use std::fmt::Write;
 use crate::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
 use crate::cli::output::skipped_rows;
 use crate::report::format;
+use crate::words::{by_count, format_count};
 
 /// The width at which the list of columns is wrapped.
 const LINE_WIDTH: usize = 100;
@@ -18,10 +19,7 @@ pub(super) fn describe_inference(reading: &Reading) -> String {
         [(Aspect::Direction, "the direction of"), (Aspect::Kind, "fax or voice for")]
     {
         let calls = reading.mapping.rules.calls(aspect, INFERRED);
-        parts.extend(
-            (calls > 0)
-                .then(|| format!("{subject} {calls} call{}", if calls == 1 { "" } else { "s" })),
-        );
+        parts.extend((calls > 0).then(|| format!("{subject} {}", format_count(calls, "call"))));
     }
     if parts.is_empty() {
         return String::new();
@@ -49,7 +47,7 @@ pub(super) fn summarize(log: &CallLog) -> String {
     let [first, last] = [0, log.calls.len() - 1].map(|index| log.calls[index].start.format_day());
     let period =
         if first == last { format!("on {first}") } else { format!("from {first} to {last}") };
-    let plural = |count: u32| if count == 1 { "" } else { "s" };
+    let plural = |count: u32| by_count(count, "", "s");
     let _ = writeln!(text, "{} row{}:", reading.rows, plural(reading.rows));
     let width = reading.rows.to_string().len() + 2;
     let mut add_row = |count: u32, description: &str| {
@@ -113,7 +111,7 @@ fn describe_files(log: &CallLog) -> String {
     if files == 1 {
         return String::new();
     }
-    let plural = if servers == 1 { "" } else { "s" };
+    let plural = by_count(servers, "", "s");
     format!(
         "Files: {files}, from {servers} server{plural}; to correct that, edit `[servers]` in the mapping\n"
     )

@@ -13,6 +13,7 @@ use crate::fitting::holdout::{
 };
 use crate::report::{format, tables};
 use crate::units::{Span, Time};
+use crate::words::format_count;
 
 /// The name that advice gives to a scenario that replays the log.
 pub(super) const REPLAY_FILE: &str = "replay.toml";
@@ -166,7 +167,7 @@ pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation
         warnings.push(format!(
             "The model needs {} for {} % blocking, but the days of the log are consistent with up to \
              {max_lines}. Allow a margin, or use a longer log.",
-            count_lines(model_lines),
+            format_count(model_lines, "line"),
             TARGET_BLOCKING * 100.0
         ));
     }
@@ -203,12 +204,8 @@ fn replay_advice(site: &SiteLog, overall: &SiteSummary, replay_command: &str) ->
     format!(
         "The logged calls need {about}{} for {percent} % blocking{sharing}. To size by replay, run `{replay_command}`, \
          then `faxsim plan {REPLAY_FILE} --target \"blocked < {percent} %\"{options}`.",
-        count_lines(lines)
+        format_count(lines, "line")
     )
-}
-
-fn count_lines(lines: usize) -> String {
-    format!("{lines} line{}", if lines == 1 { "" } else { "s" })
 }
 
 fn label(statistic: Statistic, site: &SiteLog) -> String {
@@ -226,7 +223,9 @@ fn label(statistic: Statistic, site: &SiteLog) -> String {
         Statistic::AllBusyTime => {
             return format!("time with all {} lines busy", site.total_lines());
         }
-        Statistic::BlockedOn(lines) => return format!("blocked on {}", count_lines(lines)),
+        Statistic::BlockedOn(lines) => {
+            return format!("blocked on {}", format_count(lines, "line"));
+        }
         Statistic::LinesNeeded => {
             return format!("lines for {} % blocking", TARGET_BLOCKING * 100.0);
         }

@@ -18,13 +18,13 @@ use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::{Input, Message, Node};
 use crate::record::revision::REVISION;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::scenario::{Overrides, Scenario};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::trace::ScenarioRun;
 use crate::trace::checked_run::CheckedRun;
 use crate::units::Time;
 use crate::verify::fuzz::trial::{self, TrialResult};
+use crate::words::pluralise;
 
 /// Replays the journals in `folder`.
 pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {

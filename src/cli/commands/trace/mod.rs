@@ -14,7 +14,6 @@ use crate::cli::output::screen;
 use crate::cli::runner::ConsoleDriver;
 use crate::cli::{ScenarioArguments, help_footer};
 use crate::ids::JobId;
-use crate::report::headline::pluralise;
 use crate::simulation::{Outcome, Settlement};
 use crate::systems::Rules;
 use crate::systems::step_log::{Detail, StepLog};
@@ -23,6 +22,7 @@ use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS};
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{ScenarioRun, TraceError, TraceSource, chrome, story, text};
 use crate::verify::fuzz::scenario_trial::{self, Scope};
+use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format story

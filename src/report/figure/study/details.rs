@@ -15,9 +15,10 @@ use crate::report::figure::row_plot::{Marks, Row, RowPlot};
 use crate::report::file_names::{
     FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME,
 };
-use crate::report::format::{capitalise, join_truncated, number, short_percentage, short_span};
+use crate::report::format::{number, short_percentage, short_span};
 use crate::report::metric_labels::metric_title;
 use crate::report::page::load_balance;
+use crate::words::{capitalise, join_truncated};
 
 impl StudyCharts<'_> {
     pub(in crate::report) fn load_balance(&self) -> Option<Chart> {

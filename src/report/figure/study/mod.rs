@@ -21,9 +21,10 @@ use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
 use crate::report::file_names::{
     DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
 };
-use crate::report::format::{capitalise, short_percentage};
+use crate::report::format::short_percentage;
 use crate::report::metric_labels::{DisplayUnit, metric_heading};
 use crate::statistics::interval::Interval;
+use crate::words::capitalise;
 
 /// Bars would look alike if the shortest had this fraction of the longest. Such means are drawn as dots,
 /// whose axis need not start at zero.

@@ -11,9 +11,9 @@ use crate::record::ranking::{Aspect, RankedStudy, Ranking, Win};
 use crate::record::sweep_ranges::SweepRanges;
 use crate::report::conclusion::Figures;
 use crate::report::file_changes::conditions_prefix;
-use crate::report::format::join_with_and;
 use crate::report::metric_labels::{metric_heading, metric_title};
 use crate::statistics::significance::PairedVerdict;
+use crate::words::join_with_and;
 
 const MAX_TILES: usize = 3;
 /// A longer lead would push the charts off the first screen of a phone.

@@ -4,8 +4,8 @@ use maud::{Markup, html};
 
 use crate::report::chart::svg::css_percent;
 use crate::report::figure::stacked_bars::scale_end;
-use crate::report::format::capitalise;
 use crate::report::scoreboard::{Column, MISS_MARK, Row, Score, Scoreboard};
+use crate::words::capitalise;
 
 /// The first columns of amounts have bars. More would leave each too short to compare.
 const MAX_BARS: usize = 2;

@@ -10,6 +10,7 @@ use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{KeyContent, Section};
 use crate::scenario::syntax::tree::{Node, Value};
+use crate::words::by_count;
 
 /// Accepts a list whose items are read by `item`.
 pub(in crate::scenario) fn list<S: ValueParser>(item: S) -> ListParser<S> {
@@ -70,7 +71,7 @@ impl<S: ValueParser> ValueParser for ListParser<S> {
             _ => return Err(reader.type_error(node, &self.expected())),
         };
         if items.len() < self.min_len {
-            let plural = if items.len() == 1 { "" } else { "s" };
+            let plural = by_count(items.len(), "", "s");
             let message = format!(
                 "this list has {} item{plural}; expected at least {}, each {}",
                 items.len(),

@@ -4,6 +4,7 @@
 use super::{capacity_scope, format_approx, format_capacity, format_money};
 use crate::report::format::spell_out_span;
 use crate::sizing::results::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
+use crate::words::by_count;
 
 /// Returns a sentence that names the number of lines or channels with the lowest total cost. If the
 /// runs are inconclusive, it names a range, or says that the number is unknown.
@@ -20,7 +21,7 @@ pub(super) fn describe_cheapest(plan: &CapacityPlan, costs: &CostAnalysis) -> St
             plan.resource
         );
     };
-    let verb = if cheapest == 1 { "costs" } else { "cost" };
+    let verb = by_count(cheapest, "costs", "cost");
     let fewest = costs.undecided.first().copied().unwrap_or(cheapest);
     let is_listed = |capacity: u32| costs.by_capacity.iter().any(|it| it.capacity == capacity);
     let has_neighbours = (fewest <= 1 || is_listed(fewest - 1)) && is_listed(cheapest + 1);

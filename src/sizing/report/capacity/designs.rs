@@ -4,17 +4,15 @@
 use std::fmt::Write as _;
 
 use super::terminal::BOLD;
-use super::{
-    RunClock, TargetLabels, advice, describe_condition, details, kind_label, verdict, with_commas,
-};
+use super::{RunClock, TargetLabels, advice, describe_condition, details, kind_label, verdict};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::format::{capitalise, join_with_and};
 use crate::report::text_table::render_table;
 use crate::sizing::results::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
 use crate::sizing::results::designs::{Design, DesignPlan, SearchedRange};
 use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::words::{by_count, capitalise, format_thousands, join_with_and, pluralise};
 
 /// The most inconclusive designs that the table lists.
 const MAX_UNDECIDED_ROWS: usize = 8;
@@ -25,12 +23,8 @@ pub(super) const fn clock(plan: &DesignPlan) -> RunClock {
 
 pub(crate) fn format_cost(cost: f64) -> String {
     let cents = (cost * 100.0).round();
-    let whole = with_commas((cents / 100.0).floor());
+    let whole = format_thousands((cents / 100.0) as u64);
     if cents % 100.0 == 0.0 { whole } else { format!("{whole}.{:02.0}", cents % 100.0) }
-}
-
-fn count_of(count: usize, noun: &str) -> String {
-    format!("{} {noun}{}", with_commas(count as f64), if count == 1 { "" } else { "s" })
 }
 
 /// Returns a phrase such as "fax.count = 3 and fax.lines = 9".
@@ -74,7 +68,7 @@ fn describe_answer(plan: &DesignPlan) -> Vec<String> {
     } else {
         format!(", even {}", conditions.join(" or "))
     };
-    let verb = if plan.ranges.len() == 1 { "is" } else { "are" };
+    let verb = by_count(plan.ranges.len(), "is", "are");
     let answer = match (design.cost, plan.sufficient.len()) {
         (Some(cost), _) => {
             format!("{name} {verb} enough{even}, at a cost of {}.", format_cost(cost))
@@ -89,7 +83,7 @@ fn describe_answer(plan: &DesignPlan) -> Vec<String> {
         let noun = if plan.prices.is_some() { "cheaper design" } else { "other design" };
         format!(
             "{} could not be ruled out; more replications may decide.",
-            count_of(plan.undecided.len(), noun)
+            pluralise(plan.undecided.len() as u64, noun, &format!("{noun}s"))
         )
     };
     vec![answer, others]
@@ -151,12 +145,15 @@ pub(super) fn search_notes(plan: &DesignPlan) -> Vec<String> {
     let Some(best) = plan.sufficient.first() else { return Vec::new() };
     let mut notes = Vec::new();
     if let Some(more @ 1..) = plan.undecided.len().checked_sub(MAX_UNDECIDED_ROWS) {
-        notes.push(format!("--json lists {}.", count_of(more, "more inconclusive design")));
+        notes.push(format!(
+            "--json lists {}.",
+            pluralise(more as u64, "more inconclusive design", "more inconclusive designs")
+        ));
     }
     if let (Some(prices), Some(current)) = (plan.prices, plan.current_cost) {
         let items = prices.items(best.equipment).into_iter().filter_map(|(noun, count, price)| {
             let cost = format_cost(f64::from(count) * price?);
-            Some(format!("{} for {cost}", count_of(count as usize, noun)))
+            Some(format!("{} for {cost}", pluralise(count.into(), noun, &format!("{noun}s"))))
         });
         notes.push(format!(
             "The cheapest design has {}. The scenario as written costs {}.",
@@ -202,7 +199,7 @@ pub(crate) fn notes(plan: &DesignPlan) -> Vec<String> {
     notes.push(format!(
         "Simulated {} of {}{rest}. All verdicts together have {} % confidence.",
         plan.tried.len(),
-        count_of(plan.candidates, "design"),
+        pluralise(plan.candidates as u64, "design", "designs"),
         DEFAULT_CONFIDENCE * 100.0
     ));
     notes

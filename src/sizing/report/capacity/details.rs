@@ -19,6 +19,7 @@ use crate::sizing::results::capacity::{
     Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
     TargetResult,
 };
+use crate::words::{by_count, join_with_and};
 
 /// The smallest fraction of calls worth mentioning.
 const MIN_REPORTED_FRACTION: f64 = 0.005;
@@ -54,7 +55,7 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
         );
     }
     if !hours.is_empty() {
-        notes.push(format!("Service is worst {}.", format::join_with_and(&hours)));
+        notes.push(format!("Service is worst {}.", join_with_and(&hours)));
     }
     if situation.kind == SituationKind::Baseline
         && !plan.busy_hours.is_empty()
@@ -70,7 +71,7 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
             situation.milder_times.iter().map(|&time| clock.format_instant(time)).collect();
         notes.push(format!(
             "The outage was also tried at {}, and needs no more then.",
-            format::join_with_and(&times)
+            join_with_and(&times)
         ));
     }
     notes.extend(trunks::notes(plan, situation));
@@ -125,7 +126,7 @@ pub(crate) fn describe_windows(clock: RunClock, assessment: &Assessment) -> Stri
         [hour] => windows.push(format!("in a peak hour, {}", clock.format_window(*hour))),
         hours => {
             let starts: Vec<_> = hours.iter().map(|hour| clock.format_instant(hour.from)).collect();
-            windows.push(format!("in the peak hours from {}", format::join_with_and(&starts)));
+            windows.push(format!("in the peak hours from {}", join_with_and(&starts)));
         }
     }
     if assessment.targets.iter().any(|result| result.is_in_outage) {
@@ -154,7 +155,7 @@ pub(crate) fn outage_notes(
         [] => "Targets are evaluated over the outage.".to_owned(),
         _ => format!(
             "Targets are evaluated over the outage and over its busy hour, {}.",
-            format::join_with_and(&hours)
+            join_with_and(&hours)
         ),
     });
     let is_early_part = |window: &Window| {
@@ -209,7 +210,7 @@ pub(crate) fn outage_effects(kind: &SituationKind, assessment: &Assessment) -> V
 
 fn describe_worst_case(kind: &SituationKind, assessment: &Assessment) -> Option<String> {
     let parts = assessment.failed_part.as_ref()?;
-    let verb = if parts.len() == 1 { "fails" } else { "fail" };
+    let verb = by_count(parts.len(), "fails", "fail");
     kind.outage()?
         .part
         .has_worst_case()
@@ -250,8 +251,7 @@ fn describe_harms(Assessment { counts, .. }: &Assessment) -> Option<String> {
         format!("{count} {}{suffix}", if count == "1" { singular } else { plural })
     };
     let harm_phrases: Vec<_> = harms.map(describe_harm).collect();
-    (!harm_phrases.is_empty())
-        .then(|| format!("On average {}.", format::join_with_and(&harm_phrases)))
+    (!harm_phrases.is_empty()).then(|| format!("On average {}.", join_with_and(&harm_phrases)))
 }
 
 /// Describes the faxes that are not sent because of a configured limit: they expire, or exceed the
@@ -416,7 +416,7 @@ pub(crate) fn describe_main_wait(situation: &SituationResult) -> Option<String> 
     (counts.get(Counter::OutboundOffered) > 0.0).then(|| match (main_wait, failed_part) {
         (None, _) => "Outgoing faxes rarely have to wait".to_owned(),
         (Some(Counter::WaitedForOutage), Some(parts)) => {
-            let verb = if parts.len() == 1 { "is" } else { "are" };
+            let verb = by_count(parts.len(), "is", "are");
             format!("Outgoing faxes wait mainly because {} {verb} down", name_parts(parts))
         }
         (Some(Counter::WaitedForOutage), None) => {
@@ -501,7 +501,7 @@ pub(crate) fn describe_formula(plan: &CapacityPlan) -> Option<[String; 2]> {
     let text = if agrees || is_skipped || ignored.is_empty() {
         text
     } else {
-        format!("{text} The formula ignores {}.", format::join_with_and(&ignored))
+        format!("{text} The formula ignores {}.", join_with_and(&ignored))
     };
     Some([format!("{method} {comparison}"), text])
 }

@@ -34,13 +34,14 @@ use self::target::format_percent;
 pub(crate) use self::terminal::render_text;
 use crate::record::findings::Component;
 use crate::record::window::Window;
-use crate::report::format::{self, capitalise, spell_out_span};
+use crate::report::format::{self, spell_out_span};
 use crate::report::headline::component_name;
 use crate::sizing::results::capacity::{
     CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, PartSelection, SituationKind,
     SituationResult,
 };
 use crate::units::{Span, Time};
+use crate::words::{capitalise, format_thousands, join_with_and};
 
 /// Formats `number` with thousands separators, rounded to a whole number of at most three
 /// significant digits. A number below 1 keeps one decimal.
@@ -52,20 +53,7 @@ pub(crate) fn format_approx(number: f64) -> String {
     while number / scale >= 999.5 {
         scale *= 10.0;
     }
-    with_commas((number / scale).round() * scale)
-}
-
-/// Formats `number` as a whole number with thousands separators.
-fn with_commas(number: f64) -> String {
-    let digits = format!("{number:.0}");
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    format_thousands(((number / scale).round() * scale) as u64)
 }
 
 /// Formats an amount of money. `highest` is a large amount shown alongside it, which sets the
@@ -73,7 +61,7 @@ fn with_commas(number: f64) -> String {
 /// whole number.
 fn format_money(amount: f64, highest: f64) -> String {
     if highest >= 100.0 || highest.fract() == 0.0 && amount.fract() == 0.0 {
-        with_commas(amount)
+        format_thousands(amount.round_ties_even() as u64)
     } else {
         format!("{amount:.2}")
     }
@@ -100,11 +88,7 @@ pub(crate) fn capacity_scope(plan: &CapacityPlan) -> String {
 
 /// Names `parts` in a sentence, such as "server fax1 and trunk sip".
 fn name_parts(parts: &[Component]) -> String {
-    format::join_with_and(&parts.iter().map(component_name).collect::<Vec<_>>())
-}
-
-const fn is_or_are(count: u32) -> &'static str {
-    if count == 1 { "is" } else { "are" }
+    join_with_and(&parts.iter().map(component_name).collect::<Vec<_>>())
 }
 
 /// Formats simulated times as times of day.
@@ -251,7 +235,7 @@ pub(crate) fn describe_change(kind: &SituationKind) -> String {
         }
         SituationKind::Overrides(overrides) => overrides.join(" and "),
         SituationKind::Combined(changes) => {
-            format::join_with_and(&changes.iter().map(describe_change).collect::<Vec<_>>())
+            join_with_and(&changes.iter().map(describe_change).collect::<Vec<_>>())
         }
     }
 }
@@ -264,7 +248,7 @@ fn describe_selection(PartSelection { names, servers, trunks, .. }: &PartSelecti
         _ => Some(format!("{count} {noun}s")),
     });
     let subjects: Vec<_> = names.iter().cloned().chain(counted.into_iter().flatten()).collect();
-    format::join_with_and(&subjects)
+    join_with_and(&subjects)
 }
 
 /// Describes a situation as a phrase, such as "with a server down from 10:00 to 14:00".

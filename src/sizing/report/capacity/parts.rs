@@ -4,20 +4,16 @@ use super::designs::format_cost;
 use super::verdict::describe_bottleneck;
 use super::{RunClock, describe_condition};
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::join_with_and;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::{CapacityPlan, SituationKind};
 use crate::sizing::results::designs::SizesByPart;
-
-fn count_of(size: u32, plural: &str) -> String {
-    format!("{size} {}", if size == 1 { plural.trim_end_matches('s') } else { plural })
-}
+use crate::words::{format_count, join_with_and};
 
 /// Returns a phrase such as "23 channels and 4 lines", with the totals of a site.
 pub(crate) fn name_equipment(Equipment { servers, lines, channels }: Equipment) -> String {
-    let lines = count_of(lines, "lines") + if servers > 1 { " in all" } else { "" };
-    if channels == 0 { lines } else { format!("{} and {lines}", count_of(channels, "channels")) }
+    let lines = format_count(lines, "line") + if servers > 1 { " in all" } else { "" };
+    if channels == 0 { lines } else { format!("{} and {lines}", format_count(channels, "channel")) }
 }
 
 /// Returns a phrase such as "11 lines on north and 8 on south".
@@ -26,7 +22,11 @@ pub(crate) fn name(parts: &[PartSize]) -> String {
     let mut last_key = "";
     for alike in parts.chunk_by(|first, next| (first.key, first.size) == (next.key, next.size)) {
         let PartSize { key, size, .. } = alike[0];
-        let amount = if key == last_key { size.to_string() } else { count_of(size, key) };
+        let amount = if key == last_key {
+            size.to_string()
+        } else {
+            format_count(size, key.trim_end_matches('s'))
+        };
         let each = if alike.len() > 1 { " each" } else { "" };
         let names: Vec<_> = alike.iter().map(|part| part.name.clone()).collect();
         phrases.push(format!("{amount}{each} on {}", join_with_and(&names)));

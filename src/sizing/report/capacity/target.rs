@@ -5,10 +5,11 @@
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::{self, capitalise, spell_out_span};
+use crate::report::format::{self, spell_out_span};
 use crate::report::screen::numbers::{self, Rounding};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
 use crate::statistics::interval::MeanEstimate;
+use crate::words::capitalise;
 
 /// The display texts for a target.
 pub(crate) struct TargetLabels {

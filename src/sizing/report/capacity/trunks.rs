@@ -1,7 +1,7 @@
 //! Explains what a capacity means if several trunks are sized together.
 
-use crate::report::format;
 use crate::sizing::results::capacity::{CapacityPlan, SituationKind, SituationResult};
+use crate::words::join_with_and;
 
 /// Names the size of each trunk that is enough in `situation`, if they differ.
 pub(super) fn describe_sizes(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {
@@ -15,7 +15,7 @@ pub(super) fn describe_sizes(plan: &CapacityPlan, situation: &SituationResult) -
             if channels == current { "as now".to_owned() } else { format!("now {current}") };
         format!("{channels} on {} ({change})", trunk.name)
     });
-    let sizes = format::join_with_and(&sizes.collect::<Vec<_>>());
+    let sizes = join_with_and(&sizes.collect::<Vec<_>>());
     Some(format!("These channels are enough: {sizes}."))
 }
 

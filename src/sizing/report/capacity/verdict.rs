@@ -5,13 +5,13 @@
 
 use super::{
     RunClock, TargetLabels, advice, capacity_scope, costs, describe_condition, format_capacity,
-    format_volume, is_or_are, name_parts, parts,
+    format_volume, name_parts, parts,
 };
 use crate::ids::parts::Part;
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::{self, capitalise};
+use crate::report::format::{self};
 use crate::report::headline::component_name;
 use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::{
@@ -19,6 +19,7 @@ use crate::sizing::results::capacity::{
     Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
 };
 use crate::sizing::results::plan_advice::PlanAdvice;
+use crate::words::{by_count, capitalise, join_with_and};
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations
@@ -73,7 +74,7 @@ pub(crate) fn what_if_verdict(plan: &CapacityPlan, is_complete: bool) -> String 
         if result.target.is_upper_bound { excess > 0.0 } else { excess < 0.0 }
     };
     let capacity = format_capacity(plan, plan.current);
-    let seems = if plan.current == 1 { "seems" } else { "seem" };
+    let seems = by_count(plan.current, "seems", "seem");
     let load = format_volume(plan, situation);
     let statement = match situation.at_current_capacity.verdict {
         TargetVerdict::Yes => {
@@ -141,7 +142,7 @@ fn describe_sufficient(plan: &CapacityPlan, is_minimum: bool) -> String {
     format!(
         "{}{in_all} {} {just}enough",
         format_capacity(plan, plan.current),
-        is_or_are(plan.current)
+        by_count(plan.current, "is", "are")
     )
 }
 
@@ -154,7 +155,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
     let (subject_and_verb, scope) = if has_unequal_trunks {
         ("the channels of the trunks are".to_owned(), " on each")
     } else {
-        (format!("{} {}", format_capacity(plan, capacity), is_or_are(capacity)), "")
+        (format!("{} {}", format_capacity(plan, capacity), by_count(capacity, "is", "are")), "")
     };
     if assessment.is_vacuous() {
         return "there is no traffic, so the targets cannot be evaluated".to_owned();
@@ -162,7 +163,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
     if plan.has_unequal_servers || plan.by_part.is_some() {
         // A sentence on the sizes of the parts follows.
         let present = parts::name_equipment(plan.equipment);
-        let verb = is_or_are(plan.equipment.lines + plan.equipment.channels);
+        let verb = by_count(plan.equipment.lines + plan.equipment.channels, "is", "are");
         if assessment.verdict == TargetVerdict::No {
             return format!("the present {present} {verb} not enough");
         }
@@ -204,7 +205,7 @@ fn describe_shortfall(plan: &CapacityPlan, situation: &SituationResult) -> Strin
         (TargetVerdict::No, None) if needed.is_out_of_reach() && needed.max_tried > capacity => {
             format!(
                 "{subject_and_verb} not enough, and neither {} {}{scope}",
-                is_or_are(needed.max_tried),
+                by_count(needed.max_tried, "is", "are"),
                 needed.max_tried
             )
         }
@@ -408,7 +409,7 @@ fn describe_remedy(
             format!(
                 "{description}, and then {} {} enough",
                 format_capacity(plan, capacity),
-                is_or_are(capacity)
+                by_count(capacity, "is", "are")
             )
         }
         Bottleneck::NoFailover => {
@@ -472,7 +473,7 @@ fn describe_unknown_need(situation: &SituationResult) -> String {
         }
         _ if situation.remedy.is_some() => "needs another change first".to_owned(),
         _ if situation.needed.is_out_of_reach() => {
-            format!("{max_tried} {} not enough", is_or_are(max_tried))
+            format!("{max_tried} {} not enough", by_count(max_tried, "is", "are"))
         }
         TargetVerdict::No => "no number known to be enough".to_owned(),
         TargetVerdict::Yes | TargetVerdict::Undecided => "inconclusive".to_owned(),
@@ -493,7 +494,7 @@ pub(crate) fn describe_uncounted(Assessment { counts, .. }: &Assessment) -> Opti
         phrases
             .push(format!("{count} {} {state}", if count == "1" { "fax is" } else { "faxes are" }));
     }
-    (!phrases.is_empty()).then(|| format::join_with_and(&phrases) + " in a run")
+    (!phrases.is_empty()).then(|| join_with_and(&phrases) + " in a run")
 }
 
 /// Returns the sentences beside the verdict: the faxes that are harmed although the targets are met.

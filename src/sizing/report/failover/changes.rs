@@ -3,10 +3,10 @@
 use super::{MAX_LISTED, list};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::failover::failure_title;
 use crate::sizing::results::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
+use crate::words::{by_count, pluralise};
 
 pub(super) fn names(names: &[String]) -> String {
     list(names.to_vec(), MAX_LISTED)
@@ -62,7 +62,7 @@ pub(crate) fn describe(change: &Change) -> String {
         ChangeKind::SharedTrunk { trunk, servers } => format!("Connect {} to the trunk {trunk} as well.", names(servers)),
         ChangeKind::MovedClients(moves) => {
             let moves: Vec<_> = moves.iter().map(|[client, from, to]| format!("{client} from {from} to {to}")).collect();
-            format!("Move the {} {}.", if moves.len() == 1 { "client" } else { "clients" }, names(&moves))
+            format!("Move the {} {}.", by_count(moves.len(), "client", "clients"), names(&moves))
         }
         ChangeKind::Capacity { item, parts, from, to } => {
             let each = if parts.len() > 1 { " each" } else { "" };
@@ -131,7 +131,7 @@ fn clause(start: &str, parts: &[String]) -> String {
 
 fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
     let NewPart { item, name, model, lans, connections, size, .. } = part;
-    let plural = if *size == 1 { "" } else { "s" };
+    let plural = by_count(*size, "", "s");
     let details = match item {
         Item::Server => [
             format!("with {size} line{plural}, on {}", lans[0]),

@@ -10,8 +10,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::conclusion::name_or_count;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format;
-use crate::report::format::{join_with_and, policy_name};
-use crate::report::headline::pluralise;
+use crate::report::format::policy_name;
 use crate::report::metric_labels::describe_late_limits;
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
@@ -21,6 +20,7 @@ use crate::sizing::results::failover_ranking::FailoverLead;
 use crate::sizing::results::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
 };
+use crate::words::{join_with_and, pluralise};
 
 impl<'a> FailoverComparison<'a> {
     /// Compares the policies of all `files`, whose later ones have these `changes`. Returns `None` if there

@@ -4,12 +4,12 @@ use super::{MAX_LISTED, clock, list};
 use crate::ordering::CompactSet;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::scenario::Scenario;
 use crate::sizing::report::capacity::{TargetLabels, format_approx};
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding, PolicyFindings};
 use crate::units::Span;
+use crate::words::{capitalise, pluralise};
 
 /// Returns the verdict under the first policy, and the sentences below it.
 pub(crate) fn opening(findings: &FailoverFindings) -> [String; 2] {
@@ -112,7 +112,7 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
     };
     format!(
         "{}. Real servers validated load sharing only for outgoing faxes, under patent, with our agent.{warnings}",
-        format::capitalise(&values)
+        capitalise(&values)
     )
 }
 

@@ -28,8 +28,7 @@ use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::synonyms::preferred_option;
-use crate::report::format::{self, join_truncated, join_with_and, shell_quote};
-use crate::report::headline::pluralise;
+use crate::report::format::{self, shell_quote};
 use crate::report::metric_labels::describe_late_limits;
 use crate::report::screen::numbers;
 use crate::scenario::ACCEPT_ONE_COPY;
@@ -38,6 +37,7 @@ use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
     failure_title, is_above_zero,
 };
+use crate::words::{join_truncated, join_with_and, pluralise};
 
 const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
 

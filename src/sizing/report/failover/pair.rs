@@ -7,11 +7,11 @@ use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format;
-use crate::report::format::join_with_and;
 use crate::sizing::results::failover::{Impact, failure_title};
 use crate::sizing::results::failure_changes::{
     FailureChange, PairComparison, Respect, Trend, tried_failure,
 };
+use crate::words::join_with_and;
 
 /// The number of failures that a headline names in one place.
 const MAX_NAMED: usize = 4;

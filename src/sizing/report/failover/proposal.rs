@@ -8,8 +8,7 @@ use crate::ordering::StableSort as _;
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::{self, join_with_and, shell_quote};
-use crate::report::headline::pluralise;
+use crate::report::format::{self, shell_quote};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
@@ -21,6 +20,7 @@ use crate::sizing::results::failover::{
 use crate::sizing::results::proposal::{
     CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal,
 };
+use crate::words::{join_with_and, pluralise};
 
 const ABOUT_HARDENED: &str =
     "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";

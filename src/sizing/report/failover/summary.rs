@@ -7,7 +7,6 @@ use super::{
 use crate::ordering::StableSort as _;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
-use crate::report::headline::pluralise;
 use crate::report::screen::{Budget, Cell, Summary, Table, Tone, numbers};
 use crate::sizing::report::capacity::designs::format_cost;
 use crate::sizing::report::year;
@@ -17,6 +16,7 @@ use crate::sizing::results::failover::{FailoverFindings, FailureFinding, Impact,
 use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::sizing::results::failure_changes::FailoverAlternative;
 use crate::sizing::results::proposal::{ChangeKind, Proposal};
+use crate::words::pluralise;
 
 const MAX_FAILURES: usize = 5;
 const MAX_FAILURES_BESIDE_PROPOSAL: usize = 2;

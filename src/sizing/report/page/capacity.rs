@@ -17,7 +17,7 @@ use super::capacity_charts::{hourly_usage_chart, other_target_chart, target_char
 use crate::record::causes::MIN_NOTICEABLE_DELAY;
 use crate::record::sizing::TargetVerdict;
 use crate::report::diagram::Diagram;
-use crate::report::format::{self, capitalise, lowercase_first, spell_out_span};
+use crate::report::format::{self, spell_out_span};
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::report::page::{
@@ -34,6 +34,7 @@ use crate::sizing::results::capacity::{
 };
 use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::words::{capitalise, lowercase_first};
 
 pub(crate) const STYLE: &str = include_str!("../../../report/page/capacity.css");
 

@@ -7,12 +7,13 @@ use crate::report::chart::axis::{linear_ticks, tick_labels};
 use crate::report::chart::lines::{HEIGHT, Line, LineChart, Stroke};
 use crate::report::chart::svg::{LegendEntry, render_legend};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::format::{capitalise, value_with_unit};
+use crate::report::format::value_with_unit;
 use crate::sizing::report::capacity::details::describe_peak_hours;
 use crate::sizing::report::capacity::{
     TargetLabels, capacity_scope, format_approx, situation_name,
 };
 use crate::sizing::results::capacity::{CapacityPlan, SituationResult, TargetResult};
+use crate::words::capitalise;
 
 /// The part of the width that stays free for the labels of the y axis.
 const LABEL_MARGIN: f64 = 0.1;

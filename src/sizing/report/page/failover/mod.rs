@@ -25,6 +25,7 @@ use crate::sizing::report::failover as text;
 use crate::sizing::report::failover::tables::{self, TextTable};
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
+use crate::words::capitalise;
 
 const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
     date. To simulate again and search for changes, repeat the command with --force.";
@@ -186,7 +187,7 @@ fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &
     html! { figure id=(anchor(rank)) {
         h2 { (rank + 1) ". " (failure.title()) " " span.kind { (text::kind_name(failure)) } }
         p {
-            (format::capitalise(&text::describe_harm(&failure.impact))) "."
+            (capitalise(&text::describe_harm(&failure.impact))) "."
             @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }
             @if failure.impact.recovery.is_none() { " The backlog is not cleared by the end." }
             @if !identical.is_empty() { " Stands for " (text::list(identical, text::MAX_LISTED)) " too." }

@@ -6,7 +6,6 @@ use super::{anchor, targets};
 use crate::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::headline::pluralise;
 use crate::report::metric_labels::describe_late_limits;
 use crate::report::page::{collapsible, prose, status_icon};
 use crate::scenario::Scenario;
@@ -16,6 +15,7 @@ use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
 };
 use crate::sizing::results::proposal::{Change, ChangeKind, Proposal};
+use crate::words::pluralise;
 
 /// The number of failures that matter most.
 const MAX_ROWS: usize = 10;
