@@ -88,6 +88,11 @@ impl TargetVerdict {
             Self::Yes => 2,
         }
     }
+
+    /// Returns the worst of `verdicts`, or `None` if there are none.
+    pub(crate) fn worst(verdicts: impl IntoIterator<Item = Self>) -> Option<Self> {
+        verdicts.into_iter().min_by_key(|verdict| verdict.rank())
+    }
 }
 
 /// The suffix in the name of an estimation method that treats the lines of all servers as one

@@ -25,7 +25,7 @@ impl PlanSearch<'_> {
                 && !situation.at_current_capacity.is_vacuous()
         });
         let verdicts = required.map(|situation| situation.at_current_capacity.verdict);
-        let Some(verdict) = verdicts.min_by_key(|verdict| verdict.rank()) else { return Ok(None) };
+        let Some(verdict) = TargetVerdict::worst(verdicts) else { return Ok(None) };
         let is_enough = verdict == TargetVerdict::Yes;
         let are_listed =
             scenario.part_sizes().iter().any(|part| self.site.listed_sizes(&part.name).is_some());
@@ -76,9 +76,7 @@ impl PlanSearch<'_> {
             values: parts.iter().map(|part| part.size.to_string()).collect(),
             equipment,
             cost: prices.map(|prices| prices.cost(equipment)),
-            verdict: verdicts
-                .min_by_key(|verdict| verdict.rank())
-                .unwrap_or(TargetVerdict::Undecided),
+            verdict: TargetVerdict::worst(verdicts).unwrap_or(TargetVerdict::Undecided),
         };
         let is_least_for_sale = parts.iter().filter(|part| part.key == resource).all(|part| {
             self.site.listed_sizes(&part.name).is_some_and(|listed| listed[0] >= part.size)

@@ -59,7 +59,7 @@ impl FailoverFindings {
     /// Returns the worst verdict under any policy, with or without a failure. `None` if no target
     /// concerns the traffic during the outage.
     pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
-        worst_verdict(&mut self.policies.iter().filter_map(PolicyFindings::verdict))
+        TargetVerdict::worst(self.policies.iter().filter_map(PolicyFindings::verdict))
     }
 }
 
@@ -77,12 +77,13 @@ pub(crate) struct PolicyFindings {
 impl PolicyFindings {
     /// Returns the worst verdict, with or without a failure.
     pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
-        let in_failures =
-            worst_verdict(&mut self.failures.iter().filter_map(|failure| failure.impact.verdict()));
+        let in_failures = TargetVerdict::worst(
+            self.failures.iter().filter_map(|failure| failure.impact.verdict()),
+        );
         // The site without a failure is judged at its peaks, even if the outage has no traffic.
         let normal =
             self.baseline.verdict().filter(|_| in_failures.is_some() || self.failures.is_empty());
-        worst_verdict(&mut in_failures.into_iter().chain(normal))
+        TargetVerdict::worst(in_failures.into_iter().chain(normal))
     }
 
     /// Returns the worst result of the target at `index`, with the single failure that gives it.
@@ -332,7 +333,7 @@ impl Impact {
 
     /// Returns the worst verdict, or `None` if no target concerns the traffic during the outage.
     pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
-        worst_verdict(&mut self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
+        TargetVerdict::worst(self.targets.iter().filter(|it| it.applies).map(|it| it.verdict))
     }
 
     /// Returns the result that decides the verdict, or comes closest to changing it.
@@ -396,8 +397,4 @@ fn clear_value(count: MeanEstimate) -> f64 {
 /// Returns whether the whole confidence interval of `mean` is above zero.
 pub(crate) fn is_above_zero(mean: &MeanEstimate) -> bool {
     mean.interval.is_some_and(|interval| interval.low > 0.0)
-}
-
-fn worst_verdict(verdicts: &mut dyn Iterator<Item = TargetVerdict>) -> Option<TargetVerdict> {
-    verdicts.min_by_key(|verdict| verdict.rank())
 }

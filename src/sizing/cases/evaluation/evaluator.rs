@@ -370,7 +370,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Returns the worst verdict over all checks and cases.
     pub(crate) fn verdict(&self) -> TargetVerdict {
         let verdicts = self.verdicts.iter().flatten().copied();
-        verdicts.min_by_key(|verdict| verdict.rank()).unwrap_or(TargetVerdict::Undecided)
+        TargetVerdict::worst(verdicts).unwrap_or(TargetVerdict::Undecided)
     }
 
     /// Returns the index of a missed target, if there is one.

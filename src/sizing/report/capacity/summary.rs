@@ -57,7 +57,7 @@ pub(crate) fn of_capacity(plan: &CapacityPlan, advice: &PlanAdvice) -> Summary {
     }
     let verdicts = plan.situations.iter().map(|situation| &situation.at_current_capacity);
     let verdicts = verdicts.filter(|own| !own.is_vacuous()).map(|own| own.verdict);
-    let tone = verdicts.min_by_key(|verdict| verdict.rank()).map_or(Tone::Neutral, Tone::from);
+    let tone = TargetVerdict::worst(verdicts).map_or(Tone::Neutral, Tone::from);
     Summary {
         tables,
         findings: verdict::remarks(plan),
@@ -125,7 +125,7 @@ pub(crate) fn of_key_search(
 ) -> Summary {
     let results = columns.last().map_or(&[][..], |column| &column.results);
     let verdict = results.iter().filter(|result| result.applies).map(|result| result.verdict);
-    let verdict = verdict.min_by_key(|verdict| verdict.rank()).unwrap_or(TargetVerdict::Undecided);
+    let verdict = TargetVerdict::worst(verdict).unwrap_or(TargetVerdict::Undecided);
     let sentences = advice::around_choice(advice, sizing::minimum_sentences(search));
     Summary { tables: vec![target_table(columns)], ..start(sentences, tone_of(advice, verdict)) }
 }
