@@ -431,6 +431,8 @@ pub struct Assumptions {
     pub(crate) faults_have_lasting_effects: bool,
     /// Like [`Self::heartbeat`], for heartbeats that go only to the shared queue.
     pub(crate) queue_heartbeat: Option<(Span, u32)>,
+    /// The protocol is faxsim's own, and no product has it.
+    pub(crate) is_own_design: bool,
 }
 
 /// Invariants that are checked only for protocols that declare them.
@@ -516,6 +518,7 @@ impl Assumptions {
         probes_need_trunk: false,
         faults_have_lasting_effects: false,
         queue_heartbeat: None,
+        is_own_design: false,
     };
 
     /// The defaults of the built-in protocols and their wrappers.

@@ -163,6 +163,7 @@ impl Rules {
             clients_mark_resubmissions: is_hardened,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
+            is_own_design: is_hardened,
             accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
             probes_need_trunk: matches!(self, Self::HardenedWith(settings) if settings.complete.has_strict_fencing()),
             load_sharing: Some(load_sharing),

@@ -5,6 +5,7 @@ use super::{new_parts, reservations};
 use crate::experiment::batches::lower_priorities;
 use crate::ids::ServerId;
 use crate::ids::parts::Part;
+use crate::protocol::Assumptions;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_policy_name};
 use crate::sizing::capacity::formula::traffic_directions;
 use crate::sizing::results::failover::TWO_COPIES;
@@ -200,10 +201,14 @@ impl Action {
         let scenario = &site.scenario;
         let has_peers = scenario.servers.len() > 1 && !scenario.is_ideal_pool();
         let (kind, set) = match self {
-            &Self::Policy(to) => (
-                ChangeKind::Policy { from: scenario.rules, to },
-                vec![format!("rules={}", display_policy_name(to))],
-            ),
+            &Self::Policy(to) => {
+                let Assumptions { has_queue, is_own_design, .. } =
+                    scenario.rules_of(to)?.assumptions();
+                (
+                    ChangeKind::Policy { from: scenario.rules, to, has_queue, is_own_design },
+                    vec![format!("rules={}", display_policy_name(to))],
+                )
+            }
             Self::ActiveStandby(server) => return activate_standby(site, server),
             Self::NewPart(part) => return new_parts::add(site, part, earlier),
             Self::LargerDisks(from) => return enlarge_disks(site, *from),

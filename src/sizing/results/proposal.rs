@@ -140,6 +140,10 @@ pub(crate) enum ChangeKind {
     Policy {
         from: &'static str,
         to: &'static str,
+        /// Whether the new policy needs a central queue.
+        has_queue: bool,
+        /// Whether the new policy is faxsim's own, which cannot be bought.
+        is_own_design: bool,
     },
     Failover,
     ServiceCheck,

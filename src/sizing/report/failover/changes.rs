@@ -15,7 +15,7 @@ pub(super) fn names(names: &[String]) -> String {
 /// Returns the instruction, as a sentence.
 pub(crate) fn describe(change: &Change) -> String {
     match &change.kind {
-        ChangeKind::Policy { from, to } => format!("Change the policy from {} to {}.", format::policy_name(from), format::policy_name(to)),
+        ChangeKind::Policy { from, to, .. } => format!("Change the policy from {} to {}.", format::policy_name(from), format::policy_name(to)),
         ChangeKind::Failover => "Turn failover on, so that clients and callers move to a working server.".to_owned(),
         ChangeKind::ServiceCheck => "Let the health check test a server's modem, disk and trunks, instead of only its process.".to_owned(),
         ChangeKind::Delay { delay, from, to } => {
@@ -207,7 +207,7 @@ pub(super) fn describe_condition(change: &Change) -> Option<&'static str> {
         ChangeKind::SecondCopy | ChangeKind::AcceptOneCopy => {
             "A fax that is accepted with one copy is lost if the disk that holds it fails."
         }
-        ChangeKind::Policy { to: "shared-queue", .. } => {
+        ChangeKind::Policy { has_queue: true, .. } => {
             "This policy needs a central queue, which the cost leaves out. It fails with its LAN: that of the first server, unless `[queues.NAME]` has another `lan`."
         }
         _ => return None,

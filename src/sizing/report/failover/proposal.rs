@@ -22,9 +22,6 @@ use crate::sizing::results::proposal::{
 };
 use crate::words::{join_with_and, pluralise};
 
-const ABOUT_HARDENED: &str =
-    "`hardened` is faxsim's own protocol for load sharing, and is not for sale.";
-
 /// Says what the proposal achieves, and in exactly which failures.
 pub(crate) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
     let other = if proposal.assumed_redundant().is_empty() { "" } else { "other " };
@@ -278,11 +275,14 @@ fn describe_open_failures(
     sentences
 }
 
-/// Returns the line on `hardened`, if the proposal uses it.
+/// Returns a line that says so if the proposed policy cannot be bought.
 pub(crate) fn policy_note(proposal: &Proposal) -> Option<String> {
     match &proposal.changes.first()?.kind {
-        ChangeKind::Policy { to, .. } if to.starts_with("hardened") => {
-            Some(ABOUT_HARDENED.to_owned())
+        ChangeKind::Policy { to, is_own_design: true, .. } => {
+            let protocol = to.split('/').next()?;
+            Some(format!(
+                "`{protocol}` is faxsim's own protocol for load sharing, and is not for sale."
+            ))
         }
         _ => None,
     }
