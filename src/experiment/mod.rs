@@ -23,6 +23,7 @@ pub(crate) mod steady_state;
 pub mod stopping;
 pub(crate) mod target_windows;
 pub mod theory;
+pub(crate) mod verdict;
 pub mod warm_up;
 pub mod workers;
 

@@ -5,12 +5,12 @@
 //! An agreement claim says that the mean equals an exact value known from theory. Its `limit` is
 //! that value.
 
+use crate::experiment::verdict::single_test;
 use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::sizing::TargetVerdict;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::{Comparison, MetricClaim};
-use crate::sizing::cases::evaluation::judge;
 use crate::statistics::binomial::max_chance_failures;
 use crate::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
@@ -183,7 +183,7 @@ pub(crate) fn evaluate_pooled(
             let met = claim.comparison.holds(value, claim.limit);
             if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
-        Some(_) => match judge::single_test(claim, &estimate) {
+        Some(_) => match single_test(claim, &estimate) {
             TargetVerdict::Yes => CheckVerdict::Passed,
             TargetVerdict::No => CheckVerdict::Failed,
             TargetVerdict::Undecided => CheckVerdict::Undecided,

@@ -3,9 +3,9 @@
 
 use std::ops::Range;
 
+use crate::experiment::verdict::met_if;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::MetricClaim;
-use crate::sizing::cases::evaluation::judge::met_if;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::statistics::moments::Moments;
 
