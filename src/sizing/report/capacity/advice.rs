@@ -120,7 +120,9 @@ pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
     }
     sentences.extend(batch_advice::sentences(advice.batches.as_ref()));
     if advice.is_cut_short {
-        sentences.push("The search for ways to need less reached its limit of runs.".to_owned());
+        sentences.push("The search for ways to need less reached its limit of runs. If the site has a batch, plan \
+             again with a higher `priority` number for it, and with `incoming-only` lines for callers."
+                .to_owned());
     }
     sentences
 }
