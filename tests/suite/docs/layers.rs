@@ -1,6 +1,6 @@
-//! Enforces the layered architecture by scanning the source text: which top-level module may use
-//! which other. Also restricts uses of the `compat` module, and checks that protocol code avoids
-//! sources of nondeterminism. Comments are ignored.
+//! Enforces the layered architecture by scanning the source text: which module may use which other.
+//! Each folder of `sizing` counts as a module of its own. Also restricts uses of the `compat` module,
+//! and checks that protocol code avoids sources of nondeterminism. Comments are ignored.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,12 +8,30 @@ use std::path::{Path, PathBuf};
 
 use crate::support::repository;
 
-/// The module that every other one may use.
-const UTILITIES: &str = "ordering";
+/// The modules that every other one may use.
+const UTILITIES: [&str; 2] = ["ordering", "words"];
 
-/// Each top-level module with the lower modules that it may use, from the lowest layer up.
-const LAYERS: [(&str, &[&str]); 30] = [
-    (UTILITIES, &[]),
+/// The features that stand on top of the core. The core may only re-export their items.
+const FEATURES: [&str; 3] = ["sizing", "fitting", "live"];
+
+/// The one dependency that points upwards: a failure is analysed together with its remedies.
+const CYCLE: (&str, &str) = ("sizing::failures", "sizing::design");
+
+/// The modules that search or simulate, and get their runs from their callers.
+const WITHOUT_IO: [&str; 7] = [
+    "simulation",
+    "experiment",
+    "sizing::cases",
+    "sizing::capacity",
+    "sizing::failures",
+    "sizing::design",
+    "sizing::what_if",
+];
+
+/// Each module with the lower modules that it may use, from the lowest layer up.
+const LAYERS: &[(&str, &[&str])] = &[
+    ("ordering", &[]),
+    ("words", &[]),
     ("units", &[]),
     ("ids", &[]),
     ("user_files", &[]),
@@ -54,17 +72,7 @@ const LAYERS: [(&str, &[&str]); 30] = [
     ),
     (
         "experiment",
-        &[
-            "units",
-            "ids",
-            "engine",
-            "protocol",
-            "statistics",
-            "record",
-            "call_logs",
-            "scenario",
-            "simulation",
-        ],
+        &["units", "ids", "engine", "protocol", "statistics", "record", "scenario", "simulation"],
     ),
     (
         "verify",
@@ -82,10 +90,6 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "experiment",
         ],
     ),
-    (
-        "live",
-        &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
-    ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
     (
         "study_store",
@@ -101,8 +105,6 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "report",
         ],
     ),
-    // `released` only reads saved runs, so it may not use `simulation`.
-    ("released", &["ids", "units", "record", "scenario", "experiment", "report", "study_store"]),
     (
         "analysis",
         &[
@@ -117,7 +119,6 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "experiment",
             "report",
             "study_store",
-            "released",
         ],
     ),
     (
@@ -154,8 +155,165 @@ const LAYERS: [(&str, &[&str]); 30] = [
         ],
     ),
     (
-        "what_if",
-        &["ids", "units", "systems", "record", "scenario", "simulation", "experiment", "report"],
+        "live",
+        &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
+    ),
+    (
+        "fitting",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "protocol",
+            "statistics",
+            "record",
+            "call_logs",
+            "scenario",
+            "simulation",
+        ],
+    ),
+    ("sizing::results", &["units", "statistics", "record", "scenario"]),
+    (
+        "sizing::cases",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "sizing::results",
+        ],
+    ),
+    (
+        "sizing::capacity",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "sizing::results",
+            "sizing::cases",
+        ],
+    ),
+    (
+        "sizing::failures",
+        &[
+            "units",
+            "ids",
+            "engine",
+            "statistics",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "sizing::results",
+            "sizing::cases",
+        ],
+    ),
+    (
+        "sizing::design",
+        &[
+            "units",
+            "ids",
+            "protocol",
+            "statistics",
+            "record",
+            "call_logs",
+            "scenario",
+            "simulation",
+            "experiment",
+            "sizing::results",
+            "sizing::cases",
+            "sizing::capacity",
+            "sizing::failures",
+        ],
+    ),
+    // A report never simulates.
+    (
+        "sizing::report",
+        &["units", "ids", "statistics", "record", "scenario", "report", "sizing::results"],
+    ),
+    // `released` only reads saved runs, so it may not use `simulation`.
+    (
+        "sizing::released",
+        &[
+            "units",
+            "ids",
+            "record",
+            "scenario",
+            "experiment",
+            "report",
+            "study_store",
+            "sizing::results",
+            "sizing::cases",
+            "sizing::capacity",
+            "sizing::failures",
+            "sizing::design",
+        ],
+    ),
+    (
+        "sizing::what_if",
+        &[
+            "units",
+            "ids",
+            "systems",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "report",
+            "sizing::results",
+            "sizing::cases",
+            "sizing::capacity",
+            "sizing::design",
+            "sizing::report",
+        ],
+    ),
+    (
+        "sizing::plan",
+        &[
+            "units",
+            "record",
+            "scenario",
+            "experiment",
+            "report",
+            "study_store",
+            "analysis",
+            "sizing::results",
+            "sizing::cases",
+            "sizing::capacity",
+            "sizing::design",
+            "sizing::report",
+            "sizing::released",
+        ],
+    ),
+    (
+        "sizing::failover",
+        &[
+            "units",
+            "record",
+            "scenario",
+            "simulation",
+            "experiment",
+            "report",
+            "study_store",
+            "analysis",
+            "sizing::results",
+            "sizing::cases",
+            "sizing::capacity",
+            "sizing::failures",
+            "sizing::design",
+            "sizing::report",
+            "sizing::released",
+            "sizing::plan",
+        ],
     ),
     (
         "cli",
@@ -177,10 +335,15 @@ const LAYERS: [(&str, &[&str]); 30] = [
             "study_store",
             "trace",
             "test_runner",
-            "what_if",
             "user_files",
-            "released",
             "analysis",
+            "fitting",
+            "sizing::results",
+            "sizing::report",
+            "sizing::released",
+            "sizing::what_if",
+            "sizing::plan",
+            "sizing::failover",
         ],
     ),
     ("main", &["cli"]),
@@ -204,7 +367,7 @@ const FORBIDDEN_IN_PROTOCOL: [&str; 9] = [
 struct SourceFile {
     /// The path relative to the project root.
     path: String,
-    /// The top-level module that contains the file.
+    /// The module of [`LAYERS`] that contains the file.
     module: String,
     /// The module nesting depth: 1 for a top-level module.
     depth: usize,
@@ -238,12 +401,11 @@ fn read_sources() -> Vec<SourceFile> {
             module_path.iter().map(|part| part.to_str().expect("the path is UTF-8")).collect();
         let depth = modules.len() - usize::from(modules.last() == Some(&"mod"));
         let text = fs::read_to_string(path).expect("a source file is text");
-        SourceFile {
-            path: relative_path,
-            module: modules[0].to_owned(),
-            depth,
-            text: without_comments(&text),
-        }
+        let module = match modules[..] {
+            ["sizing", folder, ..] if folder != "mod" => format!("sizing::{folder}"),
+            _ => modules[0].to_owned(),
+        };
+        SourceFile { path: relative_path, module, depth, text: without_comments(&text) }
     };
     let sources: Vec<_> = files.iter().map(read).collect();
     assert!(sources.len() > LAYERS.len(), "the sources are found");
@@ -284,23 +446,52 @@ fn first_segments(rest: &str) -> Vec<&str> {
     segments
 }
 
-/// Returns the line number and name of every top-level module that `text` refers to: through
-/// `crate::`, through `faxsim::`, or through `super::` repeated `depth` times, where `depth` is the
-/// file's module nesting depth. Other items at the crate root are returned too.
+/// Returns the line number and first segment of every path in `text` that follows `prefix`.
+fn find_paths<'t>(text: &'t str, prefix: &str) -> Vec<(usize, &'t str)> {
+    let mut paths = Vec::new();
+    for (offset, _) in text.match_indices(prefix) {
+        let previous_char = text[..offset].chars().next_back().unwrap_or(' ');
+        if previous_char.is_alphanumeric() || previous_char == '_' {
+            continue;
+        }
+        let line = text[..offset].matches('\n').count() + 1;
+        for segment in first_segments(&text[offset + prefix.len()..]) {
+            paths.push((line, segment));
+        }
+    }
+    paths
+}
+
+/// Returns the line number and name of every module that `text` refers to: through `crate::`,
+/// through `faxsim::`, or through `super::` repeated `depth` times, where `depth` is the file's
+/// module nesting depth. Other items at the crate root are returned too.
 fn find_module_uses(text: &str, depth: usize) -> Vec<(usize, String)> {
     let mut uses = Vec::new();
     for root_prefix in ["crate::", "faxsim::", &"super::".repeat(depth)] {
-        for (offset, _) in text.match_indices(root_prefix) {
-            let previous_char = text[..offset].chars().next_back().unwrap_or(' ');
-            if previous_char.is_alphanumeric() || previous_char == '_' {
-                continue;
+        let folders = find_paths(text, &format!("{root_prefix}sizing::"));
+        for (line, module) in find_paths(text, root_prefix) {
+            if module != "sizing" || folders.iter().all(|folder| folder.0 != line) {
+                uses.push((line, module.to_owned()));
             }
-            let line = text[..offset].matches('\n').count() + 1;
-            let segments = first_segments(&text[offset + root_prefix.len()..]);
-            uses.extend(segments.into_iter().map(|dependency| (line, dependency.to_owned())));
+        }
+        uses.extend(folders.iter().map(|(line, folder)| (*line, format!("sizing::{folder}"))));
+    }
+    uses
+}
+
+/// Like [`find_module_uses`], but also finds the folders of `sizing` that name each other through `super::`.
+fn find_dependencies(source: &SourceFile) -> Vec<(usize, String)> {
+    let mut uses = find_module_uses(&source.text, source.depth);
+    if source.module.starts_with("sizing::") {
+        for (line, folder) in find_paths(&source.text, &"super::".repeat(source.depth - 1)) {
+            uses.push((line, format!("sizing::{folder}")));
         }
     }
     uses
+}
+
+fn is_feature(module: &str) -> bool {
+    FEATURES.contains(&leading_identifier(module))
 }
 
 #[test]
@@ -312,6 +503,10 @@ fn scanner_finds_every_form_of_module_use() {
     let expected = [(1, "units"), (2, "ids"), (3, "engine"), (3, "scenario"), (9, "systems")];
     let expected = expected.into_iter().chain([(7, "report")]);
     assert_eq!(found, expected.map(|(line, module)| (line, module.to_owned())).collect::<Vec<_>>());
+    let folders =
+        find_module_uses("use crate::sizing::{plan, cases::Case};\nuse crate::sizing;", 1);
+    let expected = [(2, "sizing"), (1, "sizing::plan"), (1, "sizing::cases")];
+    assert_eq!(folders, expected.map(|(line, module)| (line, module.to_owned())));
     assert!(
         find_module_uses(&without_comments("// crate::cli\n/// [`crate::cli`]\n"), 1).is_empty()
     );
@@ -323,7 +518,7 @@ fn every_module_is_assigned_to_a_layer() {
     let listed: BTreeSet<_> = LAYERS.iter().map(|(module, _)| (*module).to_owned()).collect();
     let unlisted: Vec<_> = modules
         .difference(&listed)
-        .filter(|module| !["lib", "compat", "tests"].contains(&module.as_str()))
+        .filter(|module| !["lib", "compat", "tests", "sizing"].contains(&module.as_str()))
         .collect();
     assert!(unlisted.is_empty(), "{unlisted:?}: add these modules to LAYERS");
     let stale: Vec<_> = listed.difference(&modules).collect();
@@ -347,14 +542,46 @@ fn modules_use_only_allowed_dependencies() {
         let Some((_, allowed)) = LAYERS.iter().find(|(module, _)| *module == source.module) else {
             continue;
         };
-        for (line, dependency) in find_module_uses(&source.text, source.depth) {
-            let is_module = LAYERS.iter().any(|(module, _)| *module == dependency);
-            let is_allowed = dependency == UTILITIES || allowed.contains(&dependency.as_str());
+        for (line, dependency) in find_dependencies(&source) {
+            // `what_if` is the public path of a folder of `sizing`.
+            let is_module = LAYERS.iter().any(|(module, _)| *module == dependency)
+                || ["sizing", "what_if"].contains(&dependency.as_str());
+            let statement = source.text.lines().nth(line - 1).unwrap_or_default();
+            let is_allowed = UTILITIES.contains(&dependency.as_str())
+                || allowed.contains(&dependency.as_str())
+                || (source.module.as_str(), dependency.as_str()) == CYCLE
+                || is_feature(&dependency) && statement.starts_with("pub use ");
             if is_module && dependency != source.module && !is_allowed {
                 let SourceFile { path: file_path, module, .. } = &source;
                 violations.push(format!(
                     "{file_path}:{line}: uses {dependency}; {module} may use {allowed:?}"
                 ));
+            }
+        }
+    }
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+}
+
+#[test]
+fn only_the_command_line_uses_the_features() {
+    for (module, allowed) in LAYERS {
+        for dependency in allowed.iter().filter(|dependency| is_feature(dependency)) {
+            let is_within_feature = leading_identifier(module) == leading_identifier(dependency);
+            assert!(is_within_feature || *module == "cli", "{module} may use {dependency}");
+        }
+    }
+}
+
+#[test]
+fn searches_do_no_io() {
+    let mut violations = Vec::new();
+    for source in read_sources() {
+        if !WITHOUT_IO.contains(&source.module.as_str()) {
+            continue;
+        }
+        for (line, module) in find_paths(&source.text, "std::") {
+            if ["env", "fs", "io", "net", "process"].contains(&module) {
+                violations.push(format!("{}:{line}: uses std::{module}", source.path));
             }
         }
     }
