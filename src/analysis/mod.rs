@@ -1,4 +1,4 @@
-//! Answers the questions of `faxsim compare`, `plan` and `failover`. The commands call this module,
+//! Answers the questions of `faxsim compare`, `plan` and `failover`. The commands use the same requests,
 //! so they give the same results. The [crate's documentation](crate) has examples.
 //!
 //! The methods of a request are named after the command's options, and take the same text.

@@ -82,7 +82,7 @@ where
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Extent {
     Full,
-    /// Only the faxes around some windows; see [`crate::sizing::cases::excerpts`].
+    /// Only the faxes around some windows.
     Excerpt,
 }
 

@@ -1,8 +1,7 @@
 //! Turns logs of real traffic into the traffic of a scenario.
 //!
 //! A log is either call detail records, which `replay` turns into arrivals, or a CSV table of
-//! faxes, which `fax_table` parses. `cache` loads both. `from_log` instead fits rates and
-//! distributions to call detail records.
+//! faxes, which `fax_table` parses. `cache` loads both.
 
 pub(super) mod cache;
 mod fax_table;

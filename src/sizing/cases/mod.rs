@@ -1,11 +1,12 @@
 //! Expands what the user asks for into cases: scenarios in which targets must hold. Every command
 //! that sizes a site or ranks its failures gets its outages here.
 //!
-//! - `requirements` lists the situations (operating conditions) with their targets or the
-//!   `default_targets`, and `situations` parses their descriptions.
+//! - `requirements` lists the situations (operating conditions) with their targets, and
+//!   `situations` parses their descriptions.
 //! - `parts` chooses what fails, and `times` when, with the help of `work_peaks` and `backlogs`.
-//! - `outage` adds the result to a scenario, and `moved_numbers` finds what it asks of the carriers.
+//! - `moved_numbers` finds what an outage asks of the carriers.
 //! - `batches` relaxes the targets of batches.
+//! - `evaluation` judges a design by its `criteria`, partly from the short runs of `excerpts`.
 
 mod backlogs;
 mod batches;

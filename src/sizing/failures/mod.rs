@@ -6,7 +6,7 @@
 //! - `design` numbers the resulting scenarios, called cases. A `keyed_case` is saved by its content.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
-//! - `proposal` lists the remedies, and searches for the cheapest changes with which the targets hold in every failure.
+//! - `year` computes the availability in an average year.
 
 mod baselines;
 pub(crate) mod design;

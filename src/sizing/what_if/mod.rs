@@ -6,9 +6,9 @@
 //! - `site` holds the scenario and its controls. Each value of a control stands for `--set` options
 //!   or for an extra fault.
 //! - `peaks` tries an outage at each peak of traffic.
-//! - `experiment::capacity::incremental` estimates how many lines or channels are needed, and
+//! - `capacity::incremental` estimates how many lines or channels are needed, and
 //!   refines that answer with each run.
-//! - `report::page::what_if` renders the HTML. The page's script only inserts it.
+//! - `page` renders the HTML. The page's script only inserts it.
 
 pub(crate) mod page;
 mod peaks;
