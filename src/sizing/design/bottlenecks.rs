@@ -7,7 +7,7 @@ use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
 use crate::ids::parts::Part;
 use crate::record::findings::Component;
 use crate::scenario::LoadedScenario;
-use crate::sizing::failures::failures::Failure;
+use crate::sizing::failures::selection::Failure;
 use crate::sizing::results::capacity::{Bottleneck, BottleneckChange, CapacityPlan};
 use crate::sizing::results::proposal::Delay;
 

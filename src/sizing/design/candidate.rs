@@ -9,7 +9,7 @@ use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
-use crate::sizing::failures::failures::{self, Failure};
+use crate::sizing::failures::selection::{self, Failure};
 use crate::sizing::results::proposal::{ChangeKind, Item, PriceList};
 
 /// The user's site, without faults.
@@ -112,7 +112,7 @@ impl Structure {
             }
         }
         if site.chosen_parts.is_empty() {
-            all = failures::of_every_part(scenario);
+            all = selection::of_every_part(scenario);
             all.retain(|failure| !failure.is_of_redundant_part(scenario));
         }
         let mut indices = CompactMap::new();

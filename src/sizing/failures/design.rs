@@ -9,8 +9,8 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use super::baselines::BaselineCache;
-use super::failures::{self, Failure};
 use super::measurement::{Measurement, RunValues};
+use super::selection::{self, Failure};
 use super::splicing::{Baseline, Replication};
 use crate::engine::chance;
 use crate::experiment::outage::Outage;
@@ -222,7 +222,7 @@ impl<'a> FailoverDesign<'a> {
                 let site = request.source.load(design.cases[policy.baseline[0]].set.clone())?;
                 let tried: Vec<_> =
                     policy.failures.iter().map(|(index, _)| &design.failures[*index]).collect();
-                policy.lookalikes = failures::first_lookalikes(&tried, &site);
+                policy.lookalikes = selection::first_lookalikes(&tried, &site);
                 for ((_, cases), first) in policy.failures.iter().zip(&policy.lookalikes) {
                     let Some(first) = first else { continue };
                     for (&sampled, &case) in policy.failures[*first].1.iter().zip(cases) {
@@ -656,7 +656,7 @@ impl FailureQuery<'_> {
     /// Returns an upper bound on the number of pairs of failures in `scenario`, at little cost.
     pub(crate) fn max_pairs(&self, scenario: &Scenario) -> u64 {
         let singles = match self.parts.len() {
-            0 => failures::of_every_part(scenario).len(),
+            0 => selection::of_every_part(scenario).len(),
             chosen => chosen,
         };
         if self.tries_pairs { (singles * (singles - 1) / 2) as u64 } else { 0 }
@@ -700,16 +700,16 @@ fn list_failures(
         }
     }
     if request.parts.is_empty() {
-        singles = failures::of_every_part(scenario);
+        singles = selection::of_every_part(scenario);
         singles.retain(|failure| applies(failure) && (choice.is_tried)(failure, scenario));
         if singles.is_empty() {
             return Err(CaseError::AllRedundant);
         }
     }
-    let pairs = if request.tries_pairs { failures::pairs_of(&singles) } else { Vec::new() };
+    let pairs = if request.tries_pairs { selection::pairs_of(&singles) } else { Vec::new() };
     singles.extend(pairs);
     Ok(if request.parts.is_empty() {
-        failures::merge_identical(singles, baselines)
+        selection::merge_identical(singles, baselines)
     } else {
         singles
     })

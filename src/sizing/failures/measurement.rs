@@ -1,8 +1,8 @@
 //! Defines the result of one run as a row of numbers, which a study's journal can store, and summarises the rows
 //! of many runs.
 
-use super::failures::Failure;
 use super::harm::{FURTHER_COUNTS, HarmTally};
+use super::selection::Failure;
 use crate::experiment::backlog::BACKLOG_INTERVALS;
 use crate::record::events::Direction;
 use crate::record::metrics;

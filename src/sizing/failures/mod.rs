@@ -2,7 +2,7 @@
 //! traffic without the failure, and simulates remedies for the worst failures. The caller supplies
 //! the runs.
 //!
-//! - `failures` chooses which parts fail.
+//! - `selection` chooses which parts fail.
 //! - `design` numbers the resulting scenarios, called cases. A `keyed_case` is saved by its content.
 //! - `splicing` runs a case, with the help of the `baselines`, and `harm` observes the run.
 //! - `measurement` summarises the runs of a case.
@@ -10,10 +10,10 @@
 
 mod baselines;
 pub(crate) mod design;
-pub(crate) mod failures;
 mod harm;
 mod keyed_case;
 pub(crate) mod measurement;
+pub(crate) mod selection;
 mod splicing;
 pub(crate) mod year;
 

@@ -6,7 +6,7 @@ use crate::experiment::design::path_of;
 use crate::ids::parts::Part;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::design::Remedy;
-use crate::sizing::failures::failures::Failure;
+use crate::sizing::failures::selection::Failure;
 use crate::sizing::results::failover::TWO_COPIES;
 use crate::units::Span;
 

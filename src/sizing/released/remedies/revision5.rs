@@ -6,7 +6,7 @@ use super::{
 };
 use crate::ids::parts::Part;
 use crate::scenario::LoadedScenario;
-use crate::sizing::failures::failures::Failure;
+use crate::sizing::failures::selection::Failure;
 use crate::sizing::released::CaseRules;
 
 pub(in crate::sizing::released) fn propose(

@@ -2,11 +2,11 @@
 //! scenario), and the page shows the effect.
 //!
 //! The page embeds the simulator as WebAssembly. The command-line program writes the static HTML
-//! with the submodule `page`. In the browser, the embedded simulator uses this module to render the
+//! with the submodule `document`. In the browser, the embedded simulator uses this module to render the
 //! controls and results.
 
 #[cfg(feature = "cli")]
-mod page;
+mod document;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ use crate::sizing::report::page::capacity_charts::{hourly_usage_chart, target_ch
 use crate::sizing::results::capacity::{CapacityPlan, SituationKind, SituationResult};
 
 #[cfg(feature = "cli")]
-pub(crate) use page::page;
+pub(crate) use document::page;
 
 /// An input on the page that changes one parameter.
 #[derive(Clone, Debug)]
