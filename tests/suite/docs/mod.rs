@@ -6,6 +6,7 @@ mod findings;
 mod help;
 mod keys;
 mod layers;
+mod links;
 #[cfg(unix)]
 mod readme;
 mod recipes;
