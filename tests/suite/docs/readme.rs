@@ -166,12 +166,12 @@ fn first_command_fits_one_screen_and_prints_report_path() {
 fn published_readme_and_tutorial_work_in_one_empty_folder() {
     let mut shell = Shell::in_empty_folder();
     shell.follow(Path::new("docs/tutorial.md"));
-    shell.check_picture("site.svg", "docs/two-offices.svg");
-    shell.check_picture("decision/00-proposed.svg", "docs/proposed.svg");
+    shell.check_picture("site.svg", "docs/images/two-offices.svg");
+    shell.check_picture("decision/00-proposed.svg", "docs/images/proposed.svg");
     shell.follow(Path::new("README.md"));
-    shell.check_picture("../balance/load-balance.svg", "docs/load-balance.svg");
-    shell.check_picture("../failures/comparison.svg", "docs/failover.svg");
-    shell.check_picture("bug.svg", "docs/counterexample.svg");
+    shell.check_picture("../balance/load-balance.svg", "docs/images/load-balance.svg");
+    shell.check_picture("../failures/comparison.svg", "docs/images/failover.svg");
+    shell.check_picture("bug.svg", "docs/images/counterexample.svg");
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn published_sweep_of_load_and_imbalance() {
     shell.follow(Path::new("docs/studies.md"));
     for name in ["load", "imbalance"] {
         let chart = format!("by-{name}/01-outgoing.within(5 min)-means.svg");
-        shell.check_picture(&chart, &format!("docs/sweep-{name}.svg"));
+        shell.check_picture(&chart, &format!("docs/images/sweep-{name}.svg"));
     }
 }
 
@@ -191,7 +191,7 @@ fn published_sweep_of_load_and_imbalance() {
 fn published_study_of_routing_methods() {
     let mut shell = Shell::in_clone();
     shell.follow(Path::new("docs/redundancy.md"));
-    shell.check_picture("routing/01-calls.busy-means.svg", "docs/routing.svg");
+    shell.check_picture("routing/01-calls.busy-means.svg", "docs/images/routing.svg");
 }
 
 /// Documented commands that are skipped here because other tests run them, in full or in a

@@ -516,7 +516,7 @@ fn published_example_of_a_random_run() {
     let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
     let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));
     doc_figures::check_image(
-        "docs/fuzzing.svg",
+        "docs/images/fuzzing.svg",
         &fs::read(chart).expect("the command wrote a chart"),
     );
 }

@@ -169,5 +169,5 @@ fn published_worth_of_each_mechanism() {
         axis_title: study.axis_title,
         curves: study.run(&[]),
     });
-    doc_figures::check_image("docs/mechanisms.svg", figure::draw(&charts).as_bytes());
+    doc_figures::check_image("docs/images/mechanisms.svg", figure::draw(&charts).as_bytes());
 }

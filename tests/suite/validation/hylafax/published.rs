@@ -97,5 +97,5 @@ fn published_hylafax_plot() {
         panel("Validation runs", &validation_runs(), RecordedRun::compare_as_predicted),
         panel("Calibration runs", &calibration_runs(), compare_today),
     ]);
-    doc_figures::check_image("docs/accuracy.svg", svg.as_bytes());
+    doc_figures::check_image("docs/images/accuracy.svg", svg.as_bytes());
 }

@@ -261,5 +261,8 @@ fn published_hylafax_load_sharing() {
         });
     }
     doc_figures::check_section("docs/accuracy.md", "sharing-validation", &table);
-    doc_figures::check_image("docs/sharing-gain.svg", gain_plot::draw(&experiments).as_bytes());
+    doc_figures::check_image(
+        "docs/images/sharing-gain.svg",
+        gain_plot::draw(&experiments).as_bytes(),
+    );
 }

@@ -95,7 +95,7 @@ fn lines_needed(set: &[String; 2]) -> String {
 #[ignore = "checks the docs"]
 fn published_study_of_packet_loss() {
     let rows = run_study();
-    doc_figures::check_image("docs/packet-loss.svg", draw(&rows).as_bytes());
+    doc_figures::check_image("docs/images/packet-loss.svg", draw(&rows).as_bytes());
     let mut table = String::from(
         "| Trunk, at 1 % loss | Lines for 1 % blocking | Failed outgoing faxes a day |\n|---|--:|--:|\n",
     );

@@ -606,7 +606,7 @@ fn published_decision_for_two_data_centres() {
     let dir = TestDir::new("");
     fs::write(dir.path("two-data-centres.toml"), EXAMPLE).unwrap();
     dir.faxsim("explain two-data-centres.toml --diagram site.svg").expect_success();
-    doc_figures::check_image("docs/site.svg", &fs::read(dir.path("site.svg")).unwrap());
+    doc_figures::check_image("docs/images/site.svg", &fs::read(dir.path("site.svg")).unwrap());
     let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
     showcase::publish(&dir.path("page"), "reports/two-data-centres");
     browser::assert_printed_sheets(&dir.path("page"), 1);
