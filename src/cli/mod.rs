@@ -38,7 +38,7 @@ use crate::report::origin::{file_name, option_args};
 use crate::scenario::shorten_message;
 use crate::systems::{self, Entry};
 
-/// Simulate a network of fax servers: size its lines, compare load sharing policies, and test failover.
+/// Simulate a network of fax servers: run a scenario, compare policies, test a protocol in CI, and size a site.
 #[derive(Debug, Parser)]
 #[command(name = "faxsim", version = VERSION.as_str(), arg_required_else_help = true, after_help = Exit::help())]
 #[command(subcommand_required = true, max_term_width = 100)]
@@ -133,8 +133,8 @@ fn run_command_line(mut arguments: Vec<OsString>) -> Exit {
         return output::window::run_prompt();
     }
     runner::install_panic_hook();
-    if let Some(text) = help_for_words(&arguments) {
-        return screen::print(&text).map_or_else(Failure::report, |()| Exit::Fine);
+    if let Some(words) = help_topic(&arguments) {
+        return keys::Keys::help(words).map_or_else(Failure::report, |()| Exit::Fine);
     }
     let mut parsed = parse(arguments.clone());
     let mut temporary_report = None;
@@ -165,15 +165,13 @@ fn run_command_line(mut arguments: Vec<OsString>) -> Exit {
     result.map_or_else(Failure::report, |()| Exit::Fine)
 }
 
-/// Answers `faxsim help WORDS`, unless the first word is a command.
-fn help_for_words(arguments: &[OsString]) -> Option<String> {
+/// Returns the words of `faxsim help WORDS`, unless the first is a command.
+fn help_topic(arguments: &[OsString]) -> Option<Vec<String>> {
     let [_, command, first, ..] = arguments else { return None };
     if command != "help" || first == "help" || definition().find_subcommand(first).is_some() {
         return None;
     }
-    keys::Keys::help(
-        arguments[2..].iter().map(|word| word.to_string_lossy().into_owned()).collect(),
-    )
+    Some(arguments[2..].iter().map(|word| word.to_string_lossy().into_owned()).collect())
 }
 
 /// Prints the error of an invalid command line, in colour unless it has to be shortened.

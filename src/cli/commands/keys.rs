@@ -4,12 +4,13 @@ use std::io::{IsTerminal, Write as _, stderr, stdout};
 
 use clap::Args;
 
-use crate::cli::exit::Failure;
+use crate::cli::exit::{Failure, usage};
 use crate::cli::help_footer;
+use crate::cli::options::help::MANUAL;
 use crate::cli::options::search_terms::SearchTerms;
 use crate::cli::output::{recipes, screen};
 use crate::report::lists;
-use crate::scenario::{self, ScenarioKey};
+use crate::scenario::{self, ScenarioKey, shorten_message};
 
 const EXAMPLES: &str = "  faxsim keys
   faxsim keys disk
@@ -41,9 +42,19 @@ impl Keys {
         }
     }
 
-    /// Returns the recipes or else the keys for `faxsim help WORDS`, if there are any.
-    pub(in crate::cli) fn help(words: Vec<String>) -> Option<String> {
-        recipes::find(&words).or_else(|| Self { search: SearchTerms { words } }.list().ok())
+    /// Prints the recipes or else the keys for `faxsim help WORDS`.
+    pub(in crate::cli) fn help(words: Vec<String>) -> Result<(), Failure> {
+        if let Some(recipes) = recipes::find(&words) {
+            return screen::print(&recipes);
+        }
+        let topic = shorten_message(words.join(" "));
+        match (Self { search: SearchTerms { words } }).list() {
+            Ok(keys) => screen::print(&keys),
+            Err(_) => Err(usage(format_args!(
+                "no command, recipe or key matches `{topic}`. {}",
+                MANUAL.trim_end_matches('.')
+            ))),
+        }
     }
 
     fn list(&self) -> Result<String, Failure> {

@@ -10,7 +10,7 @@ use crate::cli::exit::Exit;
 use crate::report::format::wrap;
 
 /// The commands that most people need, in the order in which they need them.
-const MAIN_COMMANDS: [&str; 6] = ["new", "run", "plan", "failover", "compare", "test"];
+const MAIN_COMMANDS: [&str; 6] = ["new", "run", "compare", "test", "plan", "failover"];
 
 /// The heading of each further group, with the names of its commands.
 const GROUPS: [(&str, &[&str]); 4] = [
@@ -20,8 +20,17 @@ const GROUPS: [(&str, &[&str]); 4] = [
     ("Set up editors and shells", &["schema", "completions"]),
 ];
 
-const EXAMPLES: &str = "  faxsim new site.toml --example two-data-centres
-  faxsim failover site.toml --report decision --open";
+const FIRST_EXAMPLES: &str = "  faxsim new office.toml --example three-departments
+  faxsim run office.toml --open";
+
+const FURTHER_EXAMPLES: &str = "  faxsim compare office.toml --policy conventional,patent --open
+  faxsim test office.toml
+  faxsim plan office.toml";
+
+pub(in crate::cli) const MANUAL: &str =
+    "The manual is docs/README.md in faxsim's source or release archive.";
+
+const ABOUT_HELP: &str = "Print the help of a command, or search the recipes and keys";
 
 /// The width in characters of the column of command names, including its indentation.
 const NAME_WIDTH: usize = 15;
@@ -34,12 +43,13 @@ pub(in crate::cli) fn with_grouped_help(program: Command) -> Command {
         GROUPS.map(|(title, names)| list_commands(&program, title, names)).join("\n\n");
     let pointer = "`--help` lists all commands, and `--version` prints the version.";
     let options = "Options:\n  -h, --help     Print help\n  -V, --version  Print the version";
+    let footer = help_footer(&format!("{FIRST_EXAMPLES}\n{FURTHER_EXAMPLES}"));
     program
         .help_template(format!(
             "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{main_list}{{after-help}}"
         ))
-        .after_help(format!("Examples:\n{EXAMPLES}\n\n{pointer}"))
-        .after_long_help(format!("{other_lists}\n\n{options}\n\n{}", help_footer(EXAMPLES)))
+        .after_help(format!("Examples:\n{FIRST_EXAMPLES}\n\n{pointer}"))
+        .after_long_help(format!("{other_lists}\n\n{options}\n\n{footer}\n\n{MANUAL}"))
         .mut_subcommands(short_help::shorten)
 }
 
@@ -50,7 +60,7 @@ fn list_commands(program: &Command, title: &str, names: &[&str]) -> String {
     for name in names {
         // `help` is not found here, because clap adds that subcommand later.
         let about = program.find_subcommand(name).and_then(Command::get_about);
-        let about = about.map_or("Print the help of a command".to_owned(), ToString::to_string);
+        let about = about.map_or(ABOUT_HELP.to_owned(), ToString::to_string);
         let padding = " ".repeat(NAME_WIDTH - 2 - name.len());
         let about = wrap(&about, LINE_WIDTH - NAME_WIDTH).join(&format!("\n{:NAME_WIDTH$}", ""));
         let _ = write!(list, "\n  {literal_style}{name}{literal_style:#}{padding}{about}");

@@ -2,6 +2,7 @@
 
 const MANUAL: &str = include_str!("../../../docs/recipes.md");
 const CONTEXT: &str = "The names are those of `faxsim new FILE --example one-office`. If your file already has a table, add or replace only its keys.\n";
+const MIN_STEM_LENGTH: usize = 5;
 
 /// Returns the recipes whose title or introduction has all words of `query`, as text. A path such as
 /// `servers.lines` asks for a key, and has none.
@@ -32,8 +33,11 @@ fn words(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// A plural matches too, and so does the start of a word, such as `mirror`.
+/// A plural matches too, and so does a long start of a word: `mirror` finds "mirroring", but `late` not "later".
 fn has_word(known: &[String], word: &str) -> bool {
     let singulars = [word.strip_suffix('s'), word.strip_suffix("es")];
-    known.iter().any(|other| other.starts_with(word) || singulars.contains(&Some(other)))
+    let is_stem = word.len() >= MIN_STEM_LENGTH;
+    known.iter().any(|other| {
+        other == word || is_stem && other.starts_with(word) || singulars.contains(&Some(other))
+    })
 }

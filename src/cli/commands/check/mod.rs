@@ -47,8 +47,9 @@ const EXAMPLES: &str = "  faxsim check
 
 /// Model-check a small system for lost, duplicated or stuck faxes
 ///
-/// Explores every ordering of messages, timers, faults, losses and random choices, breadth first. If an
-/// invariant is violated, prints the shortest counterexample.
+/// Explores the orderings of messages, timers, faults, losses and random choices, breadth first. A slow event, such
+/// as a timer, overtakes a message only at the price of a loss. If an invariant is violated, prints the shortest
+/// counterexample.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 #[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]

@@ -45,8 +45,8 @@ const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
 
 /// Fail each part in turn: find single points of failure, rank the harm, and propose changes
 ///
-/// Fails each server, disk, modem, trunk, LAN, bridge, shared queue and failure domain (N-1 analysis), and compares the
-/// runs with the same traffic without the failure. Identical parts are tried once. The scenario's own faults, drains and
+/// Fails each server, disk, modem, trunk, LAN, bridge, shared queue, failure domain and load balancer with a `lan`
+/// (N-1 analysis), and compares the runs with the same traffic without the failure. Identical parts are tried once. The scenario's own faults, drains and
 /// disturbances are switched off. Exits with 1 if a target is missed.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]

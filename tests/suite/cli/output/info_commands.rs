@@ -206,3 +206,13 @@ fn patent_policy_keeps_typed_name_in_text_but_not_data() {
         }
     }
 }
+
+#[test]
+fn help_says_where_the_manual_is() {
+    let dir = TestDir::new(OFFICE);
+    let overview = dir.faxsim("--help").expect_success();
+    assert!(overview.lines().last().unwrap().contains("docs/README.md"), "{overview}");
+    let error = dir.faxsim("help tutorial").expect_error(2);
+    assert!(error.contains("`tutorial`") && error.contains("docs/README.md"), "{error}");
+    assert!(dir.faxsim("help late").expect_success().contains("late-after"));
+}
