@@ -2,7 +2,7 @@
 //! [`t30`](super::facsimile::t30).
 //!
 //! The HylaFAX values are the differences between that model and the calibration runs `t-mmr`,
-//! `t-mh`, `b-same` and `c-fates` of `docs/accuracy.md`, in which HylaFAX 6.0.7 called itself
+//! `t-mh` and `b-same` in `tests/hylafax/calibration`, in which HylaFAX 6.0.7 called itself
 //! through iaxmodem. They are the sums for both ends.
 
 use std::fmt;

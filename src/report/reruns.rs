@@ -38,7 +38,7 @@ pub(super) fn status(findings: &RunFindings) -> Option<&'static str> {
             Some("There was time for only some reruns; `--causes all` makes the others.")
         }
         _ if reruns.iter().any(needs_sizing) => {
-            Some("More lines or channels means 32 times as many. `faxsim plan` sizes them.")
+            Some("The reruns try 32 times the lines or channels. `faxsim plan` sizes them.")
         }
         TestStatus::NotRequested | TestStatus::Complete => None,
     }

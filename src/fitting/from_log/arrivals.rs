@@ -9,7 +9,7 @@ use super::bunching::HOUR_SECS;
 
 pub(super) const DAY_SECS: u64 = 86_400;
 /// The longest pause between two calls on a line while faxes are waiting. A real HylaFAX takes
-/// about 11 s (docs/real-servers.md).
+/// about 11 s (docs/equipment.md).
 pub(super) const MAX_TURNAROUND_SECS: u64 = 15;
 /// A run of waiting faxes is a burst if it exceeds the usual number by this many standard
 /// deviations of a Poisson count.

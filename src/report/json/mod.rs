@@ -1,4 +1,4 @@
-//! Renders the results of `run` and `compare` as JSON for scripts. `docs/formats.md` describes the fields.
+//! Renders the results of `run` and `compare` as JSON for scripts. `docs/output.md` describes the fields.
 
 pub(crate) mod run;
 pub(crate) mod study;

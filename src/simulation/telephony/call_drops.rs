@@ -17,7 +17,7 @@ use crate::simulation::{Core, SimEvent};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// The time from the answer until HylaFAX hangs up, if it has no page to send. Measured in the run
-/// `last-page` of `docs/accuracy.md`.
+/// `k-last-page` in `tests/hylafax/calibration`.
 const EMPTY_CALL_TIME: Span = Span::from_millis(7_300);
 
 /// The reason why a call drops although no part has failed.

@@ -1,8 +1,9 @@
 //! Checks the commands in the README and the docs: commands in indented code blocks must run, and
-//! transcripts must match the actual output.
+//! transcripts must match what a terminal of 80 columns shows.
 //!
 //! A transcript is a `console` code block in which each line `$ faxsim …` is followed by its
-//! output. A line `...` matches any number of lines.
+//! output. A line `...` matches any number of lines. A `toml` block that starts with `# FILE` or
+//! `# Add to FILE`, and a `diff` block that starts with `# FILE`, edit that file.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,24 +13,58 @@ use tempfile::TempDir;
 
 use crate::support::{doc_figures, programs, repository};
 
-/// Returns the `faxsim` commands of a page in order, each with the lines of its expected output.
-fn parse_commands(text: &str) -> Vec<(&str, Vec<&str>)> {
-    let (mut commands, mut in_transcript) = (Vec::new(), false);
-    for line in text.lines() {
-        match (in_transcript, line) {
-            (false, "```console") => in_transcript = true,
-            (true, "```") => in_transcript = false,
-            (true, _) => match line.strip_prefix("$ ") {
-                Some(command) => commands.push((command, Vec::new())),
-                None => commands.last_mut().expect("a transcript begins with `$`").1.push(line),
-            },
-            _ if line.starts_with("    faxsim ") || line.starts_with("    cd ") => {
-                commands.push((line.trim(), vec!["..."]));
+/// Something that a page tells its reader to do.
+enum Step<'p> {
+    Run(&'p str),
+    Transcript { command: &'p str, expected: Vec<&'p str> },
+    Write { file: &'p str, text: &'p str },
+    Append { file: &'p str, text: &'p str },
+    Patch { file: &'p str, diff: &'p str },
+}
+
+fn parse_steps(page: &str) -> Vec<Step<'_>> {
+    let mut steps = Vec::new();
+    for (index, part) in page.split("\n```").enumerate() {
+        let is_code_block = index % 2 == 1;
+        if is_code_block {
+            steps.extend(parse_code_block(part));
+            continue;
+        }
+        for line in part.lines() {
+            if line.starts_with("    faxsim ") || line.starts_with("    cd ") {
+                steps.push(Step::Run(line.trim()));
             }
-            (false, _) => {}
         }
     }
-    commands
+    steps
+}
+
+/// Parses a `block` that starts with the name of its language.
+fn parse_code_block(block: &str) -> Vec<Step<'_>> {
+    if let Some(transcript) = block.strip_prefix("console") {
+        return transcript.split("\n$ ").skip(1).map(parse_transcript).collect();
+    }
+    let Some((language, rest)) = block.split_once("\n# ") else { return Vec::new() };
+    let Some((comment, text)) = rest.split_once('\n') else { return Vec::new() };
+    match (language, comment.strip_prefix("Add to ")) {
+        ("toml", Some(file)) => vec![Step::Append { file, text }],
+        ("toml", None) if comment.contains(".toml") && !comment.contains(' ') => {
+            vec![Step::Write { file: comment, text }]
+        }
+        ("diff", _) => vec![Step::Patch { file: comment, diff: text }],
+        _ => Vec::new(),
+    }
+}
+
+fn parse_transcript(text: &str) -> Step<'_> {
+    let mut lines = text.lines();
+    let command = lines.next().expect("a transcript begins with a command");
+    Step::Transcript { command, expected: lines.collect() }
+}
+
+/// Returns the text before a `diff` for the sign `-`, and the text after it for `+`.
+fn diff_side(diff: &str, sign: char) -> String {
+    diff.lines().filter_map(|line| line.strip_prefix(sign)).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns whether `printed` matches the `expected` lines, in which `...` is a wildcard.
@@ -49,12 +84,15 @@ fn matches_transcript(expected: &[&str], printed: &[&str]) -> bool {
 pub(super) struct Shell {
     _folder: TempDir,
     working_folder: PathBuf,
+    exit_codes: &'static [i32],
 }
 
 impl Shell {
     fn in_empty_folder() -> Self {
         let folder = TempDir::new().expect("a temporary folder can be created");
-        Self { working_folder: folder.path().to_owned(), _folder: folder }
+        // Some examples show a failing check (exit code 1), or run only one shard of a distributed
+        // study, which leaves the study incomplete (exit code 5).
+        Self { working_folder: folder.path().to_owned(), _folder: folder, exit_codes: &[0, 1, 5] }
     }
 
     pub(super) fn in_clone() -> Self {
@@ -68,6 +106,18 @@ impl Shell {
 
     /// Returns the standard output of `command`, which must give a result.
     pub(super) fn run(&self, command: &str) -> String {
+        self.run_with(Command::new("sh").arg("-c"), command)
+    }
+
+    /// Returns what a pseudo-terminal shows of `command`, without styles or progress bars.
+    fn run_on_terminal(&self, command: &str) -> String {
+        let mut script = Command::new("script");
+        script.envs([("TERM", "dumb"), ("COLUMNS", "80"), ("SHELL", "/bin/sh")]);
+        script.args(["--quiet", "--return", "/dev/null", "--command"]);
+        self.run_with(&mut script, command).replace('\r', "")
+    }
+
+    fn run_with(&self, shell: &mut Command, command: &str) -> String {
         if TESTED_ELSEWHERE.contains(&command) {
             return String::new();
         }
@@ -76,57 +126,59 @@ impl Shell {
                 text.replace(original, replacement)
             });
         // A shell function makes every `faxsim` in the command run the binary under test.
-        let script = format!("faxsim() {{ \"$0\" \"$@\"; }}\n{command}");
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &script, programs::faxsim_path()]).current_dir(&self.working_folder);
+        shell.arg(format!("faxsim() {{ '{}' \"$@\"; }}\n{command}", programs::faxsim_path()));
         // Run as on a developer's machine: `--bless` refuses to write when `CI` is set.
         for variable in ["CI", "GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"] {
             shell.env_remove(variable);
         }
-        let output = shell.output().expect("the shell starts");
-        // Some examples show a failing check (exit code 1), or run only one shard of a distributed
-        // study, which leaves the study incomplete (exit code 5).
-        let stderr = String::from_utf8_lossy(&output.stderr);
+        let output = shell.current_dir(&self.working_folder).output().expect("the shell starts");
+        let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
         assert!(
-            matches!(output.status.code(), Some(0 | 1 | 5)),
-            "{command}: {} {stderr}",
-            output.status
+            output.status.code().is_some_and(|code| self.exit_codes.contains(&code)),
+            "{command}: {} {stdout}{}",
+            output.status,
+            String::from_utf8_lossy(&output.stderr)
         );
-        String::from_utf8(output.stdout).expect("the output is UTF-8")
+        stdout
     }
 
-    /// Runs the commands of `page` in order. Transcripts are excerpts, so `FAXSIM_BLESS=1` does not
+    /// Takes the steps of `page` in order. Transcripts are excerpts, so `FAXSIM_BLESS=1` does not
     /// rewrite them: edit a stale one by hand.
     fn follow(&mut self, page: &Path) {
         let text = fs::read_to_string(repository().join(page)).expect("the page is readable");
-        for (name, scenario) in named_scenarios(&text) {
-            fs::write(self.working_folder.join(name), scenario)
-                .expect("the scenario can be written");
-        }
-        for (index, section) in text.split("```toml\n# Add to ").enumerate() {
-            if index > 0 {
-                let (name, lines) = section.split("```").next().unwrap().split_once('\n').unwrap();
-                let path = self.working_folder.join(name);
-                fs::write(&path, fs::read_to_string(&path).unwrap() + lines).unwrap();
+        for step in parse_steps(&text.replace("\\\n", "")) {
+            match step {
+                Step::Run(command) | Step::Transcript { command, .. }
+                    if command.starts_with("cd ") =>
+                {
+                    self.working_folder.push(&command["cd ".len()..]);
+                }
+                Step::Run(command) => _ = self.run(command),
+                Step::Transcript { command, expected } => {
+                    let printed = self.run_on_terminal(command);
+                    let lines: Vec<_> = printed.trim_end().lines().collect();
+                    let is_match = matches_transcript(&expected, &lines);
+                    assert!(is_match, "{}: `{command}` prints\n{printed}", page.display());
+                }
+                Step::Write { file, text } => self.write(file, &format!("# {file}\n{text}\n")),
+                Step::Append { file, text } => {
+                    self.write(file, &format!("{}{text}\n", self.read(file)));
+                }
+                Step::Patch { file, diff } => {
+                    let text = self.read(file);
+                    assert!(text.contains(&diff_side(diff, '-')), "{file} lacks\n{diff}");
+                    self.write(file, &text.replace(&diff_side(diff, '-'), &diff_side(diff, '+')));
+                }
             }
-            self.run_commands(page, section);
         }
     }
 
-    fn run_commands(&mut self, page: &Path, text: &str) {
-        for (command, expected) in parse_commands(&text.replace("\\\n", "")) {
-            if let Some(folder) = command.strip_prefix("cd ") {
-                self.working_folder.push(folder);
-                continue;
-            }
-            let printed = self.run(command);
-            let lines: Vec<_> = printed.trim_end().lines().collect();
-            assert!(
-                matches_transcript(&expected, &lines),
-                "{}: `{command}` prints\n{printed}",
-                page.display()
-            );
-        }
+    fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.working_folder.join(file)).expect("the file is readable")
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        fs::write(self.working_folder.join(file), text).expect("the file can be written");
     }
 
     fn check_picture(&self, written: &str, published: &str) {
@@ -145,9 +197,8 @@ fn run_first_command(folder: &Path) -> String {
     let first = readme.lines().find_map(|line| line.strip_prefix("    cargo run --release -- "));
     let (command, _) =
         first.and_then(|it| it.split_once("--report ")).expect("the first command writes a report");
-    let command = format!("'$0' {command} --report '{}' 2> /dev/null", folder.display());
-    Shell::in_clone()
-        .run(&format!("NO_COLOR=1 script --quiet --return --command \"{command}\" /dev/null"))
+    let command = format!("faxsim {command} --report '{}' 2> /dev/null", folder.display());
+    Shell::in_clone().run_on_terminal(&command)
 }
 
 #[test]
@@ -162,16 +213,43 @@ fn first_command_fits_one_screen_and_prints_report_path() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn tutorial_works_in_an_empty_folder() {
+    Shell::in_empty_folder().follow(Path::new("docs/tutorial.md"));
+}
+
+#[test]
 #[ignore = "makes thousands of runs"]
-fn published_readme_and_tutorial_work_in_one_empty_folder() {
+fn published_readme_and_worked_example_work_in_one_empty_folder() {
     let mut shell = Shell::in_empty_folder();
-    shell.follow(Path::new("docs/tutorial.md"));
+    shell.follow(Path::new("docs/worked-example.md"));
     shell.check_picture("site.svg", "docs/images/two-offices.svg");
     shell.check_picture("decision/00-proposed.svg", "docs/images/proposed.svg");
     shell.follow(Path::new("README.md"));
-    shell.check_picture("../balance/load-balance.svg", "docs/images/load-balance.svg");
-    shell.check_picture("../failures/comparison.svg", "docs/images/failover.svg");
-    shell.check_picture("bug.svg", "docs/images/counterexample.svg");
+}
+
+#[test]
+#[ignore = "makes thousands of runs"]
+fn published_charts_of_the_patent() {
+    let mut shell = Shell::in_empty_folder();
+    shell.follow(Path::new("docs/patent.md"));
+    shell.check_picture("balance/load-balance.svg", "docs/images/load-balance.svg");
+    shell.check_picture("failures/comparison.svg", "docs/images/failover.svg");
+}
+
+#[test]
+#[ignore = "fuzzes a node in Python"]
+fn published_counterexample_of_the_ring() {
+    let mut shell = Shell::in_empty_folder();
+    shell.follow(Path::new("docs/writing-protocols.md"));
+    shell.check_picture("../bug.svg", "docs/images/counterexample.svg");
+}
+
+#[test]
+#[ignore = "takes a minute or two"]
+fn every_command_of_the_sizing_guide_succeeds() {
+    let mut shell = Shell { exit_codes: &[0], ..Shell::in_empty_folder() };
+    shell.follow(Path::new("docs/sizing.md"));
 }
 
 #[test]
@@ -196,7 +274,8 @@ fn published_study_of_routing_methods() {
 
 /// Documented commands that are skipped here because other tests run them, in full or in a
 /// shortened form.
-const TESTED_ELSEWHERE: [&str; 4] = [
+const TESTED_ELSEWHERE: [&str; 5] = [
+    "faxsim compare packet-loss.toml",
     "faxsim new playground.html --playground",
     "faxsim mutants",
     "faxsim test tests/scenarios/reference",
@@ -212,20 +291,18 @@ const SUBSTITUTIONS: [(&str, &str); 4] = [
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
 ];
 
-/// Returns the name and text of each TOML block whose first line is a comment with a file name.
-fn named_scenarios(text: &str) -> impl Iterator<Item = (&str, &str)> {
-    let scenarios = text.split("```toml\n").skip(1).filter_map(|block| block.split("```").next());
-    scenarios.filter_map(|scenario| {
-        let name = scenario.lines().next()?.strip_prefix("# ")?;
-        (name.contains(".toml") && !name.contains(' ')).then_some((name, scenario))
-    })
-}
-
 #[test]
 #[ignore = "takes minutes"]
 fn every_documented_command_works() {
     // Other tests follow these pages.
-    let skipped = ["redundancy.md", "sizing.md", "tutorial.md"];
+    let skipped = [
+        "patent.md",
+        "redundancy.md",
+        "sizing.md",
+        "tutorial.md",
+        "worked-example.md",
+        "writing-protocols.md",
+    ];
     for entry in fs::read_dir(repository().join("docs")).expect("docs") {
         let page = entry.expect("the directory entry is readable").path();
         if page.extension() == Some("md".as_ref())

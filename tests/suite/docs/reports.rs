@@ -99,7 +99,7 @@ fn published_capacity_plan_for_an_office() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_first_picture_matches_its_caption() {
-    let command = ["compare", "scenarios/failed-modem.toml", "--policy", "conventional,patent"];
+    let command = ["compare", "scenarios/failed-modem.toml"];
     let report = generate_and_publish(&command, 0, "reports/failed-modem");
     let Some(observed) = browser::animation::observe(&report.path().join("index.html"), &[8_840.0])
     else {

@@ -48,7 +48,7 @@ struct StudyTable {
 
 const OFFICE: StudyTable = StudyTable {
     scenario: "office-1993",
-    replications: 20,
+    replications: 40,
     variations: &[
         ("as it is", &[]),
         ("server14 with one line", &["server14.lines=1"]),

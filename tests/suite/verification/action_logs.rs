@@ -370,6 +370,6 @@ fn published_log_and_chart_of_a_replay() {
     let chart = last_stdout.expect("the section has commands");
     let log = dir.path().join("found/patent-every-job-comes-to-an-end.log");
     let log = fs::read_to_string(log).expect("the check wrote a log");
-    doc_figures::check_section("docs/protocol-testing.md", "log", &format!("```text\n{log}```\n"));
+    doc_figures::check_section("docs/node-format.md", "log", &format!("```text\n{log}```\n"));
     doc_figures::check_image("docs/images/replay.svg", &chart);
 }

@@ -69,7 +69,8 @@ struct Project {
     /// The steps of the workflow that install or build faxsim.
     setup_steps: String,
     ignored_folder: &'static str,
-    guide: &'static str,
+    /// The diff that fixes the deliberate bug.
+    fix: &'static str,
     /// The lines of the workflow that define the commands `old_version` and `new_version`.
     versions: &'static str,
     /// The instruction for completing the workflow, if the repository is unknown.
@@ -114,7 +115,7 @@ impl ProtocolArguments {
             node_option: String::new(),
             setup_steps: include_str!("templates/setup-rust.yml").to_owned(),
             ignored_folder: "/target",
-            guide: "writing-protocols.md",
+            fix: include_str!("templates/fix-rust.diff"),
             versions: include_str!("templates/versions-rust.yml"),
             unfinished: dependency.starts_with("{ path").then_some(
                 "\nBefore you push it, replace `path` in Cargo.toml with `git = \"URL\"`.\n",
@@ -143,7 +144,7 @@ impl ProtocolArguments {
             node_option: format!(" --node \"{name}={PYTHON} node.py\""),
             setup_steps,
             ignored_folder: "__pycache__/",
-            guide: "node-format.md",
+            fix: include_str!("templates/fix-python.diff"),
             versions: include_str!("templates/versions-python.yml"),
             unfinished: (repository == REPOSITORY_PLACEHOLDER).then_some(
                 "\nBefore you push it, put faxsim's Git URL into .github/workflows/protocol.yml.\n",
@@ -193,7 +194,7 @@ impl Project {
             ("{faxsim}", self.program),
             ("{node}", &self.node_option),
             ("{source_file}", self.files[0].0),
-            ("{guide}", self.guide),
+            ("{fix}", self.fix),
             ("{setup}", &self.setup_steps),
         ];
         let mut files = self.files.clone();

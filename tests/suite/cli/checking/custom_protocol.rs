@@ -194,18 +194,23 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
     assert_eq!(cargo_run("check --rules my-ring").code, 1);
     let main_path = dir.path("mine/src/main.rs");
     let text = fs::read_to_string(&main_path).unwrap();
-    fs::write(&main_path, apply_documented_fix(&text, "writing-protocols.md")).unwrap();
+    fs::write(&main_path, apply_documented_fix(&text, "src/main.rs")).unwrap();
     assert_eq!(cargo_run("check --rules my-ring").code, 0);
     assert_eq!(cargo_run("check --rules my-ring --faults 2 --losses 0").code, 0);
     let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
     assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }
 
-/// Applies the diff in the file `guide` in `docs` to the source code `source`.
-pub(super) fn apply_documented_fix(source: &str, guide: &str) -> String {
-    let docs = repository().join("docs").join(guide);
-    let docs = fs::read_to_string(docs).unwrap();
-    let diff = docs.split("```diff\n").nth(1).unwrap().split("```").next().unwrap();
+/// Returns the diff that the guide gives for the `file` of a new project.
+pub(super) fn documented_fix(file: &str) -> String {
+    let guide = fs::read_to_string(repository().join("docs/writing-protocols.md")).unwrap();
+    let (_, rest) = guide.split_once(&format!("```diff\n# {file}\n")).unwrap();
+    rest.split("```").next().unwrap().to_owned()
+}
+
+/// Applies the guide's fix to `source`, the text of `file`.
+pub(super) fn apply_documented_fix(source: &str, file: &str) -> String {
+    let diff = documented_fix(file);
     // Returns the text before the change for `-`, and the text after it for `+`.
     let diff_side = |sign: char| {
         let lines = diff.lines().filter_map(move |line| line.strip_prefix([sign, ' ']));
@@ -220,6 +225,8 @@ fn new_crate_is_complete_and_invalid_requests_are_rejected() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir.faxsim("new mine --protocol mail-order").expect_success();
     assert!(stdout.contains("cargo run --release -- test office.toml"), "{stdout}");
+    let readme = fs::read_to_string(dir.path("mine/README.md")).unwrap();
+    assert!(readme.contains(&documented_fix("src/main.rs")), "{readme}");
     assert_eq!(
         crate::cli::file_names(&dir.path("mine")),
         [".github", ".gitignore", "Cargo.toml", "README.md", "office.toml", "src"]

@@ -31,7 +31,7 @@ fn with_node(source: &str) -> Option<TestDir> {
 }
 
 fn fixed_ring() -> String {
-    apply_documented_fix(RING, "node-format.md")
+    apply_documented_fix(RING, "node.py")
 }
 
 /// Returns a node with the spooler whose declaration has the further `keys`. `body` is Python that
@@ -572,6 +572,7 @@ fn commands_of_a_new_python_project_work() {
     let files = [".github", ".gitignore", "README.md", "node.py", "office.toml"];
     assert_eq!(crate::cli::file_names(&dir.path("mine")), files);
     let read = |name: &str| fs::read_to_string(dir.path("mine").join(name)).unwrap();
+    assert!(read("README.md").contains(&super::custom_protocol::documented_fix("node.py")));
     let text = created + &read("README.md") + &read(".github/workflows/protocol.yml");
     let lines = text.lines().map(|line| line.trim().trim_start_matches("run: "));
     let commands: Vec<_> = lines.filter_map(|line| line.strip_prefix("faxsim ")).collect();
@@ -594,8 +595,7 @@ fn commands_of_a_new_python_project_work() {
         dir.command(words).current_dir(dir.path("mine")).output().unwrap().status.code()
     };
     assert_eq!(exit_code(commands[0]), Some(1), "the first command finds the bug");
-    fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node-format.md"))
-        .unwrap();
+    fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node.py")).unwrap();
     for command in commands {
         assert_eq!(exit_code(command), Some(0), "{command}");
     }

@@ -16,11 +16,11 @@ struct Repository {
 }
 
 impl Repository {
-    fn new(language: &str, source_file: &'static str, guide: &str) -> Self {
+    fn new(language: &str, source_file: &'static str) -> Self {
         let dir = TestDir::new("");
         dir.faxsim(&format!("new origin --protocol ring --language {language}")).expect_success();
         let path = dir.path("origin").join(source_file);
-        let source = apply_documented_fix(&fs::read_to_string(&path).unwrap(), guide);
+        let source = apply_documented_fix(&fs::read_to_string(&path).unwrap(), source_file);
         fs::write(path, &source).unwrap();
         if language == "rust" {
             fs::copy(repository().join("Cargo.lock"), dir.path("origin/Cargo.lock")).unwrap();
@@ -127,15 +127,14 @@ impl Repository {
 #[test]
 fn workflow_holds_a_python_node_against_the_target_branch() {
     if tools::is_installed("python3") && tools::is_installed("git") {
-        Repository::new("python", "node.py", "node-format.md")
-            .assert_verdicts([r#""queue": 0"#, r#""queue": -1"#]);
+        Repository::new("python", "node.py").assert_verdicts([r#""queue": 0"#, r#""queue": -1"#]);
     }
 }
 
 #[test]
 #[ignore = "rebuilds faxsim as a dependency of another crate"]
 fn workflow_holds_a_rust_protocol_against_the_target_branch() {
-    Repository::new("rust", "src/main.rs", "writing-protocols.md").assert_verdicts([
+    Repository::new("rust", "src/main.rs").assert_verdicts([
         "waiting_for_line <= settings.queue",
         "waiting_for_line < settings.queue",
     ]);

@@ -13,7 +13,7 @@ use crate::support::size::{first_if_quick, quick_or_full};
 
 const HOUR: f64 = 3_600.0;
 const DAY: f64 = 86_400.0;
-const KINDS: [&str; 4] = ["none", "batches", "clusters", "busy days"];
+const KINDS: [&str; 4] = ["no bursts", "batches", "clusters", "busy days"];
 
 /// The start of a call in seconds since Monday 2 March 2026, and its duration.
 type Call = (f64, f64);

@@ -2,10 +2,8 @@
 //! scenarios.
 
 use std::fs;
-use std::process::Command;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir};
-use crate::support::{programs, repository};
+use crate::cli::{OFFICE, TestDir};
 
 /// Returns the fully resolved scenario, as printed by `faxsim explain`.
 fn explain(dir: &TestDir, file: &str) -> toml::Table {
@@ -147,41 +145,4 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
     assert!(run_output.contains("\nTrunks ") && run_output.contains("\nreceived "), "{run_output}");
     let text = dir.faxsim("new --received 100/day").expect_success();
     assert!(!text.contains("\"sent\"") && text.contains("\"received\""), "{text}");
-}
-
-#[test]
-#[ignore = "takes a minute or two"]
-fn sizing_guide_commands_print_the_documented_output() {
-    let guide = fs::read_to_string(repository().join("docs/sizing.md")).unwrap();
-    let dir = TestDir::new(OFFICE);
-    // Write out each TOML block whose first line is a comment with a file name.
-    for block in guide.split("```toml\n# ").skip(1) {
-        let (name, scenario) = block.split_once('\n').expect("a scenario");
-        fs::write(dir.path(name), scenario.split("```").next().unwrap()).unwrap();
-    }
-    let mut printed = String::new();
-    let unwrapped_guide = guide.replace("\\\n", "");
-    for command in unwrapped_guide.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
-        if command == "compare packet-loss.toml" {
-            // `voip::study` runs it, and checks its table.
-            continue;
-        }
-        // Run through a shell so that quotes work as they do for a user.
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &format!("\"$0\" {command}"), programs::faxsim_path()]);
-        let mut output = CommandOutput::from(shell.current_dir(dir.path("")).output().unwrap());
-        // `plan` may print its first verdict to stderr, but nothing else.
-        if let Some(verdict) = output.stderr.strip_suffix(" Searching for the minimum...\n") {
-            assert!(command.starts_with("plan") && verdict.lines().count() == 1, "{verdict}");
-            output.stderr.clear();
-        }
-        printed += &output.expect_success();
-    }
-    let documented = guide.split("```text\n").skip(1).filter_map(|block| block.split("```").next());
-    let mut documented_lines = documented.flat_map(str::lines).peekable();
-    assert!(documented_lines.peek().is_some());
-    // An ellipsis marks omitted lines.
-    for line in documented_lines.filter(|&line| line != "...") {
-        assert!(printed.lines().any(|printed_line| printed_line == line), "{line}\n{printed}");
-    }
 }

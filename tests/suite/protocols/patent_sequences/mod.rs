@@ -3,7 +3,7 @@
 //! the patent specifies no behaviour. These are black-box tests of the output of
 //! `faxsim trace --format letters`. Each line of that output holds a message's sender, its
 //! receiver, the letter by which the patent labels it, and the medium (`lan` or `pstn`).
-//! `docs/patent.md` lists the letters. The numbers in names such as `server14` are the patent's
+//! `docs/node-format.md` lists the letters. The numbers in names such as `server14` are the patent's
 //! reference numerals.
 //!
 //! Each test lists the regressions in `src/protocol` that it detects: see [`golden::Regression`].

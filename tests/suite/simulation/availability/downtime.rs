@@ -97,7 +97,7 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
         }
     }
     println!("{} of {sites} sites disagree", disagreements.len());
-    // A few sites run into what the model leaves out; see docs/availability.md.
+    // A few sites run into what the model leaves out; see docs/failures.md.
     assert!(disagreements.len() as u32 <= sites / 600, "{}", disagreements.join("\n"));
     assert!((sites / 6..sites * 2 / 3).contains(&down), "{down} of {sites} sites are down");
     assert!(partial > sites / 100, "{partial} of {sites} sites give partial service");
