@@ -3,13 +3,11 @@
 
 use std::ops::AddAssign;
 
-use super::run_source::{KeyedRun, ShouldContinue};
 use super::theory;
 use crate::record::events::{Annotation, AnnotationKind};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::simulation::{Observer, RunStopped, Simulation, TraceEvent};
+use crate::simulation::{Observer, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
 #[doc(hidden)]
@@ -90,40 +88,6 @@ pub fn offered(
         load.pages *= call_factor;
     }
     Some(per_server)
-}
-
-/// The pilot runs of [`offered`], as a store keeps them.
-pub(crate) struct PilotRuns<'s>(pub(crate) &'s Scenario);
-
-impl PilotRuns<'_> {
-    pub(crate) fn load_of(stored: [u64; 3]) -> OfferedLoad {
-        let [erlang, calls, pages] = stored.map(f64::from_bits);
-        OfferedLoad { erlang, calls, pages }
-    }
-}
-
-impl KeyedRun for PilotRuns<'_> {
-    type Output = Vec<[u64; 3]>;
-
-    fn case_key(&self) -> String {
-        hash_of(&[&"offered load", &SimulatedSite(self.0)])
-    }
-
-    fn seed(&self) -> u64 {
-        0
-    }
-
-    fn scenario(&self) -> &Scenario {
-        self.0
-    }
-
-    fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
-        let loads = offered(self.0, should_continue).ok_or_else(RunStopped::latest)?;
-        Ok(loads
-            .iter()
-            .map(|load| [load.erlang, load.calls, load.pages].map(f64::to_bits))
-            .collect())
-    }
 }
 
 /// Returns the total load offered to all servers.

@@ -1,6 +1,6 @@
 //! The result of a search for the smallest value of a scenario parameter, such as the number of
 //! lines, that meets a target (a bound on a metric). Holds the values tried, and what formulas and
-//! rules of thumb recommend. Does not depend on how runs are executed.
+//! rules of thumb recommend. Does not depend on how runs are executed. `TargetVerdict` also serves `test`.
 
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;

@@ -14,7 +14,7 @@ use crate::record::file_changes::FileChanges;
 use crate::record::metrics::DELIVERED_SHARE;
 use crate::record::ranking::{Gap, RankedStudy, Ranking, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, SweepRanges};
-use crate::words::capitalise;
+use crate::words::{capitalise, join_with_or};
 
 /// The most values of a sweep that its table shows.
 const MAX_VALUES: usize = 10;
@@ -240,10 +240,7 @@ impl RankedStudy<'_> {
                 states.push(state);
             }
         }
-        Some(match states.split_last()? {
-            (only, []) => format!("No fax was {only}."),
-            (last, others) => format!("No fax was {} or {last}.", others.join(", ")),
-        })
+        (!states.is_empty()).then(|| format!("No fax was {}.", join_with_or(&states)))
     }
 }
 

@@ -41,7 +41,7 @@ exemptions! {
     ForgottenFax = "forgotten-fax":
         "A failure reported for a sent fax, unless the protocol reports doubt: a server with the fax had an outage.",
     LostCopies = "lost-copies":
-        "A lost fax or result: faults destroyed as many of its copies as it was accepted with.",
+        "A lost fax or result: faults destroyed every copy that was promised.",
     DisruptedCopy = "disrupted-copy":
         "Both copies in one failure domain: a fault hit the fax, or the peer outside was impaired or slow since it arrived.",
     NoSpace = "no-space":

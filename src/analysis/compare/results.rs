@@ -16,7 +16,7 @@ use crate::study_store::journal::Journal;
 use crate::study_store::manifest::{self, StudyManifest};
 use crate::study_store::pooling::StoredFindings;
 use crate::systems;
-use crate::words::capitalise;
+use crate::words::{capitalise, format_count};
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
@@ -150,16 +150,12 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
         "" => String::new(),
         title => format!("{title}: "),
     };
-    let pluralize = |count: usize, noun: &str| match count {
-        1 => format!("1 {noun}"),
-        _ => format!("{count} {noun}s"),
-    };
     let policies = match &plan.policies()[..] {
         [policy] => format!("policy {}", format::policy_name(policy)),
         _ if plan.rules.len() == 1 => "each under its own policy".to_owned(),
         several => format!("{} policies", several.len()),
     };
-    let variations = pluralize(plan.variations.len(), "variation");
+    let variations = format_count(plan.variations.len(), "variation");
     let warm_up =
         plan.warm_up().map(|warm_up| format!(", after a warm-up of {warm_up}")).unwrap_or_default();
     format!("{title}{variations}, {policies}, {runs} each{warm_up}\n\n")

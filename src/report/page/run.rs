@@ -27,7 +27,7 @@ use crate::report::origin::Command;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
 use crate::units::Span;
-use crate::words::format_thousands;
+use crate::words::{by_count, format_thousands};
 
 #[doc(hidden)]
 #[deprecated]
@@ -407,7 +407,7 @@ impl RunReport<'_> {
             .collect();
         let taken_over: u64 = record.takeovers.iter().map(|it| it.count).sum();
         if taken_over > 0 {
-            let noun = if taken_over == 1 { "fax taken over" } else { "faxes taken over" };
+            let noun = by_count(taken_over, "fax taken over", "faxes taken over");
             key_figures
                 .push((html! { (format_thousands(taken_over)) }, format!("{noun} by a peer")));
         }

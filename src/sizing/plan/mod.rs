@@ -19,6 +19,7 @@ mod designs;
 mod errors;
 mod judge;
 mod parts;
+mod pilot_runs;
 mod present;
 mod search;
 mod study;

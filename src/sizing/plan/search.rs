@@ -3,13 +3,13 @@
 
 use std::fmt::Write as _;
 
+use super::pilot_runs::PilotRuns;
 use super::study::{JournalRuns, SearchStudy};
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::compare::recorded_metrics;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::folder::{Storage, StudyDir};
 use crate::analysis::store::study::StudyRuns;
-use crate::experiment::offered::PilotRuns;
 use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::sizing::capacity::bisection::{self, Bisection};

@@ -282,6 +282,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "units",
             "record",
             "scenario",
+            "simulation",
             "experiment",
             "report",
             "study_store",

@@ -12,6 +12,7 @@ use crate::report::format;
 use crate::scenario::ScenarioWriter;
 use crate::units::EventRate;
 use crate::units::spellings::{explain_comma, find_unit};
+use crate::words::by_count;
 
 /// The time from the start of a call until it is answered by a machine that picks up after one
 /// ring: the mean post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5
@@ -180,9 +181,8 @@ impl SiteParameters {
     /// Describes the site in one line.
     fn title(&self) -> String {
         let Self { servers, lines, channels, sent, received, .. } = self;
-        let pluralize = |number: u64, singular: &str, plural: &str| match number {
-            1 => format!("1 {singular}"),
-            _ => format!("{number} {plural}"),
+        let pluralize = |number: u64, singular: &str, plural: &str| {
+            format!("{number} {}", by_count(number, singular, plural))
         };
         let servers_text = pluralize((*servers).into(), "fax server", "fax servers");
         let capacity_text = match channels {

@@ -29,6 +29,7 @@ use crate::verify::invariants::Violation;
 use crate::verify::log::{self, ActionLine, LogStart};
 use crate::verify::replay::replay_and_count;
 use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint};
+use crate::words::format_count;
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --format story
@@ -267,13 +268,9 @@ fn warn_skipped(log: &ActionLog, lines: &[ActionLine], skipped: &SkippedLine) {
     let _ = writeln!(io::stderr(), "{}:{number}: skipped `{text}`: {reason}", log.name());
 }
 
-fn format_action_count(count: usize) -> String {
-    if count == 1 { "1 action".to_owned() } else { format!("{count} actions") }
-}
-
 fn format_summary(log: &ActionLog, outcome: &ReplayResult, exemptions: ExemptionCounts) -> String {
     let ReplayResult { taken, of_log: log_action_count, skipped, calm: recovery, broken } = outcome;
-    let mut text = format!("{} replayed", format_action_count(*log_action_count));
+    let mut text = format!("{} replayed", format_count(*log_action_count, "action"));
     match skipped.len() {
         0 => text.push_str(", none skipped\n"),
         count => {
@@ -287,14 +284,14 @@ fn format_summary(log: &ActionLog, outcome: &ReplayResult, exemptions: Exemption
         let _ = writeln!(
             text,
             "{} added at random",
-            format_action_count(taken.len() - log_action_count)
+            format_count(taken.len() - log_action_count, "action")
         );
     }
     if matches!(broken, None | Some((ViolationPoint::WayToRest | ViolationPoint::Rest, _))) {
         let _ = writeln!(
             text,
             "{} during recovery, with all faults repaired",
-            format_action_count(recovery.len())
+            format_count(recovery.len(), "action")
         );
     }
     text += &exemptions.describe("faxes");

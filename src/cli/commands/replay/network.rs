@@ -20,6 +20,7 @@ use crate::verify::fuzz::plan::{FuzzPlan, PlanActionKind};
 use crate::verify::fuzz::saved_run::SavedRun;
 use crate::verify::fuzz::trial::{self, TrialResult};
 use crate::verify::log::format_comment;
+use crate::words::format_count;
 
 /// Replays `log`, given its parsed `header`.
 pub(super) fn replay(
@@ -76,7 +77,7 @@ fn format_summary(
     skipped: &[String],
     checked_run: &TrialResult,
 ) -> String {
-    let mut text = format!("{} replayed", super::format_action_count(log_action_count));
+    let mut text = format!("{} replayed", format_count(log_action_count, "action"));
     if skipped.is_empty() {
         text.push_str(", none skipped\n");
     } else {
@@ -89,7 +90,7 @@ fn format_summary(
         let _ = writeln!(
             text,
             "{} added at random",
-            super::format_action_count(plan.actions.len() - log_action_count)
+            format_count(plan.actions.len() - log_action_count, "action")
         );
     }
     let disturbances =

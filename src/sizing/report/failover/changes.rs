@@ -121,7 +121,7 @@ pub(crate) fn describe_order(change: &Change) -> Option<String> {
 }
 
 fn disks_of(servers: &[String]) -> String {
-    clause(if servers.len() == 1 { "the disk of" } else { "the disks of" }, servers)
+    clause(by_count(servers.len(), "the disk of", "the disks of"), servers)
 }
 
 /// Returns `start` and the `parts`, or nothing if there are none.

@@ -36,7 +36,7 @@ use crate::sizing::results::plan_advice::PlanAdvice;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::words::{capitalise, lowercase_first};
 
-pub(crate) const STYLE: &str = include_str!("../../../report/page/capacity.css");
+pub(crate) const STYLE: &str = include_str!("capacity.css");
 
 /// A longer headline ends at its colon, if it has one.
 const LONG_HEADLINE_BYTES: usize = 90;
