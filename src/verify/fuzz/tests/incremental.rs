@@ -3,6 +3,7 @@
 use crate::protocol::hardened::AnyMutant;
 use crate::scenario::{self, Overrides};
 use crate::simulation::Simulation;
+use crate::systems::crash::{self, Crash};
 use crate::tests::size::quick_or_full;
 use crate::units::Time;
 use crate::verify::exemptions::ExemptionUses;
@@ -28,7 +29,16 @@ fn touched_jobs_show_each_violation_at_the_same_event() {
             let scenario = generator::scenario(&network, seed).unwrap();
             let mut run = Simulation::new(&scenario, InvariantObserver::new(&scenario));
             let mut checker = SafetyChecker::default();
-            while run.events() < MAX_EVENTS && run.advance(Time::ZERO + scenario.length) {
+            while run.events() < MAX_EVENTS {
+                match crash::catch(|| run.advance(Time::ZERO + scenario.length)) {
+                    Ok(true) => {}
+                    Ok(false) => break,
+                    // The simulation itself finds this mutant, before either check can run.
+                    Err(Crash(message)) => {
+                        assert_eq!(mutant.name(), "line-promised-twice", "seed {seed}: {message}");
+                        break;
+                    }
+                }
                 let of_touched = checker.check_event(&mut run, &mut ExemptionUses::default()).err();
                 let of_all = invariants::check_safety(&run).err();
                 assert_eq!(of_touched, of_all, "{}, seed {seed}", mutant.name());
