@@ -60,8 +60,27 @@ impl Search<'_, '_> {
         self.without_needless_settings(&best.expect("some structure has the best grade"))
     }
 
-    /// Makes the `last` design pass the cases that it has `missed`, without looking for a cheaper way.
+    /// Makes the `last` design pass the cases that it has `missed`, without trying alternatives. Enlarging
+    /// can overshoot, so a result above `screened_cost`, the cost before cheapening, is sized anew.
     pub(super) fn mend(
+        &mut self,
+        last: &CheapenedDesign,
+        missed: &[Case],
+        screened_cost: f64,
+    ) -> Result<CheapenedDesign, SearchError> {
+        let enlarged = self.repair_and_enlarge(last, missed)?;
+        let enlarged_cost = enlarged.design.cost(&self.prices);
+        if enlarged_cost > screened_cost {
+            let repaired = self.repair(&last.with_all_settings)?;
+            let sized = self.size(&repaired)?.design;
+            if sized.cost(&self.prices) < enlarged_cost {
+                return self.without_needless_settings(&sized);
+            }
+        }
+        Ok(enlarged)
+    }
+
+    fn repair_and_enlarge(
         &mut self,
         last: &CheapenedDesign,
         missed: &[Case],

@@ -72,7 +72,7 @@ const MAX_ROUNDS: usize = 16;
 
 /// The faxes that the search may simulate after its first design has passed the screening, before it stops
 /// looking for cheaper ones.
-const CHEAPENING_FAXES: f64 = 2_000_000.0;
+const CHEAPENING_FAXES: f64 = 3_000_000.0;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SearchError {
@@ -222,13 +222,14 @@ impl Search<'_, '_> {
         // There is one structure for each permitted policy.
         let mut structures = self.free_structures();
         let mut last: Option<CheapenedDesign> = None;
+        let mut screened_cost = f64::INFINITY;
         for _ in 0..MAX_ROUNDS {
             for case in missed.iter().rev() {
                 self.binding.put_first(case);
             }
             let (cheapened, screened) = match last.take() {
                 Some(last) if self.must_stop_cheapening() => {
-                    (self.mend(&last, &missed)?, last.design)
+                    (self.mend(&last, &missed, screened_cost)?, last.design)
                 }
                 _ => {
                     let sized = self.repair_and_size(&mut structures)?;
@@ -238,6 +239,7 @@ impl Search<'_, '_> {
                         continue;
                     }
                     self.runs.budget.limit_to(CHEAPENING_FAXES);
+                    screened_cost = screened.cost(&self.prices);
                     (self.cheapen(sized)?, screened)
                 }
             };

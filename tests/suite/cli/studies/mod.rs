@@ -16,4 +16,6 @@ mod steady_state;
 mod study_records;
 mod sweeps;
 mod targets;
+#[cfg(target_os = "linux")]
+mod terminal_scoreboard;
 mod worse_sites;
