@@ -10,9 +10,13 @@ use std::hash::{Hash, Hasher};
 use std::ops::Bound;
 
 use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::protocol::HandoverId;
 
 /// The place of a waiting job: its priority and its ID. The lowest is assigned first.
 pub(super) type QueuePlace = (u8, JobId);
+
+/// A server, the round in which it was given a job, and that job.
+pub(super) type Assignment = (ServerId, HandoverId, JobId);
 
 /// The indexes of a queue, once they have been built. They follow from its other state, so they are neither
 /// compared, hashed, copied nor saved.
@@ -42,7 +46,7 @@ pub(super) struct QueueIndex {
     waiting_by_number: BTreeSet<(FacsimileId, QueuePlace)>,
     /// The first waiting job of each number.
     first_of_numbers: BTreeSet<QueuePlace>,
-    assigned_by_server: BTreeSet<(ServerId, JobId)>,
+    assignments: BTreeSet<Assignment>,
     /// For each number, how many of its faxes each server has been given.
     assigned_by_number: BTreeMap<FacsimileId, AssignedFaxes>,
     /// The servers with free lines, in order of preference.
@@ -109,15 +113,17 @@ impl QueueIndex {
         self.first_of_numbers.range((start, Bound::Unbounded)).next().copied()
     }
 
-    pub(super) fn add_assigned(&mut self, job: JobId, to: FacsimileId, server: ServerId) {
-        self.assigned_by_server.insert((server, job));
+    pub(super) fn add_assigned(&mut self, to: FacsimileId, assignment: Assignment) {
+        let (server, ..) = assignment;
+        self.assignments.insert(assignment);
         let faxes = self.assigned_by_number.entry(to).or_default();
         faxes.total += 1;
         *faxes.by_server.entry(server).or_default() += 1;
     }
 
-    pub(super) fn remove_assigned(&mut self, job: JobId, to: FacsimileId, server: ServerId) {
-        self.assigned_by_server.remove(&(server, job));
+    pub(super) fn remove_assigned(&mut self, to: FacsimileId, assignment: Assignment) {
+        let (server, ..) = assignment;
+        self.assignments.remove(&assignment);
         let faxes = self.assigned_by_number.get_mut(&to).expect("the job was added");
         faxes.total -= 1;
         let count = faxes.by_server.get_mut(&server).expect("the job was added");
@@ -127,10 +133,17 @@ impl QueueIndex {
         }
     }
 
-    /// Returns the jobs that `server` has been given, in order.
-    pub(super) fn assigned_to(&self, server: ServerId) -> impl Iterator<Item = JobId> {
-        let own = self.assigned_by_server.range((server, JobId(0))..=(server, JobId(u32::MAX)));
-        own.map(|&(_, job)| job)
+    /// Returns the jobs that `server` has been given.
+    pub(super) fn assigned_to(&self, server: ServerId) -> BTreeSet<JobId> {
+        let own = (server, 0, JobId(0))..=(server, HandoverId::MAX, JobId(u32::MAX));
+        self.assignments.range(own).map(|&(.., job)| job).collect()
+    }
+
+    /// Counts the jobs that `server` has been given after `round`.
+    pub(super) fn count_assigned_after(&self, server: ServerId, round: HandoverId) -> u32 {
+        let start = Bound::Excluded((server, round, JobId(u32::MAX)));
+        let end = Bound::Included((server, HandoverId::MAX, JobId(u32::MAX)));
+        self.assignments.range((start, end)).count() as u32
     }
 
     pub(super) fn set_free_lines(&mut self, server: ServerId, lines: u32) {
@@ -184,7 +197,7 @@ impl QueueIndex {
         };
         assert_eq!(self.waiting_by_number, rebuilt.waiting_by_number);
         assert_eq!(self.first_of_numbers, rebuilt.first_of_numbers);
-        assert_eq!(self.assigned_by_server, rebuilt.assigned_by_server);
+        assert_eq!(self.assignments, rebuilt.assignments);
         assert_eq!(free_servers(self), free_servers(rebuilt));
     }
 }

@@ -183,7 +183,9 @@ impl QueueNode {
                 SendPhase::Waiting => {
                     index.add_waiting(outbound.to, (outbound.options.priority, id));
                 }
-                SendPhase::Assigned { to, .. } => index.add_assigned(id, outbound.to, to),
+                SendPhase::Assigned { to, round, .. } => {
+                    index.add_assigned(outbound.to, (to, round, id));
+                }
                 SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
             }
         }
@@ -219,6 +221,8 @@ impl QueueNode {
         own_id: ServerId,
         visit: &mut impl FnMut(ServerId, &mut HandoverId),
     ) {
+        // The index has the old round numbers.
+        self.index = CachedIndex::default();
         visit(own_id, &mut self.last_round);
         for (index, server) in self.servers.iter_mut().enumerate() {
             visit(index.into(), &mut server.last_report_number);
@@ -373,7 +377,9 @@ impl<O: Outbox> QueueStep<'_, O> {
                 self.queue.waiting.remove(&place);
                 self.index.remove_waiting(number, place);
             }
-            SendPhase::Assigned { to, .. } => self.index.remove_assigned(id, number, to),
+            SendPhase::Assigned { to, round, .. } => {
+                self.index.remove_assigned(number, (to, round, id));
+            }
             SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
         }
         match phase {
@@ -381,7 +387,9 @@ impl<O: Outbox> QueueStep<'_, O> {
                 self.queue.waiting.insert(place);
                 self.index.add_waiting(number, place);
             }
-            SendPhase::Assigned { to, .. } => self.index.add_assigned(id, number, to),
+            SendPhase::Assigned { to, round, .. } => {
+                self.index.add_assigned(number, (to, round, id));
+            }
             SendPhase::WaitingToDial(_) | SendPhase::Finished(_) => {}
         }
     }
@@ -525,13 +533,7 @@ impl<O: Outbox> QueueStep<'_, O> {
             return;
         }
         server.last_report_number = sequence_number;
-        let is_in_transit = |id: &JobId| match &self.queue.jobs[id] {
-            QueuedJob::Send(OutboundJob { phase: SendPhase::Assigned { round, .. }, .. }) => {
-                *round > last_received_round
-            }
-            _ => false,
-        };
-        let in_transit = self.index.assigned_to(from).filter(is_in_transit).count() as u32;
+        let in_transit = self.index.count_assigned_after(from, last_received_round);
         self.set_free_lines(from, lines.saturating_sub(in_transit));
         self.assign_waiting_jobs();
     }
@@ -735,7 +737,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         server.liveness = Liveness::Silent;
         self.set_free_lines(server_id, 0);
         self.out.put(Output::Reach { peer: server_id, way: None });
-        for job_id in self.index.assigned_to(server_id).collect::<Vec<_>>() {
+        for job_id in self.index.assigned_to(server_id) {
             self.out.put(Output::Abort { job: job_id, to: server_id });
             self.out.put(Output::InDoubt(job_id));
             if let Some(outbound) = self.outbound_job_mut(job_id) {

@@ -6,6 +6,8 @@
 //! queue. A diagnosis is a check of the server's own parts, such as its disk and lines.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
+use std::ops::Deref;
 
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +25,7 @@ use crate::protocol::{
 pub(crate) struct WorkerNode {
     /// The ID of the queue node.
     queue: ServerId,
-    jobs: BTreeMap<JobId, WorkerJob>,
+    jobs: WorkerJobs,
     /// The last number issued as the round of an upload, or as the sequence number of a capacity
     /// report.
     #[serde(rename = "round")]
@@ -119,6 +121,64 @@ impl WorkerJob {
     }
 }
 
+/// A server's jobs, with a count of those that need a line. A server can hold thousands of faxes for a
+/// busy number, which are too many to scan for each capacity report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "BTreeMap<JobId, WorkerJob>", into = "BTreeMap<JobId, WorkerJob>")]
+struct WorkerJobs {
+    by_id: BTreeMap<JobId, WorkerJob>,
+    needing_line: u32,
+}
+
+impl WorkerJobs {
+    const fn new() -> Self {
+        Self { by_id: BTreeMap::new(), needing_line: 0 }
+    }
+
+    fn insert(&mut self, id: JobId, job: WorkerJob) {
+        let previous = self.by_id.insert(id, job);
+        self.needing_line += u32::from(job.needs_line());
+        self.needing_line -= u32::from(previous.is_some_and(|job| job.needs_line()));
+    }
+
+    fn remove(&mut self, id: JobId) {
+        let previous = self.by_id.remove(&id);
+        self.needing_line -= u32::from(previous.is_some_and(|job| job.needs_line()));
+    }
+
+    /// The caller may change the job's fields, but not its variant.
+    fn get_mut(&mut self, id: JobId) -> Option<&mut WorkerJob> {
+        self.by_id.get_mut(&id)
+    }
+}
+
+impl Deref for WorkerJobs {
+    type Target = BTreeMap<JobId, WorkerJob>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.by_id
+    }
+}
+
+impl Hash for WorkerJobs {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.by_id.hash(state);
+    }
+}
+
+impl From<BTreeMap<JobId, WorkerJob>> for WorkerJobs {
+    fn from(by_id: BTreeMap<JobId, WorkerJob>) -> Self {
+        let needing_line = by_id.values().filter(|job| job.needs_line()).count() as u32;
+        Self { by_id, needing_line }
+    }
+}
+
+impl From<WorkerJobs> for BTreeMap<JobId, WorkerJob> {
+    fn from(jobs: WorkerJobs) -> Self {
+        jobs.by_id
+    }
+}
+
 /// The context for handling one input.
 struct WorkerStep<'a, O> {
     server: &'a mut WorkerNode,
@@ -130,7 +190,7 @@ impl WorkerNode {
     pub(super) const fn new(queue: ServerId) -> Self {
         Self {
             queue,
-            jobs: BTreeMap::new(),
+            jobs: WorkerJobs::new(),
             last_round: 0,
             last_assignment: 0,
             is_drained: false,
@@ -158,7 +218,7 @@ impl WorkerNode {
     ) {
         visit(own_id, &mut self.last_round);
         visit(self.queue, &mut self.last_assignment);
-        for job in self.jobs.values_mut() {
+        for job in self.jobs.by_id.values_mut() {
             if let WorkerJob::Encoding { round, .. }
             | WorkerJob::Calling { round }
             | WorkerJob::Reporting { round, .. } = job
@@ -224,7 +284,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     fn discard(&mut self, id: JobId) {
-        self.server.jobs.remove(&id);
+        self.server.jobs.remove(id);
         self.out.put(Output::Discard(id));
     }
 
@@ -247,8 +307,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Reports to the queue how many faxes this server can take, if that has changed.
     fn on_capacity_diagnosed(&mut self, diagnosis: &DiagnosisResult) {
         self.server.is_diagnosing = false;
-        let jobs_needing_line =
-            self.server.jobs.values().filter(|job| job.needs_line()).count() as u32;
+        let jobs_needing_line = self.server.jobs.needing_line;
         let can_work = diagnosis.unusable.is_empty() && !self.server.is_drained;
         let lines =
             if can_work { diagnosis.free.lines.saturating_sub(jobs_needing_line) } else { 0 };
@@ -322,7 +381,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     fn on_page(&mut self, id: JobId, is_last: bool) {
         if let Some(WorkerJob::Receiving { has_last_page, page_pending, .. }) =
-            self.server.jobs.get_mut(&id)
+            self.server.jobs.get_mut(id)
         {
             (*has_last_page, *page_pending) = (is_last, true);
             self.diagnose_storage(id);
@@ -338,7 +397,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// stalls the calling fax machine.
     fn on_page_diagnosed(&mut self, reason: DiagnosisReason, diagnosis: &DiagnosisResult) {
         let DiagnosisReason::Job(id) = reason else { return };
-        if let Some(WorkerJob::Receiving { page_pending, .. }) = self.server.jobs.get_mut(&id)
+        if let Some(WorkerJob::Receiving { page_pending, .. }) = self.server.jobs.get_mut(id)
             && diagnosis.fits
             && std::mem::take(page_pending)
         {
@@ -360,7 +419,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     }
 
     fn on_transfer_ended(&mut self, id: JobId, side: HandoverSide, is_complete: bool) {
-        match (side, self.server.jobs.get_mut(&id)) {
+        match (side, self.server.jobs.get_mut(id)) {
             // A complete upload needs the timer too, because the queue's confirmation can be lost.
             (HandoverSide::Giver, Some(WorkerJob::Uploading { info, progress })) => {
                 info.may_be_queued |= is_complete;
@@ -462,7 +521,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
                     Some(WorkerJob::Reporting { round: reported_round, .. }) if *reported_round == round
                 ) {
                     self.out.put(Output::Disarm(Timer::Retry(job)));
-                    self.server.jobs.remove(&job);
+                    self.server.jobs.remove(job);
                 }
             }
             Message::Void { job, round, side: HandoverSide::Giver } => {
@@ -615,7 +674,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// yet, and the queue still has the outgoing jobs. Received faxes that were not uploaded yet
     /// are lost.
     fn on_storage_failed(&mut self) {
-        for (id, job) in self.server.jobs.clone() {
+        for (id, job) in self.server.jobs.by_id.clone() {
             match job {
                 WorkerJob::Receiving { .. } => {
                     self.out.put(Output::HangUp(id));
@@ -643,7 +702,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     fn on_restarted(&mut self) {
         self.server.is_diagnosing = false;
         self.server.reported_lines = None;
-        for (id, job) in self.server.jobs.clone() {
+        for (id, job) in self.server.jobs.by_id.clone() {
             match job {
                 WorkerJob::Receiving { terminal, has_last_page: true, page_pending: false } => {
                     self.upload(id, UploadInfo::received(terminal));
