@@ -187,14 +187,17 @@ pub(super) fn check_site(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>
     (met, refutations)
 }
 
-/// Like [`check_site`], for the verdicts of `plan` on the outages of single servers and trunks.
+/// Like [`check_site`], for the verdicts of `plan` on the outages of single servers, modems and trunks.
 fn check_plans(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>) {
     let dir = TestDir::new(&site.text);
     let parsed = scenario::parse("site.toml", &site.text, &Overrides::default()).unwrap().scenario;
-    let servers = parsed.servers.iter().map(|server| &server.name);
+    let mut parts: Vec<_> = parsed.trunks.iter().map(|trunk| trunk.name.clone()).collect();
+    for server in &parsed.servers {
+        parts.extend([server.name.clone(), format!("{}.modem", server.name)]);
+    }
     let mut met = 0;
     let mut refutations = Vec::new();
-    for part in servers.chain(parsed.trunks.iter().map(|trunk| &trunk.name)) {
+    for part in &parts {
         let outage = format!("{part} down for 1 h");
         let plan =
             dir.run(["plan", "office.toml", "--json", "--jobs", "1", "--also", &outage]).json();
