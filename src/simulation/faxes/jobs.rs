@@ -322,6 +322,7 @@ impl Job {
     /// An outgoing document is encoded in full. A document for a terminal is decoded and scaled in
     /// one pass, whose duration depends on the larger of the two bitmaps. This is an assumption:
     /// the patent says only that image processing scales the image.
+    #[inline]
     pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Octets {
         let raw_size = self.raw_size(&scenario.documents);
         let is_scaled = scenario.terminals[self.terminal.index()].resolution.is_some();
@@ -380,6 +381,7 @@ const REMOVED: u32 = u32::MAX;
 
 impl JobTable {
     /// Adds a job with the next ID. Its [`origin_ref`](Job::origin_ref) keeps it alive.
+    #[inline]
     pub(crate) fn add(&mut self, new: &NewJob) -> JobId {
         // IDs start at 1.
         let id = JobId(self.id_offset + self.slot_by_id.len() as u32 + 1);
@@ -527,6 +529,7 @@ impl JobTable {
     }
 
     /// Returns the next job that is neither referenced nor pinned by a journal.
+    #[inline]
     pub(crate) fn pop_unreferenced(&mut self) -> Option<JobId> {
         while let Some(id) = self.references.pop_unreferenced() {
             match self.slot(id) {
@@ -571,6 +574,7 @@ impl JobTable {
     }
 
     /// Sets the job's submission state and returns the previous one.
+    #[inline]
     pub(crate) fn set_submission(
         &mut self,
         id: JobId,
@@ -617,6 +621,7 @@ impl JobTable {
     }
 
     /// Removes a job that is settled and unreferenced.
+    #[inline]
     pub(crate) fn remove(&mut self, id: JobId) {
         let slot = self.slot(id).expect("a job is removed only once");
         self.set_submission(id, SubmissionState::Released);

@@ -103,6 +103,7 @@ fn sample_weighted(choices: &[(usize, f64)], stream: &mut RandomStream) -> usize
 }
 
 /// Samples the endpoints of a new job and the index of its document type.
+#[inline]
 fn sample_mix<'a>(mix: &'a TrafficMix, stream: &mut RandomStream) -> (JobEndpoints<'a>, usize) {
     let endpoints = match &mix.route {
         Route::ToFacsimile(from, to) => {
