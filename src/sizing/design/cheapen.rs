@@ -61,8 +61,9 @@ impl Search<'_, '_> {
     }
 
     /// Makes the `last` design pass the cases that it has `missed`, without trying alternatives. Enlarging
-    /// can overshoot, so a result above `screened_cost`, the cost before cheapening, is sized anew.
-    pub(super) fn mend(
+    /// can overshoot, so the parts are sized again if the result costs more than `screened_cost`, the cost of
+    /// the last design that passed the screening.
+    pub(super) fn fix_missed_cases(
         &mut self,
         last: &CheapenedDesign,
         missed: &[Case],
@@ -121,7 +122,7 @@ impl Search<'_, '_> {
         for step in steps {
             let best_cost = best.as_ref().unwrap_or(current).design.cost(&self.prices);
             if step.cost(&self.prices) - structure.cost(&self.prices) >= best_cost
-                || self.must_stop_cheapening()
+                || self.must_stop_reducing_cost()
             {
                 break;
             }

@@ -11,7 +11,8 @@
 //! 4. `confirmation` tries the result in every case, with other seeds and full confidence.
 //!
 //! Any `missed_cases` of steps 2 and 4 become binding, and the loop is repeated, mostly from known runs. Once
-//! [`CHEAPENING_FAXES`] are spent, a design that misses is only repaired and enlarged.
+//! [`COST_REDUCTION_FAXES`] are spent, no more alternatives are tried, and [`Search::fix_missed_cases`] replaces
+//! steps 1 to 3.
 //!
 //! `screening` makes the short `runs` of a `candidate`, and `acceptance` judges them. `changes` describes the
 //! result, and `carriers` an alternative to its new trunks. `remedies` picks from the same actions those that may
@@ -72,7 +73,7 @@ const MAX_ROUNDS: usize = 16;
 
 /// The faxes that the search may simulate after its first design has passed the screening, before it stops
 /// looking for cheaper ones.
-const CHEAPENING_FAXES: f64 = 3_000_000.0;
+const COST_REDUCTION_FAXES: f64 = 3_000_000.0;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SearchError {
@@ -228,8 +229,8 @@ impl Search<'_, '_> {
                 self.binding.put_first(case);
             }
             let (cheapened, screened) = match last.take() {
-                Some(last) if self.must_stop_cheapening() => {
-                    (self.mend(&last, &missed, screened_cost)?, last.design)
+                Some(last) if self.must_stop_reducing_cost() => {
+                    (self.fix_missed_cases(&last, &missed, screened_cost)?, last.design)
                 }
                 _ => {
                     let sized = self.repair_and_size(&mut structures)?;
@@ -238,7 +239,7 @@ impl Search<'_, '_> {
                     if !missed.is_empty() {
                         continue;
                     }
-                    self.runs.budget.limit_to(CHEAPENING_FAXES);
+                    self.runs.budget.limit_to(COST_REDUCTION_FAXES);
                     screened_cost = screened.cost(&self.prices);
                     (self.cheapen(sized)?, screened)
                 }
@@ -270,7 +271,7 @@ impl Search<'_, '_> {
     }
 
     /// Call this only before a step that could make the design cheaper.
-    fn must_stop_cheapening(&mut self) -> bool {
+    fn must_stop_reducing_cost(&mut self) -> bool {
         self.is_cut_short |= self.runs.budget.is_spent();
         self.is_cut_short
     }

@@ -60,7 +60,7 @@ impl Search<'_, '_> {
             let mut counts = 0..smaller.size_of(group);
             let mut count =
                 present.get(&group.parts[0]).map_or(0, |&(_, count)| count).min(counts.end - 1);
-            while !counts.is_empty() && !self.must_stop_cheapening() {
+            while !counts.is_empty() && !self.must_stop_reducing_cost() {
                 let mut changed = present.clone();
                 changed.extend(group.parts.iter().map(|part| (part.clone(), (group.item, count))));
                 let candidate = self.reserving(&smaller, &changed);
