@@ -274,6 +274,8 @@ impl WorkerNode {
             | Input::Congestion(_)
             | Input::Elapsed(_) => {}
         }
+        #[cfg(test)]
+        assert_eq!(self.jobs, WorkerJobs::from(self.jobs.by_id.clone()), "the count is stale");
     }
 }
 
