@@ -15,5 +15,5 @@
 /// | 6 | `852759ee` |
 /// | 7 | `478abab4` |
 /// | 8 | `e5eba6e1` |
-/// | 9 | not yet released |
+/// | 9 | `e2e835d8` |
 pub const REVISION: u32 = 9;
