@@ -63,13 +63,11 @@ id! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part {
     /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
-    #[doc(alias = "fax_board")]
     Unit(ServerId),
     /// Some of a server's telephone lines. A fault takes out the lowest-numbered lines that are in
     /// service.
     Line(ServerId),
     /// A line stuck off-hook: the next line of the server to end a call stays busy.
-    #[doc(alias = "stuck_line")]
     Hook(ServerId),
     /// The disk of a server (reference numeral 64 in the patent) or of the shared queue (see
     /// [`Self::Server`]).

@@ -177,14 +177,6 @@
 //!
 //! Without `cli`, the library also runs where there are no threads or clocks, such as in a browser.
 //! Only an [`Analysis`](analysis::Analysis) needs a clock and a folder for temporary files.
-//!
-//! # Former names
-//!
-//! Many items had other names in earlier releases, such as `scenario::Problem` for
-//! [`scenario::ScenarioError`]. The old names are hidden from this documentation but still compile;
-//! a renamed method gives a deprecation warning that names its replacement, and `src/compat/mod.rs`
-//! lists the other old and new names. Public fields, enum variants and trait methods keep their
-//! names, so `rules` means a policy, for example, and `doubled` counts duplicates.
 
 #![cfg_attr(
     not(feature = "cli"),
@@ -195,7 +187,6 @@ pub mod analysis;
 mod call_logs;
 #[cfg(feature = "cli")]
 pub mod cli;
-mod compat;
 pub mod engine;
 pub mod experiment;
 #[cfg(feature = "cli")]

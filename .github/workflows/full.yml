@@ -44,7 +44,6 @@ jobs:
       matrix:
         include:
           - { group: lints, minutes: 20 }
-          - { group: api, minutes: 30 }
           - { group: unit, minutes: 40 }
           - { group: simulation, minutes: 30 }
           - { group: protocols, minutes: 30 }
@@ -66,8 +65,6 @@ jobs:
       options: --init
     steps:
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0
       - uses: ./.github/actions/prepare
       - run: .ci/full ${{ matrix.group }}
 

@@ -13,7 +13,6 @@ use crate::study_store::StoreError;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
     /// The command succeeded.
-    #[doc(alias = "Success")]
     Fine,
     /// A check that the user asked for failed.
     CheckFailed,

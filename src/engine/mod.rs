@@ -22,7 +22,3 @@ pub(crate) use fingerprint::FingerprintHasher;
 pub(crate) use normal::quantile as normal_quantile;
 pub use queue::{EventKey, EventQueue};
 pub use streams::{KeyedStreams, RandomStream, RandomStreams};
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::engine::*;

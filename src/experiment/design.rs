@@ -25,10 +25,6 @@ use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, u
 use crate::units::{Span, Time};
 use crate::{experiment, simulation};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::experiment_design::*;
-
 /// A study that is ready to run: all of its scenarios have been parsed and validated.
 #[derive(Clone, Debug)]
 pub struct Design {
@@ -56,7 +52,6 @@ pub struct Design {
 pub struct Outage {
     /// The index of the base variation: the original variation, without an outage, from which this
     /// one was derived.
-    #[doc(alias = "base_variation")]
     pub of: usize,
     /// The name of the failing server.
     pub server: String,

@@ -40,10 +40,6 @@ use crate::scenario::limits::REPLICATIONS;
 use crate::simulation::take_limit_error;
 use crate::statistics::interval::{self, MeanEstimate};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::experiment::*;
-
 /// The number of replications to run, and the number of threads to run them on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Effort {
@@ -75,7 +71,6 @@ pub struct Row {
     /// The variation's name.
     pub variation: String,
     /// The policy's name.
-    #[doc(alias = "policy")]
     pub rules: String,
     /// One sample for each metric, in the order requested.
     pub samples: Vec<Sample>,

@@ -10,10 +10,6 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::experiment_offered::*;
-
 /// A line count that is large enough for no server ever to run out of lines.
 pub const UNLIMITED_LINES: u32 = 10_000;
 /// A disk size that is large enough for no server ever to run out of space.

@@ -4,17 +4,12 @@
 use super::findings::Findings;
 use crate::statistics::interval::MeanEstimate;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::experiment_stopping::*;
-
 /// The required relative precision of a metric's mean.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Precision {
     /// The index of the metric in the plan.
     pub metric: usize,
     /// The maximum half-width of the confidence interval, as a fraction of the mean's magnitude.
-    #[doc(alias = "relative_half_width")]
     pub share: f64,
 }
 
@@ -26,7 +21,6 @@ pub(crate) const MIN_REPLICATIONS: u32 = 10;
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoppingRule {
     /// The maximum number of replications, or the exact number if `precision` is `None`.
-    #[doc(alias = "max_replications")]
     pub most: u32,
     /// If set, each variation stops once the mean of the chosen metric has this precision under
     /// every policy.

@@ -6,10 +6,6 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::experiment_workers::*;
-
 /// Applies `work` to each item on at most `threads` threads, and passes the results to `on_result`,
 /// one at a time and in no particular order. No further item is started once `work` returns `None`
 /// or `on_result` returns `false`. Returns `true` unless the work was stopped in that way.

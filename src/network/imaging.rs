@@ -9,10 +9,6 @@ use std::collections::VecDeque;
 use super::gauge::TimeWeighted;
 use crate::units::{BitRate, Octets, Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network_imaging::*;
-
 /// A server's image processor.
 ///
 /// When a method returns a time, that is when the current task ends. The caller must call

@@ -16,7 +16,3 @@ pub mod pstn;
 pub mod storage;
 pub mod transport;
 pub(crate) mod trunk_errors;
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network::*;

@@ -8,10 +8,6 @@
 
 use crate::units::Time;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network_pstn::*;
-
 /// The state of one line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineState {

@@ -8,10 +8,6 @@ use crate::storage;
 pub use crate::storage::{IncomingKey, SpaceLevel};
 use crate::units::{Octets, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network_storage::*;
-
 /// A server's disk (reference numeral 64 in the patent), with occupancy metrics.
 #[derive(Clone, Debug)]
 pub struct MeteredStorage {

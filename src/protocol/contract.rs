@@ -14,7 +14,6 @@ use super::interface::{Input, Outbox};
 use super::invariant::Invariant;
 use super::load_sharing::LoadSharing;
 use super::message::{HandoverId, Message, Term};
-use super::options::WaitsAt;
 use super::parts::Part;
 use super::setup::ServerSetup;
 use crate::ids::{JobId, ServerId};
@@ -93,7 +92,6 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 
     /// Returns the replica holder: the peer that this node believes to hold the second copy of a
     /// job.
-    #[doc(alias = "replica_holder")]
     fn counts_on(&self, _: JobId) -> Option<ServerId> {
         None
     }
@@ -135,7 +133,6 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// Whether the node needs to see this [heartbeat](Protocol::heartbeat) from the given peer. It
     /// does if handling the heartbeat would do more than restart the timer that detects the peer's
     /// silence.
-    #[doc(alias = "needs_heartbeat")]
     fn heeds(&self, _: ServerId, _: &Message) -> bool {
         true
     }
@@ -175,17 +172,14 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 
     /// Reset hook, called when the node has failed permanently. The node may return to its initial
     /// state.
-    #[doc(alias = "reset")]
     fn begin_anew(&mut self) {}
 
     /// Crash hook. The node may drop the volatile state that [`Input::Restarted`] would clear
     /// anyway.
-    #[doc(alias = "clear_volatile_state")]
     fn forget(&mut self) {}
 
     /// Returns the latest round number seen from a peer, provided that the node keeps that number
     /// only to detect stale requests for help. Otherwise returns 0.
-    #[doc(alias = "last_seen_round")]
     fn heard(&self, _peer: ServerId) -> HandoverId {
         0
     }
@@ -266,7 +260,6 @@ pub struct NodeView {
     /// not in use here.
     pub safe: usize,
     /// The number of active reservations: offers to peers that still hold resources.
-    #[doc(alias = "reserved")]
     pub promised: usize,
 }
 
@@ -279,12 +272,6 @@ pub struct ClusterLayout<'a> {
     /// The home server (the one that it normally uses) of each terminal, indexed by terminal. Empty
     /// if unknown.
     pub homes: &'a [ServerId],
-    /// Always false.
-    #[deprecated(note = "this setting applies only to the `hardened` policy")]
-    pub ask_in_turn: bool,
-    /// Always [`WaitsAt::Home`].
-    #[deprecated(note = "this setting applies only to the `hardened` policy")]
-    pub waits_at: WaitsAt,
     /// The servers whose disks are in each failure domain, sorted.
     pub(crate) domains: &'a [Vec<ServerId>],
     /// The number of lines of each remote fax machine. Empty if unknown.
@@ -293,16 +280,8 @@ pub struct ClusterLayout<'a> {
 
 impl<'a> ClusterLayout<'a> {
     /// Creates a layout from the server configurations and each terminal's home server.
-    #[expect(deprecated, reason = "the fields are kept for downstream code")]
     pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
-        Self {
-            servers,
-            homes,
-            ask_in_turn: false,
-            waits_at: WaitsAt::Home,
-            domains: &[],
-            destination_lines: &[],
-        }
+        Self { servers, homes, domains: &[], destination_lines: &[] }
     }
 
     /// Returns the number of failure domains whose loss takes the disks of both servers with it.
@@ -326,7 +305,6 @@ pub struct Assumptions {
     /// interrupted, or was refused by a stopped peer. It also learns when a call dropped with the
     /// last page unconfirmed. In addition, a document counts as stored only when complete, and
     /// servers keep journals (durable records of their jobs).
-    #[doc(alias = "session_feedback")]
     pub sessions_tell: bool,
     /// Clients track jobs by ID: a terminal keeps a document until it is accepted
     /// ([`Output::Accept`]), and ignores duplicate documents and results.
@@ -335,13 +313,11 @@ pub struct Assumptions {
     pub clients_know_jobs: bool,
     /// Client failover: a terminal uses the first server in its list that accepts jobs. If `false`,
     /// it always uses the first server in the list.
-    #[doc(alias = "client_failover")]
     pub clients_go_on: bool,
     /// A client that resubmits a document, which some server has already received in full, sets
     /// [`Header::round`](super::Header::round) to 1.
     pub clients_mark_resubmissions: bool,
     /// Clients poll for received faxes, because servers do not notify them.
-    #[doc(alias = "client_polling")]
     pub clients_look: bool,
     /// A document counts as accepted as soon as it arrives, regardless of the server's reply.
     pub accepts_at_once: bool,

@@ -47,12 +47,10 @@ pub enum DiagnosisReason {
     Job(JobId),
     /// The server is checking its own line and modem, to find out whether it can hand this job over
     /// by a PSTN call.
-    #[doc(alias = "route")]
     WayOf(JobId),
     /// A peer has asked for help, or wants to call this server over the PSTN.
     Peer {
         /// The requesting server.
-        #[doc(alias = "requester")]
         asker: ServerId,
         /// The topic of the request.
         about: RequestTopic,
@@ -93,7 +91,6 @@ impl DiagnosisReason {
 pub enum RequestTopic {
     /// A request for help: this part is unusable on the peer, which asks this server to take a job
     /// over.
-    #[doc(alias = "shortage")]
     Trouble(Part),
     /// The peer wants to call this server over the PSTN (message **n** of embodiment 4).
     LineUse,
@@ -148,7 +145,6 @@ pub enum CallEnd {
     /// Outgoing only: there was no answer, or the number is not a fax machine.
     NoAnswer,
     /// The call was dropped, or the calling side timed out.
-    #[doc(alias = "dropped")]
     Broken,
     /// Outgoing only: the call was dropped after the last page was sent but before it was
     /// confirmed, so delivery is in doubt. Reported only to protocols that set
@@ -193,7 +189,6 @@ pub enum Timer {
     /// not exist.
     Lease {
         /// The requester, which received the offer.
-        #[doc(alias = "requester")]
         #[serde(with = "super::custom::timer_handle")]
         asker: ServerId,
         /// The requester's job.
@@ -263,16 +258,13 @@ pub enum Input {
         findings: DiagnosisResult,
     },
     /// The image processor (ref. 62) has encoded or decoded this job's document.
-    #[doc(alias = "encoded")]
     Coded(JobId),
     /// The image processor failed before it finished encoding or decoding this job's document.
     CodingFailed(JobId),
     /// The image of this job has been delivered to its terminal.
-    #[doc(alias = "delivered")]
     Shown(JobId),
     /// The terminal has acknowledged the latest notification about this job: that a fax was
     /// received for it (message **e**), or the result of its fax (message **m**).
-    #[doc(alias = "notified")]
     Told(JobId),
     /// The [relayed](Output::Relay) page has been stored by the helper.
     Relayed(JobId),
@@ -299,7 +291,6 @@ pub enum Input {
         /// This server's side of the transfer.
         side: HandoverSide,
         /// Whether the complete document reached the receiver.
-        #[doc(alias = "complete")]
         whole: bool,
     },
     /// A probe call to a peer has ended.
@@ -332,7 +323,6 @@ pub enum Input {
     Restarted,
     /// The server crashed during the step that [accepted](Output::Accept) this job. The client may
     /// have missed the acceptance and failed over to another server. Precedes [`Input::Restarted`].
-    #[doc(alias = "accept_interrupted")]
     Unheard(JobId),
     /// The administrator starts draining the server (`true`) or returns it to service (`false`).
     Drain(bool),
@@ -377,7 +367,6 @@ pub enum Output {
         /// The message.
         message: Message,
         /// The medium to send it over.
-        #[doc(alias = "medium")]
         way: Medium,
     },
     /// Check the state of the server's parts (ref. 17). The result arrives as [`Input::Diagnosed`].
@@ -399,14 +388,11 @@ pub enum Output {
         /// The peer's request, which must be a [`DiagnosisReason::Peer`].
         subject: DiagnosisReason,
         /// The disk space to reserve, if `parts` includes [`Part::Storage`].
-        #[doc(alias = "space")]
         room: Octets,
     },
     /// Release whatever is still reserved for a peer's job.
-    #[doc(alias = "release")]
     Free {
         /// The requester, for which the reservation was made.
-        #[doc(alias = "requester")]
         asker: ServerId,
         /// The requester's job.
         job: JobId,
@@ -426,7 +412,6 @@ pub enum Output {
     /// Stop a timer.
     Disarm(Timer),
     /// Encode the document for a fax machine, or decode it for a terminal (ref. 62).
-    #[doc(alias = "encode")]
     Code(JobId),
     /// Call a fax machine and send the document (ref. 63).
     Dial {
@@ -476,7 +461,6 @@ pub enum Output {
     Expired(JobId),
     /// Record that this job is forwarded to a peer without a prior request for help. The
     /// [`Output::Send`] of its document follows.
-    #[doc(alias = "forward")]
     Gives {
         /// The document's job.
         job: JobId,

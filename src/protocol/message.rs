@@ -21,9 +21,6 @@ use crate::units::{Octets, Span};
 /// Each server counts from 1 and never reuses a number.
 pub type HandoverId = u32;
 
-/// The former name of [`HandoverId`].
-pub type Round = HandoverId;
-
 /// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew.
 /// If several servers consider themselves the owner, the one with the highest term wins.
 ///
@@ -76,10 +73,8 @@ pub enum HandoverPurpose {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum HandoverSide {
     /// The sender of the work or replica.
-    #[doc(alias = "sender")]
     Giver,
     /// The receiver, or intended receiver, of the work or replica.
-    #[doc(alias = "receiver")]
     Taker,
 }
 
@@ -167,18 +162,14 @@ pub struct StateReport {
 )]
 pub struct FreeCapacity {
     /// Free disk space.
-    #[doc(alias = "free_space")]
     pub memory: Octets,
     /// Total disk space.
-    #[doc(alias = "total_space")]
     pub memory_in_all: Octets,
     /// The number of idle, unreserved lines.
     pub lines: u32,
     /// The total number of working lines.
-    #[doc(alias = "total_lines")]
     pub lines_in_all: u32,
     /// The number of free slots in the queue for a line, or 0 if not reported.
-    #[doc(alias = "queue_slots")]
     pub places: u32,
     /// The length of the queue for a line, if reported.
     pub waiting: u32,
@@ -194,7 +185,6 @@ pub enum CallResult {
     /// The last attempt was not answered.
     NoAnswer,
     /// The call was dropped on the last attempt.
-    #[doc(alias = "dropped")]
     Broken,
     /// The job expired before it was sent.
     TimedOut,
@@ -232,7 +222,6 @@ pub enum Message {
     /// unusable.
     Notice {
         /// The unusable part.
-        #[doc(alias = "shortage")]
         trouble: Part,
         /// The job that needs the part.
         job: JobId,
@@ -240,7 +229,6 @@ pub enum Message {
         round: HandoverId,
         /// The size of the document so far, which is the disk space that an offer reserves. Zero
         /// under the `patent` policy.
-        #[doc(alias = "space")]
         room: Octets,
     },
     /// The answer to a [`Message::Notice`]: **c**, **j** or **p** if positive, and **b**, **i** or
@@ -366,7 +354,6 @@ pub enum Message {
         /// The job.
         job: JobId,
         /// The previous owner.
-        #[doc(alias = "previous_owner")]
         of: ServerId,
         /// The handover ID that a peer working on the job must use from now on.
         round: HandoverId,
@@ -431,7 +418,6 @@ pub enum Message {
     Read(JobId),
     /// A server-to-server message defined by a custom protocol. [`Message::custom`] creates one that
     /// carries a value of any type, and has a name.
-    #[doc(alias = "custom")]
     Own {
         /// The letter that identifies the message in traces and logs.
         letter: char,

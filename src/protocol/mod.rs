@@ -59,10 +59,6 @@ pub use load_sharing::{LoadSharing, Negotiation, PeersTried, RenderedBy};
 pub(crate) use selection::Polling;
 pub use selection::SelectionStrategy;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::protocol::*;
-
 pub use custom_policy::{CustomPolicy, OfferRanking};
 pub(crate) use custom_policy::{POLICY_VARIABLES, PolicyVariable, intern};
 pub(crate) use interface::DynOutbox;
@@ -72,7 +68,7 @@ pub use interface::{
 };
 pub use message::{
     CallResult, FreeCapacity, HandoverId, HandoverPurpose, HandoverSide, Header, JobOptions,
-    Message, Request, Round, StateReport, Term,
+    Message, Request, StateReport, Term,
 };
 pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};

@@ -11,7 +11,6 @@ pub enum Part {
     /// The PSTN lines.
     Line,
     /// The fax modem ("FAX communication control", ref. 63).
-    #[doc(alias = "modem")]
     Unit,
     /// The image processor, which encodes and decodes pages (ref. 62).
     Imaging,

@@ -19,7 +19,6 @@ pub enum Rules {
     Conventional,
     /// The `patent` policy, also called `seed`: a literal implementation of the patent's
     /// embodiments 1 to 5 and all five of its claims. The name is unrelated to random seeds.
-    #[doc(alias = "patent")]
     Seed(PatentSettings),
     /// The fault-tolerant version of the patent's protocol, in which a takeover cannot lose a fax.
     Hardened(HardenedSettings),

@@ -13,10 +13,6 @@ use crate::ids::parts::Part;
 use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_causes::*;
-
 macro_rules! causes {
     ($($(#[doc = $doc:literal])* $cause:ident $name:literal $story_text:literal,)*) => {
         /// The activity or wait to which a fax's time is attributed. Time lost because a part has
@@ -249,7 +245,6 @@ pub struct LatencyBreakdown {
     pub spent: TimeByCause,
     /// The reason why the fax was refused, abandoned or lost. `None` if it did not fail, and for
     /// losses whose reason is not known.
-    #[doc(alias = "failure_reason")]
     pub end: Option<FailureReason>,
     /// The time by cause until the fax reached the remote machine or a server's disk. `None` if it
     /// never did.
@@ -303,7 +298,6 @@ pub struct CauseTotals {
     /// Nanoseconds by cause.
     spent: [u128; CAUSE_COUNT],
     /// The number of undelivered faxes for each failure reason.
-    #[doc(alias = "failures")]
     pub ends: std::collections::BTreeMap<FailureReason, u64>,
 }
 

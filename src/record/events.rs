@@ -62,7 +62,6 @@ pub enum MessageFault {
     /// The message is dropped.
     Lost,
     /// The message is duplicated.
-    #[doc(alias = "Duplicated")]
     Doubled,
     /// The message is delayed, so that others may overtake it.
     Late,
@@ -106,7 +105,6 @@ pub enum TraceEvent {
     /// A terminal has received an image. Holds the time since the terminal first requested it.
     Shown(Span),
     /// A duplicate delivery or result report for the job.
-    #[doc(alias = "Duplicated")]
     Doubled(JobId),
     /// A job has ended, or is still in flight at the end of the run.
     Settled(Settlement),
@@ -316,7 +314,6 @@ pub enum TraceEvent {
         timer: Timer,
     },
     /// A stopped server has restarted.
-    #[doc(alias = "Restarted")]
     RunsAgain {
         /// The restarted server.
         server: ServerId,
@@ -576,7 +573,6 @@ pub struct DialAttempt {
     /// The calling or called server.
     pub server: ServerId,
     /// The outcome of the attempt.
-    #[doc(alias = "outcome")]
     pub finds: DialOutcome,
 }
 

@@ -19,10 +19,6 @@ use super::{
 use crate::units::Span;
 use table::METRICS;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_metrics::*;
-
 /// A metric's name, unit and definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {

@@ -40,10 +40,6 @@ pub(crate) use results::{FaxStats, Unobserved};
 
 use crate::units::{Octets, Span};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record::*;
-
 /// The summary metrics of one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Record {
@@ -67,7 +63,6 @@ pub struct Record {
     /// Jobs from terminals to terminals.
     pub internal: JobCounts,
     /// Duplicates: deliveries and result reports beyond the first.
-    #[doc(alias = "duplicates")]
     pub doubled: u64,
     /// Jobs whose result took longer than the scenario's `late-after`, or is still missing after
     /// that long.

@@ -5,10 +5,6 @@
 use crate::statistics::interval::MeanEstimate;
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_sizing::*;
-
 /// The result of a sizing search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sizing {

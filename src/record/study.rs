@@ -8,10 +8,6 @@ use crate::statistics::interval::MeanEstimate;
 use crate::statistics::significance::Difference;
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_study::*;
-
 /// Starts the name and the first override of each variation in a study of several files.
 pub(crate) const FILE_PREFIX: &str = "file=";
 

@@ -3,17 +3,12 @@
 
 use super::Record;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_time_series::*;
-
 /// The time series of a run after its warm-up, divided into intervals of equal length.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TimeSeries {
     /// The start of the first interval, in seconds since the start of the run.
     pub from: f64,
     /// The interval length, in seconds.
-    #[doc(alias = "interval")]
     pub stretch: f64,
     /// The servers, in the scenario's order.
     pub servers: Vec<ServerSeries>,
@@ -147,6 +142,5 @@ pub struct RunData<'a> {
     /// The summary metrics.
     pub record: &'a Record,
     /// The time series.
-    #[doc(alias = "time_series")]
     pub course: &'a TimeSeries,
 }

@@ -2,10 +2,6 @@
 //! scenario file states, with the simulated behaviour. This module does not depend on what is
 //! checked.
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::record_verdict::*;
-
 /// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CheckVerdict {
@@ -18,7 +14,6 @@ pub enum CheckVerdict {
     /// The expectation does not hold.
     Failed,
     /// The check could not be run, because a file is invalid.
-    #[doc(alias = "Invalid")]
     Wrong,
 }
 

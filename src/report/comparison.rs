@@ -31,10 +31,6 @@ use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
 use crate::words::capitalise;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_comparison::*;
-
 /// The table label for a metric whose value under a policy equals that under the baseline in every
 /// run.
 const IDENTICAL_LABEL: &str = "identical in every run";

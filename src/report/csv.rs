@@ -11,10 +11,6 @@ use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_csv::*;
-
 /// Writes the name, value and unit of every metric in `record`.
 pub fn metrics(record: &Record, out: impl Write) -> Result<()> {
     write_values(record.values(), out)
@@ -84,7 +80,6 @@ pub struct MessageRow<'a> {
     /// A description of the message.
     pub message: String,
     /// The medium: `lan` or `pstn`.
-    #[doc(alias = "medium")]
     pub way: &'a str,
 }
 

@@ -13,10 +13,6 @@ use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
 use crate::words::format_count;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_format::*;
-
 /// The position of an event in a trace: a simulated time or a step number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timestamp {

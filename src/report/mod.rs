@@ -41,9 +41,6 @@ mod takeovers;
 pub(crate) mod text_table;
 pub mod xferfaxlog;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report::*;
 pub use crate::sizing::report::sizing;
 
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.

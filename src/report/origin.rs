@@ -46,7 +46,6 @@ pub struct Command {
     pub version: String,
     /// The arguments after `faxsim`, with file paths reduced to file names. The output location and
     /// the thread count are left out, because they do not affect the output.
-    #[doc(alias = "args")]
     pub words: Vec<String>,
     /// The BLAKE3 hash of the command's input, or `None` if it reads no input.
     #[serde(skip_serializing_if = "Option::is_none")]

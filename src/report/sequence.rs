@@ -3,10 +3,6 @@
 
 use super::format::Timestamp;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_sequence::*;
-
 /// A message in a chart.
 #[derive(Clone, Copy, Debug)]
 pub struct Arrow<'a> {
@@ -27,7 +23,6 @@ pub struct Arrow<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MarkKind {
     /// Any event other than a timer expiry.
-    #[doc(alias = "Event")]
     News,
     /// A timer expiry.
     Timer,

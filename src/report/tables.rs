@@ -22,10 +22,6 @@ use crate::record::{
 use crate::units::Span;
 use crate::words::pluralise;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_tables::*;
-
 /// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. A
 /// long table, such as that of many servers or LANs, shows only its most notable rows.
 pub fn run(record: &Record) -> String {

@@ -6,10 +6,6 @@ use std::io::{Result, Write};
 
 use crate::units::{Date, NANOS_PER_SECOND, Span};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_xferfaxlog::*;
-
 /// A call between a server and a facsimile (a remote fax machine).
 #[derive(Clone, Copy, Debug)]
 pub struct CallRecord<'a> {

@@ -71,7 +71,6 @@ pub struct LogHeader {
     /// Lines per server.
     pub lines: u32,
     /// Disk capacity of each server, in pages.
-    #[doc(alias = "disk_capacity")]
     pub room: u32,
     /// Maximum call attempts per job.
     pub dials: u32,
@@ -79,7 +78,6 @@ pub struct LogHeader {
     pub jobs: Vec<String>,
     /// Whether the state is normalised after each action, as it is during exhaustive model
     /// checking.
-    #[doc(alias = "normalised")]
     pub tidied: bool,
     /// The maximum numbers of faults when a random walk continues from the end of the log.
     pub budget: LogBudget,

@@ -14,10 +14,6 @@ use crate::ordering::StableSort as _;
 use crate::scenario::content_hash::has_content;
 use crate::units::{Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::scenario_hours::*;
-
 /// A set of time windows that repeats every week.
 ///
 /// In all methods, `start` is the wall-clock time at which the run starts, and `Time` values are

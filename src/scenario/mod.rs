@@ -107,10 +107,6 @@ use syntax::section::{Section, SectionDescription};
 use syntax::tree::Table;
 use syntax::{explain, file, groups, mistakes, names, overrides, parsers, spelling, tree};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::scenario::*;
-
 /// A parsed scenario together with its source file.
 #[derive(Clone, Debug)]
 pub struct LoadedScenario {

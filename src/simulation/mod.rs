@@ -69,10 +69,6 @@ pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 pub(crate) use reactions::{ReactionReplay, Reactions};
 pub(crate) use state_summary::StateSummary;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::simulation::*;
-
 pub use observer::{
     CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Observer, Settlement, Step,
     Takeover, TraceEvent,

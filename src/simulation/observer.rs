@@ -22,13 +22,10 @@ pub struct Step<'a> {
     /// The input that the node handled.
     pub input: &'a Input,
     /// The random choices that the node made, in order.
-    #[doc(alias = "random_choices")]
     pub drawn: &'a [u32],
     /// The node's actions, in order.
-    #[doc(alias = "actions")]
     pub acts: &'a [DispatcherAction],
     /// The number of actions executed: all of them, unless the server crashes during the step.
-    #[doc(alias = "executed")]
     pub done: usize,
     /// `(document type, page types)` of the job that the input concerns. The document type is an
     /// index into the scenario's documents, and each page type is an index into that document's
@@ -38,7 +35,6 @@ pub struct Step<'a> {
     /// page in the document.
     pub page: u32,
     /// The encoding of the page that `page` refers to.
-    #[doc(alias = "encoding")]
     pub coding: Coding,
 }
 
@@ -60,7 +56,6 @@ pub(super) fn is_crash_point(action: &DispatcherAction) -> bool {
 /// Receives the events of a run.
 pub trait Observer {
     /// Called for every trace event.
-    #[doc(alias = "on_event")]
     fn see(&mut self, now: Time, event: &TraceEvent);
 
     /// Called when `from` sends a heartbeat over the LAN to each of `peers`. By default, reports
@@ -87,7 +82,6 @@ pub trait Observer {
 
     /// Called with a job's latency breakdown when the job settles (reaches its outcome), or at the
     /// end of the run if it is still in flight.
-    #[doc(alias = "on_latency_breakdown")]
     fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &LatencyBreakdown) {}
 
     /// Called with internal details from which faxsim derives its findings, the report of what went

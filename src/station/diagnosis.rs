@@ -32,13 +32,10 @@ pub struct ResourceStatus {
     /// The number of idle lines that the server keeps for its own clients.
     pub own_lines: u32,
     /// Total lines in service.
-    #[doc(alias = "total_lines")]
     pub lines_in_all: u32,
     /// Free disk space.
-    #[doc(alias = "free_space")]
     pub memory: Octets,
     /// Total disk capacity.
-    #[doc(alias = "capacity")]
     pub memory_in_all: Octets,
     /// The size of the job's document received so far, including the pending page.
     pub size: Octets,

@@ -50,8 +50,6 @@ pub(crate) use interface::{
     DiagnosisRequest, DocumentInfo, Environment, Event, ImagingState, ResourceReadings,
     StationEffect,
 };
-#[expect(deprecated, reason = "re-exported for downstream code")]
-pub use outages::after_start;
 pub use outages::restart_inputs;
 pub use page::PageState;
 pub use reservations::{Reservation, Reservations};
@@ -62,10 +60,6 @@ use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{CallEnd, DispatcherAction, Input, Mutant, Outbox, Output, Timer};
 use crate::systems::DynNode;
 use sorted_map::SortedMap;
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::station::*;
 
 /// A server, or the central node of the `shared-queue` policy. `K` is [`Environment::TimerKey`],
 /// and `H` is [`Environment::JobHandle`].

@@ -14,12 +14,6 @@ pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
     [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
 }
 
-/// Returns the first two inputs of [`restart_inputs`].
-#[deprecated = "use `restart_inputs`, which also reports whether the server is draining"]
-pub const fn after_start(congested: bool) -> [Input; 2] {
-    [Input::Restarted, Input::Congestion(congested)]
-}
-
 impl<W: Environment> EventContext<'_, W> {
     /// Handles a crash. The protocol node's state and the documents survive on disk. Calls,
     /// unconfirmed pages, encodings in progress, timers and reservations are lost.

@@ -12,7 +12,6 @@ use crate::units::Octets;
 pub enum PageState {
     /// Received in the call, but neither stored nor relayed.
     #[default]
-    #[doc(alias = "Pending")]
     Waits,
     /// In the storage of the server that was called.
     Stored,

@@ -16,7 +16,6 @@ use crate::units::Octets;
 #[non_exhaustive]
 pub struct Reservation {
     /// Reserved storage space.
-    #[doc(alias = "space")]
     pub room: Octets,
     /// Whether an outbound line is reserved for sending the document.
     pub to_dial: bool,

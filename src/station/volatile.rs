@@ -13,7 +13,6 @@ use crate::units::Octets;
 #[non_exhaustive]
 pub struct VolatileState<K = ()> {
     /// Reservations for peers.
-    #[doc(alias = "reservations")]
     pub promises: Reservations,
     /// Armed timers.
     pub timers: BTreeMap<Timer, K>,

@@ -6,10 +6,6 @@ use statrs::distribution::{ContinuousCDF, Normal};
 
 use super::moments::Moments;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_autocorrelation::*;
-
 /// Accumulates the squared differences between consecutive values of one or more sequences.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SuccessiveDifferences {
@@ -25,7 +21,6 @@ pub struct Correlation {
     /// each equals its predecessor.
     pub value: f64,
     /// Whether the correlation is significantly greater than zero (a one-sided test).
-    #[doc(alias = "is_significant")]
     pub is_told: bool,
 }
 

@@ -2,10 +2,6 @@
 
 use statrs::distribution::{Binomial, DiscreteCDF};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_binomial::*;
-
 /// Returns how many of `checks` independent checks may fail by chance alone, if each fails with
 /// `failure_probability`. This is the upper quantile of the binomial distribution: the smallest
 /// count that is exceeded with a probability of at most `risk`.

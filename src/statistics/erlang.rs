@@ -1,10 +1,6 @@
 //! The Erlang B (loss) and Erlang C (delay) formulas (Erlang 1917, The Post Office Electrical
 //! Engineers' Journal 10, 189-197).
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_erlang::*;
-
 /// Erlang B: returns the blocking probability of `offered` erlangs of Poisson traffic on `lines`
 /// lines, when blocked calls are cleared. Computed by recursion over the number of lines. Holds for
 /// any distribution of holding times.

@@ -6,10 +6,6 @@ use statrs::distribution::{ContinuousCDF, StudentsT};
 
 use super::moments::Moments;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_interval::*;
-
 /// The default confidence level.
 pub const DEFAULT_CONFIDENCE: f64 = 0.95;
 

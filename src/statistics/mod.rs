@@ -10,7 +10,3 @@ pub mod moments;
 pub mod quantiles;
 pub mod significance;
 pub mod warm_up;
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics::*;

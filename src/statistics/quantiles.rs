@@ -4,10 +4,6 @@
 
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_quantiles::*;
-
 /// The maximum number of values that are stored individually. When another value is added, the
 /// stored ones are moved into buckets.
 pub const MAX_EXACT_VALUES: usize = 1 << 17;

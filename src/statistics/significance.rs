@@ -3,10 +3,6 @@
 use super::interval::{self, Interval};
 use super::moments::Moments;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::statistics_significance::*;
-
 /// The result of comparing two quantities by their paired differences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PairedVerdict {
@@ -15,7 +11,6 @@ pub enum PairedVerdict {
     /// The first is significantly smaller.
     Less,
     /// No significant difference.
-    #[doc(alias = "NotSignificant")]
     NotToldApart,
     /// The two are equal in every pair of the sample.
     Same,

@@ -24,14 +24,9 @@ pub(crate) use registered::{BrokenInvariant, ProgramIdentity};
 pub use registry::{Entry, added, entries, register};
 pub(crate) use registry::{generic_entries, has_programs, register_programs};
 
-use crate::ids::ServerId;
 use crate::protocol::{
     self, Assumptions, HardenedSettings, Mutant, PropertyKind, hardened, ideal_pool, shared_queue,
 };
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::systems::*;
 
 /// The name and description of a policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +34,6 @@ pub struct PolicyInfo {
     /// The name used in scenarios.
     pub name: &'static str,
     /// A one-line description.
-    #[doc(alias = "description")]
     pub about: &'static str,
 }
 
@@ -101,7 +95,6 @@ pub(crate) fn summary_of(name: &str) -> Option<&'static str> {
 
 /// A policy with its settings: the value of a scenario's `rules` key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[doc(alias = "Policy")]
 pub enum Rules {
     /// Fax servers with no central node, which follow the given protocol.
     Servers(protocol::Rules),
@@ -207,20 +200,6 @@ impl Rules {
         }
     }
 }
-
-/// Receives the actions that a node emits while it handles one input, in order.
-#[deprecated = "nodes put their outputs into a `protocol::Outbox`"]
-pub trait Outbox {
-    /// Appends an action.
-    fn put(&mut self, act: DispatcherAction);
-
-    /// Chooses one of `n` alternatives, numbered from 0, on behalf of `node`.
-    fn choose(&mut self, node: ServerId, n: u32) -> u32;
-}
-
-/// All nodes of a simulated system.
-#[deprecated = "each server has its own `DynNode`"]
-pub type Nodes = Vec<DynNode>;
 
 #[cfg(test)]
 mod tests;

@@ -18,10 +18,6 @@ use super::spellings::{explain_comma, find_unit, unit_pattern};
 use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
 use crate::ordering::StableSort as _;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::units_text::*;
-
 /// The maximum number of decimals parsed or printed.
 const MAX_DECIMALS: usize = 24;
 
@@ -35,7 +31,6 @@ pub(crate) const SEPARATOR_PATTERN: &str = "[ \u{a0}\u{2009}\u{202f}]";
 /// A quantity that is written as a decimal number and a unit.
 pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
     /// The name of the quantity in error messages, such as "a duration".
-    #[doc(alias = "DESCRIPTION")]
     const WHAT: &'static str;
     /// A valid example for error messages.
     const EXAMPLE: &'static str;
@@ -46,7 +41,6 @@ pub trait Quantity: Copy + Ord + fmt::Display + FromStr<Err = QuantityError> {
     /// decimals, and then to the unit listed later. Zero is printed in the first unit.
     const UNITS: &'static [(&'static str, u64)];
     /// The unit to suggest when a number has none.
-    #[doc(alias = "SUGGESTED_UNIT")]
     const USUAL: &'static str;
     /// Whether a value may be written in several parts, such as "1 min 30 s".
     const IN_PARTS: bool = false;

@@ -16,10 +16,6 @@ use crate::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_expect::*;
-
 /// The result of evaluating a [`MetricClaim`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Evaluation {

@@ -19,10 +19,6 @@ use crate::record::Record;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_golden::*;
-
 /// The digest's levels of detail with their names, from coarse to fine.
 const DIGEST_LEVELS: [(&str, DigestLevel); 4] = [
     ("outcome", DigestLevel::Outcome),

@@ -12,10 +12,6 @@ use crate::protocol::Medium;
 use crate::scenario::Scenario;
 use crate::simulation::Departure;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_letters::*;
-
 /// One message in an expected sequence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpectedMessage {

@@ -13,10 +13,6 @@ use crate::protocol::hardened::{self, AnyMutant, RecordMutant};
 use crate::protocol::{Delivery, Mutant, Rules};
 use crate::scenario::{self, Overrides};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_mutants::*;
-
 /// A system in which a mutant violates an invariant, kept as small as possible so that model
 /// checking is quick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

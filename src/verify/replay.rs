@@ -18,22 +18,15 @@ use crate::systems::step_log;
 use crate::units::{Span, Time};
 use crate::verify::exemptions::{ExemptionCounts, ExemptionUses};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_replay::*;
-
 /// Observes a replay.
 pub trait ReplayObserver {
     /// Called before `action` is applied to `world`.
-    #[doc(alias = "on_action_start")]
     fn begins(&mut self, _world: &World, _action: &Action) {}
 
     /// Called for each server step within the action, with its input and outputs.
-    #[doc(alias = "on_server_step")]
     fn steps(&mut self, _server: ServerId, _input: &Input, _outputs: &[Output]) {}
 
     /// Called after the action has been applied.
-    #[doc(alias = "on_action_end")]
     fn ends(&mut self, _world: &World) {}
 }
 
@@ -58,7 +51,6 @@ pub struct SkippedLine {
     pub after: usize,
     /// The text of the most similar enabled action, if one is close. It may equal the line's own
     /// action text, if only the line's parenthesized suffix, such as `(2 of 2)`, is wrong.
-    #[doc(alias = "suggestion")]
     pub near: Option<String>,
 }
 
@@ -85,10 +77,8 @@ pub struct ReplayResult {
     /// The lines of the log that were skipped.
     pub skipped: Vec<SkippedLine>,
     /// The actions of the final run to quiescence, up to any violation.
-    #[doc(alias = "quiescence_actions")]
     pub calm: Vec<Action>,
     /// The violation, if any, and where it occurred.
-    #[doc(alias = "violation")]
     pub broken: Option<(ViolationPoint, Violation)>,
 }
 

@@ -14,10 +14,6 @@ use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_walk::*;
-
 /// The relative probability of each kind of action in a random walk. Kinds with no enabled action
 /// are ignored.
 #[derive(Clone, Copy, Debug)]

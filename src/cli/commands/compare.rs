@@ -62,7 +62,7 @@ pub(in crate::cli) struct Compare {
     set: Vec<String>,
     /// The policies to compare, separated by commas, or `all` built-in ones [default: conventional, patent, hardened, ideal-pool, the file's
     /// own and each --node]
-    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
+    #[arg(long = "policy", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// The policy that the others are compared with [default: the first]
     #[arg(long, value_name = "POLICY")]

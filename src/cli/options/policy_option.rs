@@ -14,7 +14,6 @@ const COMMANDS: [&str; 7] = ["run", "plan", "trace", "test", "fuzz", "live", "ex
 pub(in crate::cli) fn with_option(program: clap::Command) -> clap::Command {
     let option = Arg::new(ID)
         .long("policy")
-        .alias("rules")
         .value_name("POLICY")
         .value_parser(PolicyNameParser)
         .hide_possible_values(true)

@@ -24,9 +24,6 @@ pub(in crate::cli) struct ReportArguments {
     /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// Has no effect; faxsim always replaces its own unedited report
-    #[arg(long, requires = "report", hide = true)]
-    force: bool,
 }
 
 impl ReportArguments {

@@ -42,10 +42,6 @@ use crate::ids::parts::Part;
 use crate::ids::{BridgeId, LanId};
 use crate::units::{BitRate, Octets, Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network_lan_fluid::*;
-
 /// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP
 /// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
 pub const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
@@ -327,15 +323,6 @@ impl<K: Copy> FluidNetwork<K> {
         for &hop in &path.hops {
             self.resources[hop as usize]
                 .add_carried(octets_to_work(octets) * u128::from(count) * u128::from(repeats));
-        }
-    }
-
-    /// Removes one message from the batch `token` while that batch is waiting for its path to come
-    /// up. Does nothing if the batch has already been sent.
-    #[deprecated(note = "identical messages are sent as one batch")]
-    pub fn one_less(&mut self, token: u32) {
-        if let Some(message) = self.waiting.iter_mut().find(|message| message.token == token) {
-            message.count -= 1;
         }
     }
 

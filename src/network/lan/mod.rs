@@ -19,10 +19,6 @@ pub(crate) use paths::PathTable;
 use crate::ids::LanId;
 use crate::units::{BitRate, Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::network_lan::*;
-
 /// The configuration of a LAN.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LanConfig {
@@ -77,7 +73,6 @@ pub trait LanEventSink {
 
     /// Schedules `event` at time `at`. Events at the same time must be delivered in the order in
     /// which they were scheduled.
-    #[doc(alias = "schedule")]
     fn at(&mut self, at: Time, event: LanEvent) -> Self::Key;
 
     /// Cancels a pending event.

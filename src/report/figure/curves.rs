@@ -6,10 +6,6 @@ use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::{REFERENCE_STYLE, nth_style};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_figure_curves::*;
-
 /// One curve of the chart.
 #[derive(Clone, Debug)]
 pub struct Curve<'a> {
@@ -24,12 +20,10 @@ pub struct Curve<'a> {
 #[derive(Clone, Debug)]
 pub struct Axes<'a> {
     /// The x-axis title: the varied parameter, with its unit.
-    #[doc(alias = "x_title")]
     pub across: String,
     /// The x values.
     pub values: &'a [f64],
     /// The y-axis title: the metric, with its unit.
-    #[doc(alias = "y_title")]
     pub up: String,
 }
 

@@ -3,26 +3,19 @@
 use super::Size;
 use super::row_plot::{Marks, Row, RowPlot};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_figure_intervals::*;
-
 /// One row of the plot: a value with its confidence interval.
 #[derive(Clone, Debug)]
 pub struct Dot<'a> {
     /// The row's label.
     pub name: &'a str,
     /// The index of the dot's colour in the palette. It wraps around at the end of the palette.
-    #[doc(alias = "colour_index")]
     pub place: usize,
     /// The value and its confidence interval as `[value, low, high]`, or `None` if there is no
     /// data.
     pub value: Option<[f64; 3]>,
     /// The annotation shown at the end of the row.
-    #[doc(alias = "annotation")]
     pub said: &'a str,
     /// Whether the dot is filled rather than hollow.
-    #[doc(alias = "filled")]
     pub full: bool,
 }
 

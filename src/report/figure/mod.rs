@@ -32,10 +32,6 @@ pub mod topology;
 
 pub use super::chart::size::Size;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_figure::*;
-
 /// A rendered figure with its title, caption and data file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {
@@ -44,11 +40,9 @@ pub struct Figure {
     /// The figure's heading.
     pub title: String,
     /// The caption, which explains how to read the figure.
-    #[doc(alias = "caption")]
     pub reading: &'static str,
     /// The SVG document.
     pub svg: String,
     /// The name of the file that holds the plotted data.
-    #[doc(alias = "data_file")]
     pub values: &'static str,
 }

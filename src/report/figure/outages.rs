@@ -11,7 +11,6 @@ pub struct Row<'a> {
     pub name: String,
     /// The component's outages as `(failed part, start, end)`. Times are in seconds since the start
     /// of the run.
-    #[doc(alias = "outages")]
     pub broken: Vec<(&'static str, f64, f64)>,
     /// The number of documents handed over to peers in each time interval. Empty unless the
     /// component is a server.

@@ -10,10 +10,6 @@ use crate::report::chart::svg::{
 use crate::report::format;
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_figure_over_time::*;
-
 /// One time series.
 #[derive(Clone, Debug)]
 pub struct Panel<'a> {
@@ -22,16 +18,13 @@ pub struct Panel<'a> {
     /// The mean in each time interval.
     pub values: &'a [f64],
     /// The capacity, if known. A dashed line marks it if it is within the panel's range.
-    #[doc(alias = "capacity")]
     pub most: Option<f64>,
     /// The upper limit of the y axis. Use the same limit for panels that are meant to be compared.
     pub top: f64,
     /// A function that formats a value with its unit.
-    #[doc(alias = "format")]
     pub words: fn(f64) -> String,
     /// The start and end of each outage that affects this series, in seconds since the start of the
     /// run.
-    #[doc(alias = "outages")]
     pub broken: Vec<(f64, f64)>,
 }
 

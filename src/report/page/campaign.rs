@@ -13,10 +13,6 @@ use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::words::{by_count, format_thousands, pluralise};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_campaign::*;
-
 /// The name of the CSV file with the coverage counts.
 pub const COVERAGE_FILE: &str = "marks.csv";
 
@@ -32,13 +28,10 @@ pub struct Campaign<'a> {
     /// Whether a time limit or the user stopped the campaign early.
     pub stopped: bool,
     /// The number of runs that were executed a second time to check determinism.
-    #[doc(alias = "repeated")]
     pub twice: u64,
     /// The number of runs that violated an invariant.
-    #[doc(alias = "violations")]
     pub broken: usize,
     /// Each coverage point, with the number of runs that reached it.
-    #[doc(alias = "coverage")]
     pub marks: Vec<(&'static str, u32)>,
 }
 

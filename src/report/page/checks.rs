@@ -16,10 +16,6 @@ use crate::report::figure::{Figure, deviations};
 use crate::report::origin::Command;
 use crate::words::{by_count, pluralise};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_checks::*;
-
 /// The name of the CSV file with all checks.
 pub const CHECKS_FILE: &str = "checks.csv";
 

@@ -36,10 +36,6 @@ use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
 use crate::words::pluralise;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page::*;
-
 /// The file name of a report's main page.
 pub const FILE: &str = "index.html";
 

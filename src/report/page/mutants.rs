@@ -13,10 +13,6 @@ use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::words::format_thousands;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_mutants::*;
-
 /// The name of the CSV file with the results for all mutants.
 pub const MUTANTS_FILE: &str = "mutants.csv";
 
@@ -28,7 +24,6 @@ pub struct MutantResult {
     /// A description of the injected bug.
     pub fault: &'static str,
     /// The invariant that the exhaustive search found violated, or `None` if it found no violation.
-    #[doc(alias = "invariant")]
     pub law: Option<&'static str>,
     /// The number of steps in the shortest counterexample.
     pub steps: Option<usize>,

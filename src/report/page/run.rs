@@ -29,10 +29,6 @@ use crate::scenario::calendar::WEEK;
 use crate::units::Span;
 use crate::words::{by_count, format_thousands};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_run::*;
-
 /// The name of the CSV file with the time series.
 pub const TIME_SERIES_FILE: &str = "over-time.csv";
 /// The name of the CSV file with the outages.
@@ -57,7 +53,6 @@ pub struct ExpectationResult {
     /// The text of the expectation.
     pub claim: String,
     /// The observed value.
-    #[doc(alias = "observed")]
     pub seen: String,
     /// Whether the run meets the expectation.
     pub verdict: CheckVerdict,

@@ -10,10 +10,6 @@ use crate::report::figure::{Figure, curves};
 use crate::report::origin::Command;
 use crate::words::format_thousands;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_search::*;
-
 /// The name of the CSV file with the number of states by depth.
 pub const DEPTHS_FILE: &str = "depths.csv";
 
@@ -33,7 +29,6 @@ pub struct SearchSummary<'a> {
     /// Whether every reachable state was explored.
     pub is_exhausted: bool,
     /// The kinds of messages, timers and faults that never occurred.
-    #[doc(alias = "uncovered")]
     pub never: Vec<&'static str>,
 }
 

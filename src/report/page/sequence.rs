@@ -9,10 +9,6 @@ use crate::report::format;
 use crate::report::headline::Headline;
 use crate::report::origin::Command;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_sequence::*;
-
 /// The name of the SVG file with the sequence chart.
 pub const CHART_FILE: &str = "chart.svg";
 /// The name of the CSV file with the messages.
@@ -32,7 +28,6 @@ pub struct SequenceReport<'a> {
     /// The run's sequence chart as SVG.
     pub chart: &'a str,
     /// The expected sequence, if the user supplied one.
-    #[doc(alias = "expected")]
     pub described: Option<&'a ExpectedChart>,
     /// The event log, one sentence per line.
     pub story: &'a [String],

@@ -8,21 +8,14 @@ use crate::ordering::StableSort as _;
 use crate::report::invariants;
 use crate::words::capitalise;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_violation::*;
-
 /// An invariant violation and its counterexample, prepared for display.
 #[derive(Clone, Debug)]
 pub struct ViolationReport {
     /// The violated invariant, identified by a fixed sentence such as "no job is lost".
-    #[doc(alias = "invariant")]
     pub law: &'static str,
     /// A description of the violation.
-    #[doc(alias = "description")]
     pub what: String,
     /// Notes on the counterexample, such as its length, one sentence each.
-    #[doc(alias = "notes")]
     pub told: Vec<String>,
     /// The counterexample's actions and faults, one per line.
     pub actions: Vec<String>,

@@ -16,10 +16,6 @@ use super::chart::svg::{self, standalone_svg};
 use super::format::{Timestamp, display_width};
 use super::sequence::MarkKind;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_sequence_svg::*;
-
 /// The contents of a sequence chart.
 #[derive(Clone, Copy, Debug)]
 pub struct SequenceChart<'a> {
@@ -70,7 +66,6 @@ pub struct Arrow {
     /// The single letter that abbreviates the message type in traces.
     pub letter: char,
     /// The label that describes the message.
-    #[doc(alias = "label")]
     pub words: String,
     /// Whether the message is sent over the PSTN.
     pub pstn: bool,
@@ -90,7 +85,6 @@ impl Arrow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ArrowEnd {
     /// The arrow is horizontal, regardless of when the message arrives.
-    #[doc(alias = "Horizontal")]
     Level,
     /// The message arrives in the row with this index.
     Arrives(usize),

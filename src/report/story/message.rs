@@ -18,7 +18,6 @@ pub enum ContinueReason {
     /// The receiver of the message should keep its second copy.
     Copy,
     /// The sender of the message is still waiting for the document.
-    #[doc(alias = "InTransit")]
     OnItsWay,
 }
 
@@ -81,7 +80,6 @@ pub enum MessageKind<'a> {
     /// The sender has stored the whole document that was handed over for the given purpose.
     Stored(HandoverPurpose),
     /// Arrival notification: a server notifies a terminal of a received document.
-    #[doc(alias = "ArrivalNotification")]
     HasCome,
     /// A terminal requests the image of a received fax.
     Request,
@@ -109,7 +107,6 @@ pub enum MessageKind<'a> {
     /// document is one that goes to several recipients, one after another.
     Read,
     /// A message defined by a custom protocol, whose meaning the story does not know.
-    #[doc(alias = "Custom")]
     Own,
 }
 
@@ -121,7 +118,6 @@ pub struct StoryMessage<'a> {
     /// The number of the job that the message concerns, or 0 if a custom message concerns none.
     pub job: u32,
     /// The kind of message.
-    #[doc(alias = "kind")]
     pub what: MessageKind<'a>,
     /// The single letter that abbreviates the message type in traces.
     pub letter: char,
@@ -132,7 +128,6 @@ pub struct StoryMessage<'a> {
     /// pages.
     pub header_only: bool,
     /// Whether the message is sent over the PSTN rather than the LAN.
-    #[doc(alias = "pstn")]
     pub public_line: bool,
 }
 

@@ -32,10 +32,6 @@ use super::format::{self, Timestamp};
 use crate::units::{Span, Time};
 use crate::words::join_with_and;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_story::*;
-
 /// Width of a timestamp in characters. Timestamps are in seconds, so this is enough for about
 /// eleven days.
 const TIMESTAMP_WIDTH: usize = 12;

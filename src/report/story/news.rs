@@ -87,13 +87,10 @@ pub enum JobEvent<'a> {
     /// The job is accepted, and its submitter has been notified.
     Accepted(&'a str),
     /// No peer can help with the job.
-    #[doc(alias = "NoPeerAvailable")]
     Unhelped(&'a str),
     /// Resources are reserved for a peer's job: `(server, resources, requester)`.
-    #[doc(alias = "Reserved")]
     SetAside(&'a str, Vec<Part>, &'a str),
     /// An unused reservation is released: `(server, requester)`.
-    #[doc(alias = "Released")]
     FreeAgain(&'a str, &'a str),
     /// A transfer between servers is aborted: `(from, to)`.
     TransferBroken(&'a str, &'a str),
@@ -121,21 +118,17 @@ pub enum JobEvent<'a> {
     /// A message about the job is duplicated: `(from, to, letter)`.
     MessageTwice(&'a str, &'a str, char),
     /// The acknowledgement of a message is lost: `(from, to)` of the original message.
-    #[doc(alias = "AcknowledgementLost")]
     TakenUnheard(&'a str, &'a str),
     /// The calling facsimile stops redialling.
     GivenUpCalling,
     /// A timer for the job expires: `(server, timer description)`.
-    #[doc(alias = "TimerExpired")]
     TimerOver(&'a str, &'static str),
     /// The fax is delivered a second time, or its result is reported a second time.
-    #[doc(alias = "Duplicated")]
     Doubled,
     /// The job reaches its final outcome: `(outcome, seconds since the job was offered)`.
     Settled(JobEnd, f64),
     /// The job's time breakdown: `(times, reason)`. `times` holds `(cause, seconds)`, largest
     /// first. `reason` says why the job was not delivered, and is `None` if it was.
-    #[doc(alias = "TimeBreakdown")]
     Reckoned(Vec<(&'static str, f64)>, Option<&'static str>),
 }
 
@@ -307,7 +300,6 @@ pub enum Reachability {
     /// The peer is reachable over the LAN.
     Lan,
     /// The peer is reachable only over the PSTN.
-    #[doc(alias = "Pstn")]
     PublicLine,
     /// The peer is unreachable and presumed dead.
     Dead,
@@ -335,7 +327,6 @@ pub enum NetworkEvent<'a> {
     /// `(server, queue, count)`.
     CanTake(&'a str, &'a str, u32),
     /// The shared queue has restarted and queries a server's capacity: `(queue, server)`.
-    #[doc(alias = "CapacityQuery")]
     AsksWhat(&'a str, &'a str),
     /// A poll for the documents received for a terminal (a client PC): `(from, to, terminal)`.
     /// `from` is the terminal itself or a server that forwards its poll; `to` is a server or the
@@ -354,12 +345,10 @@ pub enum NetworkEvent<'a> {
     /// A message that concerns no job is duplicated: `(from, to, letter)`.
     MessageTwice(&'a str, &'a str, char),
     /// A timer expires: `(server, timer description)`.
-    #[doc(alias = "TimerExpired")]
     TimerOver(&'a str, &'static str),
     /// A server has received nothing from a peer for too long: `(server, peer)`.
     Silence(&'a str, &'a str),
     /// An invariant is violated. The text names the invariant and describes the violation.
-    #[doc(alias = "InvariantViolated")]
     LawBroken(&'a str),
     /// The warm-up is over.
     WarmUpOver,

@@ -124,7 +124,6 @@ fn check_expectation(
 #[derive(Clone, Debug, PartialEq)]
 pub struct MetricClaim {
     /// The name of the metric, including any prefix such as a server name.
-    #[doc(alias = "metric")]
     pub measure: String,
     /// The unit of the metric: `1` (dimensionless), `s`, `B` or `erlang`.
     pub unit: &'static str,
@@ -196,7 +195,6 @@ pub enum Comparison {
     /// `!=`
     Unequal,
     /// `~`: equal within sampling error.
-    #[doc(alias = "approximately_equal")]
     Agrees,
 }
 

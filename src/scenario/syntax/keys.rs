@@ -21,7 +21,6 @@ pub struct ScenarioKey {
     /// Whether the key is required.
     pub required: bool,
     /// The description of the key.
-    #[doc(alias = "description")]
     pub about: String,
 }
 

@@ -26,10 +26,8 @@ pub struct JobFacts<'s> {
     /// Whether the sending terminal still holds the document.
     pub is_kept: bool,
     /// The holders: the servers that store a complete copy.
-    #[doc(alias = "holders")]
     pub whole_at: &'s [ServerId],
     /// Whether the document is being transferred from one server to another.
-    #[doc(alias = "in_handover")]
     pub moves: bool,
     /// The number of times the fax has been delivered.
     pub deliveries: u32,
@@ -71,7 +69,6 @@ pub struct ServerFacts {
     /// The disk space in use.
     pub stored: Octets,
     /// Whether the server has reserved a line or disk space for a peer.
-    #[doc(alias = "has_reservations")]
     pub sets_aside: bool,
 }
 

@@ -30,10 +30,6 @@ use peaks::PeakPlanners;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::what_if::*;
-
 /// A request from the page's script.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "do", rename_all = "lowercase")]

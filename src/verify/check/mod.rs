@@ -38,10 +38,6 @@ use super::world::{FIRST_START, START_CLOCK, Setting};
 use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_check::*;
-
 /// Resource limits for a search.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
@@ -67,10 +63,8 @@ pub struct Report {
     /// Memory used by the visited-state table and the graph, in octets.
     pub octets: usize,
     /// Coverage: the kinds of messages, timers and faults that occurred.
-    #[doc(alias = "coverage")]
     pub reached: ActionCoverage,
     /// Counterexamples: the shortest one for each violated invariant, sorted by length.
-    #[doc(alias = "counterexamples")]
     pub broken: Vec<CounterexampleTrace>,
 }
 

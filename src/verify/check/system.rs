@@ -99,7 +99,6 @@ pub struct Reductions {
     /// Dead-variable reduction: clears state that can no longer affect behaviour.
     pub dead: bool,
     /// Symmetry reduction: swaps servers that differ only in their IDs.
-    #[doc(alias = "symmetry")]
     pub exchange: bool,
 }
 

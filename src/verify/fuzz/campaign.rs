@@ -13,10 +13,6 @@ use crate::scenario::ScenarioError;
 use crate::verify::invariants::{NO_CRASH, Violation};
 use crate::verify::own_marks::OwnMarks;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_campaign::*;
-
 /// A passing run is repeated to check determinism if its seed is a multiple of this. Failing runs
 /// are always repeated, and so are a custom protocol's first runs, however short the campaign.
 const REPEAT_INTERVAL: u64 = 8;
@@ -37,7 +33,6 @@ pub struct CampaignConfig {
     /// The number of threads. It affects only the running time, not the results.
     pub threads: NonZeroUsize,
     /// Whether to stop at the first run that violates an invariant.
-    #[doc(alias = "fail_fast")]
     pub only_first: bool,
 }
 
@@ -47,13 +42,10 @@ pub struct CampaignResult {
     /// The number of runs made, with consecutive seeds.
     pub runs: u64,
     /// The number of runs that were repeated to check determinism.
-    #[doc(alias = "repeated")]
     pub twice: u64,
     /// Coverage: the number of runs that reached each coverage point.
-    #[doc(alias = "coverage")]
     pub marks: CoverageCounts,
     /// Violations: the seed and violation of each failing run, in seed order.
-    #[doc(alias = "violations")]
     pub broken: Vec<(u64, Violation)>,
 }
 

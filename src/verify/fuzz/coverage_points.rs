@@ -11,10 +11,6 @@ use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, Tra
 use crate::units::{Span, Time};
 use crate::verify::exemptions::ExemptionCounts;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_coverage_points::*;
-
 /// Defines the enum of coverage points and their names.
 macro_rules! coverage_points {
     ($($point:ident = $name:literal,)*) => {

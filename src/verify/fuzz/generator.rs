@@ -16,10 +16,6 @@ use crate::scenario::{Scenario, ScenarioError};
 use crate::systems::Rules;
 use crate::units::{Span, Time};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_generator::*;
-
 /// The simulated time allowed for a run, which ends earlier if it becomes quiescent: two hours for
 /// the plan's actions, plus the stall timeout. A run is extended if its actions take longer.
 const RUN_LENGTH: Span =

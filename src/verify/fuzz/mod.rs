@@ -32,7 +32,3 @@ mod tests;
 pub mod trial;
 
 pub use observer::InvariantObserver;
-
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz::*;

@@ -27,7 +27,6 @@ pub struct InvariantObserver {
     /// The number of disk failures so far.
     pub storages_failed: u32,
     /// Whether delivery is at-least-once, so that a document in doubt may be sent again.
-    #[doc(alias = "at_least_once")]
     pub may_doubt: bool,
     /// The jobs whose delivery status a server could not determine.
     pub in_doubt: BTreeSet<JobId>,
@@ -36,7 +35,6 @@ pub struct InvariantObserver {
     /// The first job that was lost.
     pub lost: Option<JobId>,
     /// The first false failure detection: the server, and the live peer that it declared dead.
-    #[doc(alias = "falsely_declared_dead")]
     pub buried: Option<(ServerId, ServerId)>,
     coverage: CoverageTracker,
     pub(super) ledger: CallLedger,

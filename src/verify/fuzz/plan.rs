@@ -11,10 +11,6 @@ use super::omissions::Omissions;
 use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_plan::*;
-
 /// The network to which plans are applied: a scenario without its traffic and faults.
 #[derive(Clone, Debug)]
 pub struct BaseNetwork {

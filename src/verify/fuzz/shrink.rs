@@ -7,10 +7,6 @@ use toml::{Table, Value};
 use super::plan::{BaseNetwork, FuzzPlan};
 use super::trial::{self, TrialResult};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_shrink::*;
-
 /// A plan with the result of its run. Normally the run violates an invariant.
 #[derive(Clone, Debug)]
 pub struct Counterexample {

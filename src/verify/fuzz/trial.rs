@@ -19,10 +19,6 @@ use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 use crate::verify::own_marks::OwnMarks;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_trial::*;
-
 /// A run in which no job settles for this long is stuck. This is longer than any timeout in a
 /// network.
 pub(super) const STALL_TIMEOUT: Span = Span::from_secs(9 * 3_600);
@@ -39,10 +35,8 @@ const LONGEST_RUN: Span = Span::from_secs(20 * 365 * 86_400);
 #[derive(Clone, Debug, Default)]
 pub struct TrialResult {
     /// The coverage points that the run hit.
-    #[doc(alias = "coverage")]
     pub marks: CoverageCounts,
     /// The first invariant violation, if any.
-    #[doc(alias = "violation")]
     pub broken: Option<Violation>,
     /// The time at which the run ended.
     pub end: Time,

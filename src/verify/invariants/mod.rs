@@ -20,18 +20,12 @@ use crate::systems::crash::Crash;
 use crate::systems::{BrokenInvariant, Rules};
 use crate::verify::exemptions::ExemptionUses;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_invariants::*;
-
 /// A violated invariant and a description of the violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// The name of the invariant.
-    #[doc(alias = "invariant")]
     pub law: &'static str,
     /// A description of the violation.
-    #[doc(alias = "description")]
     pub what: String,
 }
 

@@ -16,10 +16,6 @@ use super::world::{Action, Budget, JobSpec, Setting};
 use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
 use crate::units::Span;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_log::*;
-
 /// The initial conditions of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogStart {
@@ -28,7 +24,6 @@ pub struct LogStart {
     pub setting: Setting,
     /// Whether state-space reductions are applied after each action, as they are during model
     /// checking.
-    #[doc(alias = "reduced")]
     pub tidied: bool,
 }
 

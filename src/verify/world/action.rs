@@ -55,7 +55,6 @@ pub enum Action {
     /// A message is lost.
     Lose(Envelope),
     /// A message is duplicated.
-    #[doc(alias = "Duplicate")]
     Double(Envelope),
     /// A transfer of a document between two servers starts arriving at its receiver.
     Begin(TransferKey),
@@ -63,7 +62,6 @@ pub enum Action {
     /// call relays it there.
     Pass(TransferKey),
     /// A transfer completes.
-    #[doc(alias = "CompleteTransfer")]
     Carry(TransferKey),
     /// A transfer is aborted.
     Break(TransferKey),
@@ -75,7 +73,6 @@ pub enum Action {
     /// its idle lines for its own clients instead of offering them.
     KeepLines(ServerId, Diagnosis),
     /// Image processing finishes encoding or decoding a document.
-    #[doc(alias = "Encode")]
     Code(ServerId, JobId),
     /// A server dials for a fax that was queued behind the server's earlier call to the same
     /// number.
@@ -89,7 +86,6 @@ pub enum Action {
     /// A timer fires.
     Elapse(ServerId, Timer),
     /// A server crashes.
-    #[doc(alias = "Crash")]
     Stop(ServerId),
     /// A server crashes at the given point in the next action, or after that action if the point is
     /// not reached.
@@ -149,7 +145,6 @@ pub enum ActionKind {
     Fault,
     /// A recovery: a part is repaired, a server restarts, resumes or returns to service, or
     /// congestion ends.
-    #[doc(alias = "Recovery")]
     Cure,
 }
 

@@ -38,10 +38,6 @@ pub(crate) use deadlines::{START_CLOCK, TimerOrder, WAIT};
 pub(crate) use first_start::FIRST_START;
 pub(in crate::verify) use first_start::StartingWorld;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_world::*;
-
 pub(in crate::verify) use dial_log::DialViolation;
 pub use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
 pub use job_spec::JobSpec;

@@ -30,11 +30,9 @@ pub struct Budget {
     /// Lost messages, broken transfers and failed calls.
     pub losses: u32,
     /// Duplicated messages.
-    #[doc(alias = "duplicates")]
     pub doubles: u32,
     /// Server crashes from which the server can restart. Pauses, in which a server freezes for a
     /// while, also count.
-    #[doc(alias = "crashes")]
     pub stops: u32,
     /// Permanent server failures.
     pub deaths: u32,

@@ -232,7 +232,7 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
         "compare",
         "tests/fixtures/ten-servers.toml",
         &[
-            "--rules",
+            "--policy",
             "seed,hardened/least-loaded,hardened/most-free",
             "--replications",
             "2",
@@ -243,13 +243,13 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
     (
         "compare",
         "tests/scenarios/reference/O02-erlang-b-5-lines.toml",
-        &["--rules", "conventional", "--vary", "calls.rate=1..6 /min", "--metric", "blocked"],
+        &["--policy", "conventional", "--vary", "calls.rate=1..6 /min", "--metric", "blocked"],
     ),
     ("test", "scenarios/seed", &["--full"]),
     ("fuzz", "tests/fixtures/ten-servers.toml", &["--runs", "1"]),
     ("fuzz", "scenarios/office-1993.toml", &["--set", "rules=hardened", "--runs", "100"]),
-    ("check", "--rules=seed", &["--max-states", "5"]),
-    ("check", "--rules=conventional", &["--servers", "1"]),
+    ("check", "--policy=seed", &["--max-states", "5"]),
+    ("check", "--policy=conventional", &["--servers", "1"]),
 ];
 
 #[test]

@@ -1,7 +1,5 @@
-//! Tests that the programs and files of earlier releases keep working.
+//! Tests that the files of earlier releases still open.
 
-#[path = "../../compat/public_paths.rs"]
-mod public_paths;
 mod releases;
 mod revisions;
 mod stored;

@@ -1,6 +1,4 @@
-//! Backward compatibility: programs written against each released commit still compile and run, and
-//! the files that each release wrote can still be read. `tests/stored/README.md` describes the
-//! files.
+//! The files that each release wrote can still be read. `tests/stored/README.md` describes them.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -177,7 +175,8 @@ fn studies_are_merged_to_the_same_results() {
 fn study_gives_the_default_metrics_from_its_saved_runs() {
     let files = ReleaseFiles::new("852759ee");
     let journal = files.read("study/journal-0-of-1.csv");
-    files.faxsim("compare site.toml --rules conventional,hardened --replications 2 --out study", 0);
+    files
+        .faxsim("compare site.toml --policy conventional,hardened --replications 2 --out study", 0);
     assert!(files.read("study/runs.csv").contains(",undelivered,0"));
     assert_eq!(files.read("study/journal-0-of-1.csv"), journal);
 }
@@ -187,7 +186,7 @@ fn study_gives_the_default_metrics_from_its_saved_runs() {
 /// more. It refuses to extend a study that records an older revision, or that it cannot reproduce.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
-    let extend_command = "compare site.toml --rules conventional,hardened --metric delivered --replications 3 --out study";
+    let extend_command = "compare site.toml --policy conventional,hardened --metric delivered --replications 3 --out study";
     for files in releases() {
         let revision = files.json("study/study.json")["revision"].as_u64();
         // The runs of `ce3e518` record no revision, but their LAN sessions sent one message at a time.
@@ -342,7 +341,7 @@ fn commands_with_saved_answers() -> [String; 9] {
     let compare = "--replications 2 --metric delivered";
     let failover = "--for 1\u{a0}h --replications 2";
     [
-        format!("compare site.toml --rules conventional,hardened {compare} --out study"),
+        format!("compare site.toml --policy conventional,hardened {compare} --out study"),
         format!("compare busy.toml larger.toml {compare} --out two-files"),
         format!("plan busy.toml --choose fax.lines=1..3 {plan} --out plan"),
         format!("plan busy.toml {plan} {growth} --out capacity"),
@@ -449,7 +448,7 @@ fn released_searches_start_again_for_another_request_or_if_unfinished() {
 #[test]
 fn study_of_478abab4_opens_with_the_default_metrics_of_its_time() {
     let files = ReleaseFiles::new("478abab4");
-    let command = "compare site.toml --rules conventional,hardened --replications 2 --out study";
+    let command = "compare site.toml --policy conventional,hardened --replications 2 --out study";
     let printed = files.faxsim(&format!("{command} --format csv"), 0);
     let last_row = printed.lines().rfind(|line| line.starts_with("as it is,")).unwrap();
     assert!(last_row.contains(",undelivered,"), "{printed}");
@@ -617,86 +616,6 @@ fn truncated_journal_of_an_earlier_revision_is_a_failure() {
     let first_lines: String = journal.split_inclusive('\n').take(2).collect();
     fs::write(files.path(name), first_lines).unwrap();
     files.faxsim("replay live", 1);
-}
-
-#[test]
-fn program_written_for_bd33768_prints_the_same_output() {
-    let printed =
-        ReleaseFiles::new("bd33768").run(&programs::example("compat-bd33768"), "site.toml", 0);
-    // The expected output comes from the same program built against that commit's library.
-    assert_eq!(
-        printed,
-        fs::read_to_string(repository().join("tests/compat/bd33768.txt"))
-            .expect("the expected output is readable")
-    );
-}
-
-#[test]
-fn wrapper_written_for_ce3e518_matches_the_wrapped_protocol() {
-    let files = ReleaseFiles::new("ce3e518");
-    fs::copy(repository().join("scenarios/office-1993.toml"), files.path("office.toml"))
-        .expect("the file can be copied");
-    // The example registers its wrapper around `hardened` as the policy `mine`.
-    for policy in ["mine", "hardened"] {
-        let command_line = format!("run office.toml --set rules={policy} --out {policy}");
-        files.run(&programs::example("compat-ce3e518"), &command_line, 0);
-    }
-    for table in ["jobs.csv", "metrics.csv"] {
-        let [wrapper, built_in] =
-            ["mine", "hardened"].map(|it| files.read(&format!("{it}/{table}")));
-        assert!(wrapper == built_in, "{table} differs");
-    }
-    files.run(&programs::example("compat-ce3e518"), "check --rules mine --losses 0", 0);
-}
-
-#[test]
-fn protocol_written_for_46c1795_can_be_run_and_checked() {
-    let (files, program) = (ReleaseFiles::new("46c1795"), programs::example("compat-46c1795"));
-    files.run(&program, "run site.toml --set rules=ring --out ring", 0);
-    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
-    // The example's protocol, `ring`, has a deliberate bug, which the model checker must find.
-    files.run(&program, "check --rules ring", 1);
-}
-
-#[test]
-fn protocol_written_for_69334d15_can_be_run_and_checked() {
-    let (files, program) = (ReleaseFiles::new("69334d15"), programs::example("compat-69334d15"));
-    let command_line = "run site.toml --set rules=ring --set front.faxes-per-call=2 --out ring";
-    files.run(&program, command_line, 0);
-    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
-    files.run(&program, "check --rules ring", 1);
-}
-
-#[test]
-fn protocol_written_for_980094f6_can_be_run_and_checked() {
-    assert_ring_can_be_run_and_checked("980094f6");
-}
-
-#[test]
-fn protocol_written_for_852759ee_can_be_run_and_checked() {
-    assert_ring_can_be_run_and_checked("852759ee");
-}
-
-#[test]
-fn analysis_program_written_for_478abab4_gets_the_known_answers() {
-    let printed = ReleaseFiles::new("478abab4").run(&programs::example("compat-478abab4"), "", 0);
-    let expected = [
-        "takeovers: 1",
-        "takeovers: 0",
-        "lines: 3",
-        "site: Some(No)",
-        "without fax: Some(No)",
-        "proposal: Yes",
-    ];
-    assert_eq!(printed.lines().collect::<Vec<_>>(), expected);
-}
-
-fn assert_ring_can_be_run_and_checked(release: &'static str) {
-    let files = ReleaseFiles::new(release);
-    let program = programs::example(&format!("compat-{release}"));
-    files.run(&program, "run ring.toml --out ring", 0);
-    assert_eq!([files.metric("ring", "delivered"), files.metric("ring", "takeovers")], ["3", "1"]);
-    files.run(&program, "check --rules ring", 1);
 }
 
 #[test]

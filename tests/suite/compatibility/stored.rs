@@ -46,9 +46,10 @@ fn scenario_matches_its_golden_record() {
 #[test]
 fn study_resumes_from_its_folder() {
     let folder = copy_stored_files();
-    let mut args = "compare clinic.toml --rules conventional,hardened --replications 3 --out study"
-        .split_whitespace()
-        .collect::<Vec<_>>();
+    let mut args =
+        "compare clinic.toml --policy conventional,hardened --replications 3 --out study"
+            .split_whitespace()
+            .collect::<Vec<_>>();
     args.extend(["--metric", "delivered,delivery_time.mean"]);
     let assert_unchanged = || {
         for name in ["runs.csv", "summary.csv"] {
@@ -77,7 +78,7 @@ fn study_resumes_from_its_folder() {
 fn finished_study_reports_recorded_metrics_without_rerunning() {
     let folder = copy_stored_files();
     let args =
-        "compare clinic.toml --rules conventional,hardened --replications 3 --out study --metric";
+        "compare clinic.toml --policy conventional,hardened --replications 3 --out study --metric";
     let args_for = |metric| args.split_whitespace().chain([metric]).collect::<Vec<_>>();
     let journal = || {
         fs::read_to_string(folder.path().join("study/journal-0-of-1.csv"))
@@ -95,7 +96,7 @@ fn finished_study_reports_recorded_metrics_without_rerunning() {
 /// Returns the arguments that created the stored study, but with the given number of
 /// `replications`.
 fn study_args(replications: &str) -> Vec<&str> {
-    let args = "compare clinic.toml --rules conventional,hardened --metric delivered,delivery_time.mean \
+    let args = "compare clinic.toml --policy conventional,hardened --metric delivered,delivery_time.mean \
                  --out study --replications";
     args.split_whitespace().chain([replications]).collect()
 }

@@ -1,6 +1,6 @@
 //! Enforces the layered architecture by scanning the source text: which module may use which other.
-//! Each folder of `sizing` counts as a module of its own. Also restricts uses of the `compat` module,
-//! and checks that protocol code avoids sources of nondeterminism. Comments are ignored.
+//! Each folder of `sizing` counts as a module of its own. Also checks
+//! that protocol code avoids sources of nondeterminism. Comments are ignored.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -519,7 +519,7 @@ fn every_module_is_assigned_to_a_layer() {
     let listed: BTreeSet<_> = LAYERS.iter().map(|(module, _)| (*module).to_owned()).collect();
     let unlisted: Vec<_> = modules
         .difference(&listed)
-        .filter(|module| !["lib", "compat", "tests", "sizing"].contains(&module.as_str()))
+        .filter(|module| !["lib", "tests", "sizing"].contains(&module.as_str()))
         .collect();
     assert!(unlisted.is_empty(), "{unlisted:?}: add these modules to LAYERS");
     let stale: Vec<_> = listed.difference(&modules).collect();
@@ -587,36 +587,6 @@ fn searches_do_no_io() {
         }
     }
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
-}
-
-/// `compat` holds the former names of public items. Other modules may re-export those names, but
-/// must not use them.
-#[test]
-fn compat_is_only_re_exported() {
-    let is_re_export = |line: &str| {
-        let module =
-            line.strip_prefix("pub use crate::compat::").and_then(|it| it.strip_suffix("::*;"));
-        module.is_some_and(|module| leading_identifier(module) == module)
-    };
-    let (mut re_exports, mut violations) = (0, Vec::new());
-    for SourceFile { path: file_path, module, text, .. } in read_sources() {
-        for (index, line) in text.lines().map(str::trim).enumerate() {
-            let mut identifiers = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
-            let is_declaration = module == "lib" && line == "mod compat;";
-            if is_re_export(line) {
-                re_exports += 1;
-            } else if module != "compat" && !is_declaration && identifiers.any(|it| it == "compat")
-            {
-                violations.push(format!("{file_path}:{}: {line}", index + 1));
-            }
-        }
-    }
-    assert!(re_exports > 0, "the re-exports are found");
-    assert!(
-        violations.is_empty(),
-        "only `pub use crate::compat::MODULE::*;` may refer to `compat`\n{}",
-        violations.join("\n")
-    );
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn published_fuzzing_of_the_patent() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_model_checking_of_the_patent() {
-    generate_and_publish(&["check", "--rules", "seed"], 1, "reports/seed-search");
+    generate_and_publish(&["check", "--policy", "seed"], 1, "reports/seed-search");
 }
 
 /// Runs `faxsim mutants` in full: both the model checker and the fuzzer must find every mutant (a

@@ -44,7 +44,7 @@ fn stop_passing_on_ignored_signals() {
     }
 }
 
-/// Returns the path of an example's executable, or that of a program in `tests/compat`.
+/// Returns the path of an example's executable.
 pub(crate) fn example(name: &str) -> PathBuf {
     static FOLDER: LazyLock<PathBuf> = LazyLock::new(|| build("--examples").join("examples"));
     FOLDER.join(name).with_extension(env::consts::EXE_EXTENSION)

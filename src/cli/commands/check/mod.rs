@@ -86,7 +86,7 @@ pub(in crate::cli) struct Check {
     #[arg(long, value_name = "N")]
     losses: Option<u8>,
     /// Policy of all servers [default: that of the only --node, or else hardened]
-    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_parser = PolicyNameParser)]
+    #[arg(long = "policy", value_name = "POLICY", value_parser = PolicyNameParser)]
     rules: Option<String>,
     /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]

@@ -102,7 +102,7 @@ struct AnalysisOptions {
     #[arg(long)]
     pairs: bool,
     /// Compare these policies, separated by commas, or `all` built-in ones but ideal-pool. Details and remedies are for the first
-    #[arg(long = "policy", alias = "rules", value_name = "POLICY", value_delimiter = ',')]
+    #[arg(long = "policy", value_name = "POLICY", value_delimiter = ',')]
     rules: Vec<String>,
     /// A target that must hold during each outage, as for `faxsim plan`; repeatable. Replaces the scenario's
     /// `targets`. Default: 99 % of incoming calls are answered, 95 % of outgoing faxes are delivered within 10 minutes,

@@ -81,9 +81,6 @@ pub(in crate::cli) struct Run {
     /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// Has no effect; faxsim always replaces its own unedited files
-    #[arg(long, requires = "place", hide = true)]
-    force: bool,
 }
 
 impl Run {

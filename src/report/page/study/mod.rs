@@ -30,10 +30,6 @@ use crate::report::metric_labels::{direction_hint, metric_heading};
 use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::report_page_study::*;
-
 /// The origin of a study, as stated on its page.
 #[derive(Clone, Debug)]
 pub struct StudyProvenance {
@@ -46,7 +42,6 @@ pub struct StudyProvenance {
     /// The BLAKE3 hash of the scenario file.
     pub blake3: String,
     /// The number of replications that were run for each variation, as text to display.
-    #[doc(alias = "replications")]
     pub made: String,
 }
 

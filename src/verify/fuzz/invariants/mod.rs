@@ -28,10 +28,6 @@ use crate::verify::invariants::{
 };
 use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 
-#[doc(hidden)]
-#[deprecated]
-pub use crate::compat::verify_fuzz_invariants::*;
-
 const CLIENT_IS_TOLD: &str = "every client is told in the end";
 
 /// Checks the invariants of one job. This runs after every event, so the checks are

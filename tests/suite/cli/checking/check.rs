@@ -50,7 +50,7 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
     // `seed` is the patent's policy, which violates invariants early in this large search. `--room`
     // is the disk capacity in pages.
     let options = [
-        "--rules",
+        "--policy",
         "seed",
         "--servers",
         "4",
@@ -79,7 +79,7 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
 
 #[test]
 fn search_without_violations_reports_success() {
-    let small_search = "check --rules hardened --servers 1 --faxes 1 --faults 0 --losses 0";
+    let small_search = "check --policy hardened --servers 1 --faxes 1 --faults 0 --losses 0";
     let stdout = TestDir::new(OFFICE).faxsim(small_search).expect_success();
     assert!(stdout.starts_with("No invariant is violated.\n"), "{stdout}");
 }

@@ -25,7 +25,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     let dir = TestDir::new(OFFICE);
     let stdout = dir
         .run_example(
-            "compare office.toml --rules hardened,ring --replications 2 --metric takeovers --format csv",
+            "compare office.toml --policy hardened,ring --replications 2 --metric takeovers --format csv",
         )
         .expect_success();
     assert!(stdout.contains(",ring,takeovers,1,2,1,"), "{stdout}");
@@ -124,7 +124,7 @@ fn peer_lists_may_be_asymmetric() {
 #[test]
 fn check_finds_the_bug_and_replay_renders_it() {
     let dir = TestDir::new(OFFICE);
-    let check_output = dir.run_example("check --rules ring --out found");
+    let check_output = dir.run_example("check --policy ring --out found");
     assert_eq!(check_output.code, 1, "{check_output:?}");
     let log_path = dir.path("found/ring-no-job-is-lost.log");
     let text = fs::read_to_string(&log_path).unwrap();
@@ -139,7 +139,7 @@ fn check_finds_the_bug_and_replay_renders_it() {
     assert!(chart.stdout.starts_with("<svg"), "{chart:?}");
     // Overridden settings are recorded in the log.
     let check_output =
-        dir.run_example("check --rules ring --set settings.ring.queue=1 --out other");
+        dir.run_example("check --policy ring --set settings.ring.queue=1 --out other");
     assert_eq!(check_output.code, 1, "{check_output:?}");
     let text = fs::read_to_string(dir.path("other/ring-no-job-is-lost.log")).unwrap();
     assert!(text.contains("\nsettings.ring.queue = 1\n"), "{text}");
@@ -189,14 +189,14 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
     };
     fs::copy(repository().join("Cargo.lock"), dir.path("mine/Cargo.lock")).unwrap();
     let compared =
-        cargo_run("compare ../office.toml --rules my-ring,hardened --replications 2 --format csv");
+        cargo_run("compare ../office.toml --policy my-ring,hardened --replications 2 --format csv");
     assert!(compared.stdout.contains("my-ring"), "{compared:?}");
-    assert_eq!(cargo_run("check --rules my-ring").code, 1);
+    assert_eq!(cargo_run("check --policy my-ring").code, 1);
     let main_path = dir.path("mine/src/main.rs");
     let text = fs::read_to_string(&main_path).unwrap();
     fs::write(&main_path, apply_documented_fix(&text, "src/main.rs")).unwrap();
-    assert_eq!(cargo_run("check --rules my-ring").code, 0);
-    assert_eq!(cargo_run("check --rules my-ring --faults 2 --losses 0").code, 0);
+    assert_eq!(cargo_run("check --policy my-ring").code, 0);
+    assert_eq!(cargo_run("check --policy my-ring --faults 2 --losses 0").code, 0);
     let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
     assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }

@@ -42,7 +42,7 @@ fn only_the_hardened_policy_has_mutants() {
     let dir = TestDir::new(OFFICE);
     for option in ["--mutant sent-again", "--copies 2", "--delivery at-most-once"] {
         // `seed` is the name of the patent's policy.
-        let stderr = dir.faxsim(&format!("check --rules seed {option}")).expect_error(2);
+        let stderr = dir.faxsim(&format!("check --policy seed {option}")).expect_error(2);
         assert!(stderr.ends_with("only to `hardened`, not to `seed`\n"), "{stderr}");
     }
     let stderr = dir.faxsim("check --mutant send-again").expect_error(2);

@@ -21,7 +21,7 @@ const LOG_PATH: &str = "found/seed-every-job-comes-to-an-end.log";
 /// violations, and returns the test directory. The logs are in its folder `found`.
 fn dir_with_logs(options: &str, violation_count: usize) -> TestDir {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim(&format!("check --rules seed --out found {options}"));
+    let output = dir.faxsim(&format!("check --policy seed --out found {options}"));
     let expected = match violation_count {
         1 => "error: an invariant is violated\n".to_owned(),
         _ => format!("error: {violation_count} invariants are violated\n"),
@@ -76,9 +76,9 @@ fn replay_reproduces_each_violation_found_by_check() {
 #[test]
 fn shared_queue_counterexample_chart_includes_the_queue() {
     let dir = TestDir::new(OFFICE);
-    let command_line = "check --rules shared-queue --faults 0 --servers 1 --out found";
+    let command_line = "check --policy shared-queue --faults 0 --servers 1 --out found";
     dir.faxsim(command_line).expect_exit(1);
-    dir.faxsim("check --rules shared-queue --losses 0 --servers 1 --faults 0").expect_success();
+    dir.faxsim("check --policy shared-queue --losses 0 --servers 1 --faults 0").expect_success();
     let log = "found/shared-queue-every-job-comes-to-an-end.log";
     let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert!(stderr.contains("every job completes. "), "{stderr}");
@@ -91,7 +91,7 @@ fn shared_queue_counterexample_chart_includes_the_queue() {
 fn edited_log_is_not_overwritten() {
     let dir = dir_with_log();
     let rerun_check =
-        || dir.faxsim("check --rules seed --faults 0 --room 1 --out found").expect_exit(1).0;
+        || dir.faxsim("check --policy seed --faults 0 --room 1 --out found").expect_exit(1).0;
     assert!(rerun_check().contains(&native(&format!("\nfaxsim replay {LOG_PATH}\n"))));
     fs::write(dir.path(LOG_PATH), "# mine\n").unwrap();
     let second_log = LOG_PATH.replace(".log", "-2.log");

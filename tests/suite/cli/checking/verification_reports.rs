@@ -115,7 +115,7 @@ fn time_limited_fuzz_report_states_the_run_count() {
 #[test]
 fn check_report_includes_shortest_counterexamples() {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim("check --rules seed --report page");
+    let output = dir.faxsim("check --policy seed --report page");
     assert_eq!(output.code, 1, "{output:?}");
     let files = file_names(&dir.path("page"));
     let logs: Vec<_> = files.iter().filter(|name| is_action_log(name)).collect();

@@ -122,7 +122,7 @@ fn edited_page_outlasts_its_study() {
 
 #[test]
 fn results_of_earlier_releases_need_their_exact_form() {
-    let run = "run office.toml --force --out old";
+    let run = "run office.toml --out old";
     for (source, command, names) in [
         ("bd33768/study", "merge old", ["runs.csv", "summary.csv", "summary.json"]),
         (

@@ -58,7 +58,7 @@ fn headings_reflect_the_results() {
     for (path_and_options, expected) in HEADINGS {
         // `office.toml` is in the test directory; the other paths are relative to the repository.
         let folder = if path_and_options.starts_with("office.toml") { Path::new("") } else { root };
-        let arguments = format!("{path_and_options} --report page --force --causes none");
+        let arguments = format!("{path_and_options} --report page --causes none");
         let mut words = arguments.split_whitespace();
         // The repository's path may contain spaces, so it is added after the split.
         let file = folder.join(words.next().unwrap());

@@ -194,7 +194,7 @@ fn patent_policy_keeps_typed_name_in_text_but_not_data() {
         (with_study("patent"), "", "patent", "seed"),
         (with_study("seed"), "", "seed", "patent"),
         (with_study("seed"), " --policy conventional,patent", "patent", "seed"),
-        (with_study("patent"), " --rules conventional,seed", "seed", "patent"),
+        (with_study("patent"), " --policy conventional,seed", "seed", "patent"),
     ] {
         let dir = TestDir::new(&scenario);
         let command = format!("compare office.toml --replications 2{option}");

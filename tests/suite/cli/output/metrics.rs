@@ -1,6 +1,6 @@
 //! End-to-end tests of metrics, mainly those that count every fax, delivered or not.
 //! `within(5 min)` is the fraction of faxes that are delivered in time, here within five minutes.
-//! `--rules seed` selects the patent's policy.
+//! `--policy seed` selects the patent's policy.
 
 use std::fs;
 
@@ -113,7 +113,7 @@ fn test_compare_and_plan_accept_any_within_duration() {
         test_output.starts_with("ok    office.toml: within(61 min) == 10 %: 10 %\n"),
         "{test_output}"
     );
-    let study = ["compare", "office.toml", "--rules", "seed", "--replications", "2"];
+    let study = ["compare", "office.toml", "--policy", "seed", "--replications", "2"];
     let metric = ["--metric", "outgoing.within(3660 s)", "--out", "out"];
     let text = dir.run(study.into_iter().chain(metric)).expect_success();
     assert!(text.contains("outgoing.within(61 min): 0.100 in every run\n"), "{text}");
@@ -131,7 +131,7 @@ fn documents_waiting_at_batch_end_are_not_in_time() {
     let scenario = TEN_CALLS.replace("at = \"0 s\"\nbatch = 10", "interval = \"30 min\"");
     let dir = TestDir::new(&scenario);
     let study =
-        "compare office.toml --rules seed --set length=40h --batches 4 --format csv --metric";
+        "compare office.toml --policy seed --set length=40h --batches 4 --format csv --metric";
     let text = dir.run(study.split(' ').chain(["within(2 h)"])).expect_success();
     let mut rows = text.lines().map(|row| row.split(','));
     let column = rows.next().unwrap().position(|name| name == "mean").expect("a column");

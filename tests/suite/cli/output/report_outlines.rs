@@ -39,7 +39,7 @@ fn trace_report() {
 #[test]
 fn compare_report() {
     let command =
-        "compare office.toml --rules conventional,hardened --replications 2 --metric late";
+        "compare office.toml --policy conventional,hardened --replications 2 --metric late";
     insta::assert_snapshot!(outline(command, 0));
 }
 
@@ -59,7 +59,7 @@ fn check_results_report() {
 /// is 1.
 #[test]
 fn check_report() {
-    insta::assert_snapshot!(outline("check --rules conventional --servers 1", 1));
+    insta::assert_snapshot!(outline("check --policy conventional --servers 1", 1));
 }
 
 #[test]

@@ -261,7 +261,7 @@ fn output_folder_is_reproducible() {
 fn another_command_replaces_the_files_of_the_first() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
-    for options in ["--seed 2", "--set server14.lines=2 --force"] {
+    for options in ["--seed 2", "--set server14.lines=2"] {
         let before = read_files(&dir, "out");
         dir.faxsim(&format!("run office.toml {options} --out out")).expect_success();
         assert_ne!(read_files(&dir, "out"), before);
@@ -274,12 +274,10 @@ fn foreign_files_are_never_replaced() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
     fs::write(dir.path("out/outages.csv"), "mine").unwrap();
-    for force in ["", "--force"] {
-        let stderr = dir.faxsim(&format!("run office.toml --report out {force}")).expect_error(2);
-        assert!(stderr.contains("outages.csv, which faxsim did not write"), "{stderr}");
-        assert_eq!(fs::read(dir.path("out/outages.csv")).unwrap(), b"mine");
-    }
-    let stderr = dir.faxsim("run office.toml --out office.toml --force").expect_error(2);
+    let stderr = dir.faxsim("run office.toml --report out").expect_error(2);
+    assert!(stderr.contains("outages.csv, which faxsim did not write"), "{stderr}");
+    assert_eq!(fs::read(dir.path("out/outages.csv")).unwrap(), b"mine");
+    let stderr = dir.faxsim("run office.toml --out office.toml").expect_error(2);
     assert!(stderr.contains("not a folder"), "{stderr}");
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
 }
@@ -310,7 +308,7 @@ fn overloaded_lan_is_noted_before_the_run() {
 fn dangling_symlink_is_not_replaced() {
     let dir = TestDir::new(OFFICE);
     std::os::unix::fs::symlink("nowhere", dir.path("out")).unwrap();
-    dir.faxsim("run office.toml --out out --force").expect_error(6);
+    dir.faxsim("run office.toml --out out").expect_error(6);
     assert_eq!(fs::read_link(dir.path("out")).unwrap().to_str(), Some("nowhere"));
 }
 

@@ -11,7 +11,7 @@ const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n\
                     [servers.fax]\ncount = 2\nlines = 2\n[[traffic]]\nrate = \"60 /h\"\n";
 
 const COMPARE: &str =
-    "compare office.toml --rules conventional,hardened --replications 2 --metric wait.mean";
+    "compare office.toml --policy conventional,hardened --replications 2 --metric wait.mean";
 const FAILOVER: &str = "failover office.toml --part fax1 --replications 2 --for 5min --at 5min";
 const PLAN: &str = "plan office.toml --target lost<=0 --choose fax.lines=2..3 --replications 2";
 
@@ -204,13 +204,13 @@ fn every_command_refuses_to_replace_or_remove_an_edited_file() {
     fs::write(dir.path("out/index.html"), "mine").unwrap();
     let before = contents(&dir.path("out"));
     for command in [
-        "run office.toml --force --out",
-        "run office.toml --force --report",
-        "trace office.toml --force --report",
-        "test office.toml --force --report",
-        "check --rules hardened --force --report",
-        "fuzz office.toml --set rules=hardened --runs 1 --force --report",
-        "mutants --force --report",
+        "run office.toml --out",
+        "run office.toml --report",
+        "trace office.toml --report",
+        "test office.toml --report",
+        "check --policy hardened --report",
+        "fuzz office.toml --set rules=hardened --runs 1 --report",
+        "mutants --report",
         "plan office.toml --force --report",
         "compare office.toml --replications 2 --force --report",
         "failover office.toml --force --report",
@@ -258,7 +258,8 @@ fn changed_file_in_a_report_is_kept() {
         fs::write(&page, written.replace('\n', "\r\n")).unwrap();
         assert!(!dir.faxsim(command).stderr.contains("has been changed"));
         fs::write(&page, written + "my notes").unwrap();
-        let stderr = dir.faxsim(&format!("{command} --force")).expect_error(2);
+        let force = if command.starts_with("plan") { "--force" } else { "" };
+        let stderr = dir.faxsim(&format!("{command} {force}")).expect_error(2);
         assert!(stderr.contains("index.html, which has been changed"), "{stderr}");
         assert!(fs::read_to_string(&page).unwrap().ends_with("my notes"));
     }

@@ -113,7 +113,7 @@ fn image_file_is_equivalent_to_explicit_page_sizes() {
 fn study_folder_keeps_the_page_sizes() {
     let dir = dir_with_bill(OFFICE);
     dir.faxsim(
-        "compare office.toml --vary load=1 --rules conventional --replications 2 --out study",
+        "compare office.toml --vary load=1 --policy conventional --replications 2 --out study",
     )
     .expect_success();
     fs::remove_file(dir.path("bill.pbm")).unwrap();
@@ -126,7 +126,7 @@ fn study_folder_keeps_the_page_sizes() {
     // the folder.
     fs::write(dir.path("bill.pbm"), b"P1 1 1 1").unwrap();
     let study =
-        "compare office.toml --vary load=1 --rules conventional --replications 2 --out study";
+        "compare office.toml --vary load=1 --policy conventional --replications 2 --out study";
     assert!(dir.faxsim(study).expect_error(2).contains("a study with a different scenario"));
 }
 
@@ -178,7 +178,7 @@ fn notes_on_a_file_are_printed_once_by_every_command_that_reads_it() {
             "explain bill.tif",
             "explain office.toml",
             "run office.toml",
-            "compare office.toml --vary load=1,2 --rules conventional --replications 2",
+            "compare office.toml --vary load=1,2 --policy conventional --replications 2",
         ] {
             let CommandOutput { code, stderr, .. } = dir.faxsim(command);
             let count = stderr.matches(&format!("note: bill.tif: {note}")).count();

@@ -14,13 +14,13 @@ const STRATEGY_TABLE: &str =
 fn policy_can_be_defined_and_compared_in_one_command() {
     let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
     let strategy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
-    let command = "compare office.toml --replications 2 --metric takeovers --report found --rules \
+    let command = "compare office.toml --replications 2 --metric takeovers --report found --policy \
                    hardened/by-idle-share,hardened/most-free --set";
     let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
     assert!(text.contains("vs hardened/by-idle-share\n"), "{text}");
     let plot = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
     assert!(plot.contains("hardened/by-idle-share"), "{plot}");
-    let stderr = dir.faxsim("compare office.toml --rules hardened/by-idle-share").expect_error(2);
+    let stderr = dir.faxsim("compare office.toml --policy hardened/by-idle-share").expect_error(2);
     assert!(
         stderr.contains("there is no such policy; define a selection strategy with --set"),
         "{stderr}"
@@ -75,7 +75,7 @@ fn expression_errors_are_reported_with_their_location() {
 #[test]
 fn check_and_fuzz_logs_include_the_policy_definition() {
     let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
-    let check_command = "check --rules seed/by-idle-share --faults 0 --out found";
+    let check_command = "check --policy seed/by-idle-share --faults 0 --out found";
     let stderr = dir.faxsim(check_command).expect_error(2);
     assert!(
         stderr.contains("name the scenario file that defines its selection strategy"),
@@ -111,7 +111,7 @@ fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
         "length = \"2 h\"\n[servers.s]\ncount = 3\nlines = 1\n[[traffic]]\nrate = \"150 /h\"\n\
          [policies.shortest]\nlowest = \"waiting\"\n[policies.longest]\nhighest = \"waiting\"\n",
     );
-    let command = "compare office.toml --rules hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
+    let command = "compare office.toml --policy hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
     let text = dir.faxsim(command).expect_success();
     assert!(text.contains("identical in every run"), "{text}");
     let setting = "settings.hardened.waits-at=\"shortest-queue\"";

@@ -47,7 +47,7 @@ const COMMANDS: [&str; 7] = [
     "test office.toml",
     "plan office.toml --target lost<=0 --choose a.lines=3..4 --replications 2",
     "failover office.toml --part b --replications 2 --at 5min --for 5min",
-    "compare office.toml --rules conventional --replications 2",
+    "compare office.toml --policy conventional --replications 2",
 ];
 
 /// Returns the warnings about the scenario under `conventional` with the overrides `set`, which
@@ -73,7 +73,7 @@ fn omitted_policy_is_noted_unless_something_chooses_one() {
         assert_eq!(note_count(&format!("{command} --set rules=patent")), 0, "{command}");
     }
     assert_eq!(note_count("compare office.toml --replications 2"), 0);
-    assert_eq!(note_count(&format!("{} --rules conventional", COMMANDS[5])), 0);
+    assert_eq!(note_count(&format!("{} --policy conventional", COMMANDS[5])), 0);
     fs::write(dir.path("office.toml"), format!("{SITE}{EXPECTATION}rules = \"hardened\"")).unwrap();
     assert_eq!(note_count("test office.toml"), 0);
     fs::write(dir.path("office.toml"), "[servers.fax]\n").unwrap();

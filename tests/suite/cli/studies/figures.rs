@@ -13,7 +13,7 @@ use crate::cli::{TestDir, endless_office, file_names};
 
 /// Compares two policies (`seed` is the patent's) by Jain's fairness index, and writes the figures
 /// to the folder `study`.
-const STUDY_COMMAND: &str = "compare office.toml --rules seed,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
+const STUDY_COMMAND: &str = "compare office.toml --policy seed,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
 
 #[test]
 fn figures_have_the_requested_size() {

@@ -563,7 +563,7 @@ fn no_command_deletes_or_replaces_its_input() {
             "failover saved/office.toml office.toml --replications 2 --out saved --force",
             "saved/office.toml",
         ),
-        ("run office.toml --out saved", "run replay.toml --out saved --force", "saved/xferfaxlog"),
+        ("run office.toml --out saved", "run replay.toml --out saved", "saved/xferfaxlog"),
     ];
     for (first, second, input) in cases {
         let dir = TestDir::new(SITE);

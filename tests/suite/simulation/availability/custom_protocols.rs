@@ -1,10 +1,9 @@
 //! The availability of a custom protocol follows its declaration, and a missing one is reported.
-//! Both programs implement the same ring, but the older declares nothing.
 
 use std::fs;
 use std::process::Command;
 
-use crate::support::programs;
+use crate::support::{programs, repository, tools};
 
 /// The client's server cannot send, nor can the next one in the ring.
 const SITE: &str = r#"
@@ -17,12 +16,31 @@ faults = [{ part = "s1.unit", at = "0 s" }, { part = "s2.unit", at = "0 s" }]
 
 const WARNING: &str = "`ring` does not declare which peers its servers try";
 
-/// Returns what `program` prints, followed by the metrics that it writes.
-fn output_of(program: &str, command_line: &str) -> String {
+/// Returns what the example with a ring in Rust prints, followed by the metrics that it writes.
+fn output_of_example(command_line: &str) -> String {
+    let mut command = Command::new(programs::example("own-protocol"));
+    command.args(command_line.split(' '));
+    output_of(command)
+}
+
+/// Like [`output_of_example`], for the ring in Python without its declaration of load sharing.
+fn output_without_declaration(command_line: &str) -> String {
+    let node = fs::read_to_string(repository().join("examples/node.py")).expect("it is readable");
+    let undeclared = node.replace(r#""load_sharing": {"peers": "proxy"},"#, "");
+    assert_ne!(undeclared, node, "the example declares its load sharing");
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
+    let script = folder.path().join("node.py");
+    fs::write(&script, undeclared).expect("the folder is writable");
+    let mut command = Command::new(programs::faxsim_path());
+    command.args(command_line.split(' '));
+    command.arg("--node").arg(format!("ring=python3 '{}'", script.display()));
+    output_of(command)
+}
+
+fn output_of(mut command: Command) -> String {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     fs::write(folder.path().join("site.toml"), SITE).expect("the folder is writable");
-    let mut command = Command::new(programs::example(program));
-    command.args(command_line.split(' ')).current_dir(folder.path());
+    command.current_dir(folder.path());
     let output = command.output().expect("the program starts");
     // `failover` exits with 1 if a target is missed.
     assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
@@ -32,7 +50,7 @@ fn output_of(program: &str, command_line: &str) -> String {
 
 #[test]
 fn declared_ring_is_down_while_the_next_server_cannot_send() {
-    let output = output_of("own-protocol", "run site.toml --set rules=ring --out out");
+    let output = output_of_example("run site.toml --set rules=ring --out out");
     assert!(output.contains("\ndelivered,0,") && output.contains("\navailability,0,"), "{output}");
     assert!(!output.contains(WARNING), "{output}");
 }
@@ -40,17 +58,20 @@ fn declared_ring_is_down_while_the_next_server_cannot_send() {
 #[test]
 fn failure_detector_without_slack_is_reported() {
     let command_line = "run site.toml --set rules=hardened --set settings.hardened.misses=1";
-    assert!(output_of("own-protocol", command_line).contains("With `misses = 1`"));
+    assert!(output_of_example(command_line).contains("With `misses = 1`"));
 }
 
 #[test]
 fn undeclared_load_sharing_is_reported() {
+    if !tools::is_installed("python3") {
+        return;
+    }
     for command_line in [
         "run site.toml --set rules=ring --out out",
         "failover site.toml --policy hardened,ring --replications 2",
     ] {
-        let output = output_of("compat-46c1795", command_line);
+        let output = output_without_declaration(command_line);
         assert!(output.contains(WARNING), "{output}");
     }
-    assert!(!output_of("compat-46c1795", "run site.toml --set rules=hardened").contains("declare"));
+    assert!(!output_without_declaration("run site.toml --set rules=hardened").contains("declare"));
 }

@@ -144,10 +144,11 @@ fn faxsim(arguments: &str) -> String {
 #[test]
 fn comparison_of_policies_points_to_routing() {
     let compare = format!("compare {UNEQUAL_PATH} --metric calls.busy --replications 2");
-    let policies = faxsim(&format!("{compare} --rules hardened/round-robin,hardened/least-loaded"));
+    let policies =
+        faxsim(&format!("{compare} --policy hardened/round-robin,hardened/least-loaded"));
     assert!(policies.contains("`routing`"), "{policies}");
     let routing = faxsim(&format!(
-        "{compare} --rules conventional --set main.overflow=false --vary main.routing=round-robin,weighted"
+        "{compare} --policy conventional --set main.overflow=false --vary main.routing=round-robin,weighted"
     ));
     assert!(routing.contains("main.routing=weighted"), "{routing}");
 }

@@ -435,7 +435,7 @@ fn summary_warns_of_harm_that_the_targets_do_not_measure() {
 #[test]
 fn policies_are_analysed_as_they_would_be_alone() {
     let (dir, options) = (TestDir::new(THREE_SERVERS), "--replications|2|--for|10 min");
-    let both = format!("{options}|--rules|conventional,shared-queue");
+    let both = format!("{options}|--policy|conventional,shared-queue");
     let findings = failover(&dir, &format!("{both}|--json")).json();
     let alone = failover(&dir, &format!("{options}|--json|--set|rules=shared-queue")).json();
     for expected in failures(&alone) {
@@ -482,7 +482,7 @@ fn invalid_requests_get_one_clear_error() {
         ("--for|60", "--for 60: "),
         ("--at|9", "09:00"),
         ("--at|teatime", "--at teatime: "),
-        ("--rules|hardend", "did you mean `hardened`?"),
+        ("--policy|hardend", "did you mean `hardened`?"),
         ("--target|lost == 0", "upper or lower limit"),
     ] {
         let error = failover(&dir, options).expect_error(2);

@@ -390,7 +390,7 @@ fn live_and_simulated_runs_count_the_same_lost_faxes() {
 #[test]
 fn a_study_names_its_worst_variation() {
     let dir = fixture_dir("worst-failure");
-    let study = "compare office.toml --rules conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
+    let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
     let text = dir.faxsim(&format!("{study} --report out")).expect_success();
     assert_contains_all(text.lines().nth(1).unwrap(), &["with outage.part=sip (the worst mean)"]);
     let json = dir.faxsim(&format!("{study} --json")).json();
@@ -410,7 +410,7 @@ fn plots_have_units_and_legends() {
     let dir = fixture_dir("hot-spot");
     let rules = "conventional,static-proxy,hardened/round-robin,hardened/least-loaded,shared-queue,ideal-pool";
     let study = format!(
-        "compare office.toml --rules {rules} --vary load=0.5..1.5:0.5 --replications 5 --report out --figure-size 85x60"
+        "compare office.toml --policy {rules} --vary load=0.5..1.5:0.5 --replications 5 --report out --figure-size 85x60"
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
@@ -431,7 +431,7 @@ fn plots_have_units_and_legends() {
 fn significant_difference_is_reported_as_significant() {
     let rules = "hardened/round-robin,hardened/least-loaded,hardened/listed-order";
     let study = format!(
-        "compare office.toml --rules {rules} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
+        "compare office.toml --policy {rules} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
     );
     let text = fixture_dir("hot-spot").faxsim(&study).expect_success();
     assert_contains_all(text.lines().nth(1).unwrap(), &["Share of traffic carried by s2: "]);

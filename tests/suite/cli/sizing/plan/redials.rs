@@ -43,7 +43,7 @@ fn plan_suggests_calls_busy_when_callers_redial() {
 #[test]
 fn compare_and_test_report_busy_calls() {
     let dir = TestDir::new(&format!("{TWO_CALLERS}[[expect]]\nthat = \"blocked < 60 %\"\n"));
-    let compare = ["compare", "office.toml", "--rules", "conventional", "--replications", "2"];
+    let compare = ["compare", "office.toml", "--policy", "conventional", "--replications", "2"];
     let compare = compare.into_iter().chain(["--vary", "fax.lines=1,2", "--metric", "blocked"]);
     let expected = "Callers retry, so blocked counts only those who give up; 0.0 % to 75.0 % of \
                 calls get a busy signal (see --metric calls.busy)\n";
