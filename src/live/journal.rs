@@ -17,23 +17,25 @@ use crate::protocol::Input;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct JournalEntry {
     /// The time in nanoseconds since the start of the run.
+    #[serde(rename = "at")]
     pub(crate) at: u64,
+    #[serde(rename = "input")]
     pub(crate) input: Input,
     /// The random choices that the server's protocol state machine makes during the step, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(rename = "drawn")]
     pub(crate) random_draws: Vec<u32>,
     /// The page count, if the input is a message that carries a document.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(rename = "pages", default, skip_serializing_if = "is_zero")]
     pub(crate) pages: u32,
     /// The zero-based page number, if the input is a page received in a fax call.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(rename = "page", default, skip_serializing_if = "is_zero")]
     pub(crate) page: u32,
     /// The encoding of the received page, as an index into [`Coding::ALL`].
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(rename = "coding", default, skip_serializing_if = "is_zero")]
     pub(crate) coding: u32,
     /// Whether the received page was scanned at fine resolution.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "fine", default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) fine: bool,
 }
 
@@ -127,6 +129,15 @@ mod tests {
     fn entry_at(at: u64) -> JournalEntry {
         let input = Input::Restarted;
         JournalEntry { at, input, random_draws: vec![1], pages: 0, page: 2, coding: 0, fine: false }
+    }
+
+    #[test]
+    fn entries_keep_their_stored_text() {
+        let entry = JournalEntry { pages: 3, coding: 1, fine: true, ..entry_at(5) };
+        assert_eq!(
+            serde_json::to_string(&entry).unwrap(),
+            r#"{"at":5,"input":"Restarted","drawn":[1],"pages":3,"page":2,"coding":1,"fine":true}"#
+        );
     }
 
     #[test]

@@ -8,6 +8,9 @@
 //! one request for such help, and the handover that follows. Numbers such as "ref. 17" are the
 //! patent's reference numerals, and "embodiment" also refers to the patent. Bold letters such as
 //! **m** are the one-letter codes of the [`Message`] types.
+//!
+//! Live journals store each [`Input`] as JSON, so its variants and fields, and those of the types in
+//! it, have explicit serde names that must not change.
 
 use serde::{Deserialize, Serialize};
 
@@ -22,10 +25,13 @@ use crate::units::{Octets, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Node {
     /// A fax server (refs. 14, 15, 16 and 58).
+    #[serde(rename = "Server")]
     Server(ServerId),
     /// A client PC or workstation (refs. 52 to 55).
+    #[serde(rename = "Terminal")]
     Terminal(TerminalId),
     /// A remote fax machine on the PSTN (ref. 57).
+    #[serde(rename = "Facsimile")]
     Facsimile(FacsimileId),
 }
 
@@ -44,27 +50,36 @@ pub enum Medium {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum DiagnosisReason {
     /// One of the server's own jobs needs the parts.
+    #[serde(rename = "Job")]
     Job(JobId),
     /// The server is checking its own line and modem, to find out whether it can hand this job over
     /// by a PSTN call.
+    #[serde(rename = "WayOf")]
     WayOf(JobId),
     /// A peer has asked for help, or wants to call this server over the PSTN.
+    #[serde(rename = "Peer")]
     Peer {
         /// The requesting server.
+        #[serde(rename = "asker")]
         asker: ServerId,
         /// The topic of the request.
+        #[serde(rename = "about")]
         about: RequestTopic,
         /// The requester's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The requester's round number.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// Under the `shared-queue` policy: the server is checking how many jobs it can take from the
     /// queue. If its rendering is [slow](super::Assumptions::diagnoses_slow_rendering), the image
     /// processor counts as usable, but only one line as free. [`Input::Usable`] then follows each
     /// rendered document.
+    #[serde(rename = "Work")]
     Work,
     /// The server is about to report its state to its peers.
+    #[serde(rename = "State")]
     State,
 }
 
@@ -91,8 +106,10 @@ impl DiagnosisReason {
 pub enum RequestTopic {
     /// A request for help: this part is unusable on the peer, which asks this server to take a job
     /// over.
+    #[serde(rename = "Trouble")]
     Trouble(Part),
     /// The peer wants to call this server over the PSTN (message **n** of embodiment 4).
+    #[serde(rename = "LineUse")]
     LineUse,
 }
 
@@ -119,14 +136,18 @@ impl RequestTopic {
 pub struct DiagnosisResult {
     /// The checked parts that are unusable: a disk that is low on space, no idle line, a failed
     /// modem, or a failed or [slow](super::Assumptions::diagnoses_slow_rendering) image processor.
+    #[serde(rename = "unusable")]
     pub unusable: Parts,
     /// Whether the pending page (received, but not stored yet) fits on the disk; `true` if no page
     /// is pending.
+    #[serde(rename = "fits")]
     pub fits: bool,
     /// The free capacity, as reported in the positive answers **c**, **j** and **p**.
+    #[serde(rename = "free")]
     pub free: FreeCapacity,
     /// The size received so far, including the pending page, of the document of the job that the
     /// diagnosis concerns.
+    #[serde(rename = "size")]
     pub size: Octets,
 }
 
@@ -134,21 +155,28 @@ pub struct DiagnosisResult {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum CallEnd {
     /// Every page has been confirmed.
+    #[serde(rename = "Complete")]
     Complete,
     /// Outgoing only: no call was made, because the fax had expired, or no line, trunk channel or
     /// working modem was available.
+    #[serde(rename = "NotDialled")]
     NotDialled,
     /// The fax modem ([`Part::Unit`]) failed during the call.
+    #[serde(rename = "UnitFailed")]
     UnitFailed,
     /// Outgoing only: the number was busy.
+    #[serde(rename = "Busy")]
     Busy,
     /// Outgoing only: there was no answer, or the number is not a fax machine.
+    #[serde(rename = "NoAnswer")]
     NoAnswer,
     /// The call was dropped, or the calling side timed out.
+    #[serde(rename = "Broken")]
     Broken,
     /// Outgoing only: the call was dropped after the last page was sent but before it was
     /// confirmed, so delivery is in doubt. Reported only to protocols that set
     /// [`Assumptions::sessions_tell`](super::Assumptions::sessions_tell).
+    #[serde(rename = "Unconfirmed")]
     Unconfirmed,
 }
 
@@ -170,35 +198,45 @@ impl CallEnd {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
     /// Timeout for the peers' answers to this job's request for help.
+    #[serde(rename = "Answers")]
     Answers(JobId),
     /// If the node [confirms dials](super::Assumptions::confirms_dials), the driver's notice that it
     /// holds a line for this job; such a node must not arm it. Otherwise the timeout for a peer's
     /// answer to [`Message::LineUse`].
+    #[serde(rename = "LineUse")]
     LineUse(JobId),
     /// Time to dial this job's number: for a retry, for a deferred first attempt, or [out of
     /// turn](super::Protocol::waits_for_line).
+    #[serde(rename = "Redial")]
     Redial(JobId),
     /// General timeout for whatever this job is waiting for, such as a confirmation. The server
     /// then asks for the status or retries.
+    #[serde(rename = "Retry")]
     Retry(JobId),
     /// The job's expiry time.
+    #[serde(rename = "Expiry")]
     Expiry(JobId),
     /// Expiry of an offer made to a peer, which ends the reservation of the offered resources.
     ///
     /// [Custom timers](Self::custom) are also stored in this variant, with a requester that does
     /// not exist.
+    #[serde(rename = "Lease")]
     Lease {
         /// The requester, which received the offer.
-        #[serde(with = "super::custom::timer_handle")]
+        #[serde(rename = "asker", with = "super::custom::timer_handle")]
         asker: ServerId,
         /// The requester's job.
+        #[serde(rename = "job")]
         job: JobId,
     },
     /// Time to send the next heartbeat.
+    #[serde(rename = "Heartbeat")]
     Heartbeat,
     /// Time to report the server's state to its peers.
+    #[serde(rename = "State")]
     State,
     /// Failure detector timeout: this peer has been silent for too long.
+    #[serde(rename = "Silence")]
     Silence(ServerId),
 }
 
@@ -222,75 +260,105 @@ impl Timer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Input {
     /// A complete message has arrived, over either medium.
+    #[serde(rename = "Received")]
     Received {
         /// The sender.
+        #[serde(rename = "from")]
         from: Node,
         /// The message.
+        #[serde(rename = "message")]
         message: Message,
     },
     /// A fax machine is calling with a document for a terminal.
+    #[serde(rename = "Ringing")]
     Ringing {
         /// The job assigned to the call.
+        #[serde(rename = "job")]
         job: JobId,
         /// The recipient of the document.
+        #[serde(rename = "terminal")]
         terminal: TerminalId,
     },
     /// A page of an incoming call has arrived and is pending: it still has to be stored and
     /// confirmed.
+    #[serde(rename = "Page")]
     Page {
         /// The call's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// Whether this is the last page of the document (T.30 EOP).
+        #[serde(rename = "last")]
         last: bool,
     },
     /// An incoming or outgoing call has ended.
+    #[serde(rename = "CallEnded")]
     CallEnded {
         /// The call's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The way the call ended.
+        #[serde(rename = "end")]
         end: CallEnd,
     },
     /// A diagnosis has finished.
+    #[serde(rename = "Diagnosed")]
     Diagnosed {
         /// The reason given when the diagnosis was requested.
+        #[serde(rename = "subject")]
         subject: DiagnosisReason,
         /// The result.
+        #[serde(rename = "findings")]
         findings: DiagnosisResult,
     },
     /// The image processor (ref. 62) has encoded or decoded this job's document.
+    #[serde(rename = "Coded")]
     Coded(JobId),
     /// The image processor failed before it finished encoding or decoding this job's document.
+    #[serde(rename = "CodingFailed")]
     CodingFailed(JobId),
     /// The image of this job has been delivered to its terminal.
+    #[serde(rename = "Shown")]
     Shown(JobId),
     /// The terminal has acknowledged the latest notification about this job: that a fax was
     /// received for it (message **e**), or the result of its fax (message **m**).
+    #[serde(rename = "Told")]
     Told(JobId),
     /// The [relayed](Output::Relay) page has been stored by the helper.
+    #[serde(rename = "Relayed")]
     Relayed(JobId),
     /// A peer has started to transfer a document, which now uses the resources reserved for it.
+    #[serde(rename = "Arriving")]
     Arriving {
         /// The sender.
+        #[serde(rename = "from")]
         from: ServerId,
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The round number that identifies the handover, assigned by the sender.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// A document transfer to or from a peer has ended.
     ///
     /// The sender always gets this input. The receiver gets it only for an interrupted transfer; a
     /// complete one arrives as [`Input::Received`].
+    #[serde(rename = "TransferEnded")]
     TransferEnded {
         /// The other end of the transfer.
+        #[serde(rename = "peer")]
         peer: ServerId,
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The round number that identifies the handover, assigned by the sender.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// This server's side of the transfer.
+        #[serde(rename = "side")]
         side: HandoverSide,
         /// Whether the complete document reached the receiver.
+        #[serde(rename = "whole")]
         whole: bool,
     },
     /// A probe call to a peer has ended.
@@ -298,33 +366,43 @@ pub enum Input {
     /// A probe call is a [`Message::Heartbeat`] sent over the PSTN; the peer's state machine does
     /// not see it. [`CallEnd::Complete`] means that the peer is up and [`CallEnd::Broken`] that it
     /// is down. Any other value means that the call could not be made.
+    #[serde(rename = "PeerCalled")]
     PeerCalled {
         /// The peer that was called.
+        #[serde(rename = "peer")]
         peer: ServerId,
         /// The way the call ended.
+        #[serde(rename = "end")]
         end: CallEnd,
     },
     /// A line has become idle, a part has been repaired, or disk space has been freed.
     ///
     /// Freed disk space is reported only while a page is pending, or after a
     /// [`DiagnosisReason::Work`] diagnosis found the disk short of space.
+    #[serde(rename = "Usable")]
     Usable(Part),
     /// The disk has failed and lost all documents. Reported only if the server had documents on it
     /// or a page is pending.
+    #[serde(rename = "StorageFailed")]
     StorageFailed,
     /// The LAN interface (ref. 61) has detected that congestion started (`true`) or ended
     /// (`false`).
+    #[serde(rename = "Congestion")]
     Congestion(bool),
     /// An armed timer has fired.
+    #[serde(rename = "Elapsed")]
     Elapsed(Timer),
     /// The server has started, for the first time or after a crash. The disk and the journal (the
     /// state saved after each step) are intact, but all calls, transfers, diagnoses, reservations
     /// and timers are gone.
+    #[serde(rename = "Restarted")]
     Restarted,
     /// The server crashed during the step that [accepted](Output::Accept) this job. The client may
     /// have missed the acceptance and failed over to another server. Precedes [`Input::Restarted`].
+    #[serde(rename = "Unheard")]
     Unheard(JobId),
     /// The administrator starts draining the server (`true`) or returns it to service (`false`).
+    #[serde(rename = "Drain")]
     Drain(bool),
 }
 

@@ -8,6 +8,9 @@
 //! server transfers the job's document to a *helper*, which does the work, or to a *mirror*, which
 //! keeps a replica. A *part* is a component of a server that can be unusable, such as its disk or
 //! its lines.
+//!
+//! Live journals store these types as JSON, so every variant and field has an explicit serde name
+//! that must not change.
 
 use std::fmt;
 
@@ -36,8 +39,10 @@ pub type HandoverId = u32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Term {
     /// The number of takeovers. Accepting the job from the client counts as the first.
+    #[serde(rename = "number")]
     pub number: u32,
     /// The job's owner in this term.
+    #[serde(rename = "server")]
     pub server: ServerId,
 }
 
@@ -62,10 +67,13 @@ impl Term {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum HandoverPurpose {
     /// The receiver does the work, while the sender continues to deal with the client.
+    #[serde(rename = "Help")]
     Help,
     /// The receiver keeps a replica in case the sender fails permanently.
+    #[serde(rename = "Mirror")]
     Mirror,
     /// The receiver takes over both the work and the client, because the sender is being drained.
+    #[serde(rename = "Adopt")]
     Adopt,
 }
 
@@ -73,8 +81,10 @@ pub enum HandoverPurpose {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum HandoverSide {
     /// The sender of the work or replica.
+    #[serde(rename = "Giver")]
     Giver,
     /// The receiver, or intended receiver, of the work or replica.
+    #[serde(rename = "Taker")]
     Taker,
 }
 
@@ -83,10 +93,13 @@ pub enum HandoverSide {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct JobOptions {
     /// The priority in the queue for a line. Lower values go first, as in HylaFAX.
+    #[serde(rename = "priority")]
     pub priority: u8,
     /// Whether the job has an earliest send time.
+    #[serde(rename = "deferred")]
     pub deferred: bool,
     /// Whether the job has an expiry time.
+    #[serde(rename = "expires")]
     pub expires: bool,
 }
 
@@ -100,15 +113,20 @@ impl JobOptions {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Header {
     /// The client that ultimately receives the result or the image.
+    #[serde(rename = "terminal")]
     pub terminal: TerminalId,
     /// The handover ID assigned by the sending server, or 0 if the sender is a terminal, unless it
     /// [marks a resubmission](super::Assumptions::clients_mark_resubmissions).
+    #[serde(rename = "round")]
     pub round: HandoverId,
     /// The reason for the transfer.
+    #[serde(rename = "purpose")]
     pub purpose: HandoverPurpose,
     /// The job's scheduling options.
+    #[serde(rename = "handling")]
     pub handling: JobOptions,
     /// The job's ownership term.
+    #[serde(rename = "term")]
     pub term: Term,
 }
 
@@ -135,8 +153,10 @@ impl Header {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Request {
     /// Send the document to this fax machine.
+    #[serde(rename = "Send")]
     Send(FacsimileId),
     /// Store the document for this terminal.
+    #[serde(rename = "Keep")]
     Keep(TerminalId),
 }
 
@@ -145,13 +165,17 @@ pub enum Request {
 pub struct StateReport {
     /// The unusable parts: a disk that is low on space, no idle line, a failed modem or a failed
     /// image processor.
+    #[serde(rename = "unusable")]
     pub unusable: Parts,
     /// The server's free capacity.
+    #[serde(rename = "free")]
     pub free: FreeCapacity,
     /// The number of faxes waiting for a line.
+    #[serde(rename = "waiting")]
     pub waiting: u32,
     /// The cost of a call from the server, expressed as the delay that a user would accept to avoid
     /// it.
+    #[serde(rename = "call_cost")]
     pub call_cost: Span,
 }
 
@@ -162,16 +186,22 @@ pub struct StateReport {
 )]
 pub struct FreeCapacity {
     /// Free disk space.
+    #[serde(rename = "memory")]
     pub memory: Octets,
     /// Total disk space.
+    #[serde(rename = "memory_in_all")]
     pub memory_in_all: Octets,
     /// The number of idle, unreserved lines.
+    #[serde(rename = "lines")]
     pub lines: u32,
     /// The total number of working lines.
+    #[serde(rename = "lines_in_all")]
     pub lines_in_all: u32,
     /// The number of free slots in the queue for a line, or 0 if not reported.
+    #[serde(rename = "places")]
     pub places: u32,
     /// The length of the queue for a line, if reported.
+    #[serde(rename = "waiting")]
     pub waiting: u32,
 }
 
@@ -179,20 +209,28 @@ pub struct FreeCapacity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum CallResult {
     /// The fax machine confirmed every page.
+    #[serde(rename = "Sent")]
     Sent,
     /// The number was busy on the last attempt.
+    #[serde(rename = "Busy")]
     Busy,
     /// The last attempt was not answered.
+    #[serde(rename = "NoAnswer")]
     NoAnswer,
     /// The call was dropped on the last attempt.
+    #[serde(rename = "Broken")]
     Broken,
     /// The job expired before it was sent.
+    #[serde(rename = "TimedOut")]
     TimedOut,
     /// No line was idle, and the queue was full.
+    #[serde(rename = "NoLine")]
     NoLine,
     /// The document was lost in a disk failure.
+    #[serde(rename = "StorageFailed")]
     StorageFailed,
     /// Delivery is in doubt, and the fax is not resent.
+    #[serde(rename = "Unknown")]
     Unknown,
 }
 
@@ -201,100 +239,141 @@ pub enum CallResult {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
     /// **a**: a document as unencoded image data.
+    #[serde(rename = "Image")]
     Image {
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The action requested for the document.
+        #[serde(rename = "request")]
         request: Request,
         /// The document's metadata.
+        #[serde(rename = "header")]
         header: Header,
     },
     /// **k**: a document already encoded for a fax machine, with a request to send it.
+    #[serde(rename = "CodedData")]
     CodedData {
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The destination fax machine.
+        #[serde(rename = "to")]
         to: FacsimileId,
         /// The document's metadata.
+        #[serde(rename = "header")]
         header: Header,
     },
     /// **b**, **i** or **n**: a request for help, sent to peers when one of the sender's parts is
     /// unusable.
+    #[serde(rename = "Notice")]
     Notice {
         /// The unusable part.
+        #[serde(rename = "trouble")]
         trouble: Part,
         /// The job that needs the part.
+        #[serde(rename = "job")]
         job: JobId,
         /// The sender's round number.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The size of the document so far, which is the disk space that an offer reserves. Zero
         /// under the `patent` policy.
+        #[serde(rename = "room")]
         room: Octets,
     },
     /// The answer to a [`Message::Notice`]: **c**, **j** or **p** if positive, and **b**, **i** or
     /// **q** if negative.
+    #[serde(rename = "Answer")]
     Answer {
         /// The part that the requester lacks.
+        #[serde(rename = "trouble")]
         trouble: Part,
         /// Whether the answer is positive: the answering server can take the job over.
+        #[serde(rename = "usable")]
         usable: bool,
         /// The requester's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The requester's round number.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The answering server's free capacity: disk space for **c**, lines for **j** and **p**.
+        #[serde(rename = "free")]
         free: FreeCapacity,
     },
     /// **n** of embodiment 4: the sender asks for a line at the receiver, in order to transfer a
     /// document over the PSTN instead of the congested LAN.
+    #[serde(rename = "LineUse")]
     LineUse {
         /// The job whose document is to be transferred.
+        #[serde(rename = "job")]
         job: JobId,
         /// The sender's round number.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// **j** (positive) or **i** (negative): the answer to a [`Message::LineUse`].
+    #[serde(rename = "LineUseAnswer")]
     LineUseAnswer {
         /// Whether the answering server has a line for the transfer.
+        #[serde(rename = "usable")]
         usable: bool,
         /// The requester's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The requester's round number.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// **d**: confirms to the sender of a document that the complete document has arrived.
+    #[serde(rename = "ReceptionComplete")]
     ReceptionComplete {
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover that transferred the document.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// **e**: notifies a terminal that a fax has been received for it.
+    #[serde(rename = "ImageReceived")]
     ImageReceived(JobId),
     /// **f**: a terminal asks its server for an image.
+    #[serde(rename = "ImageRequest")]
     ImageRequest(JobId),
     /// **g**: the server forwards a terminal's image request to the helper that stores the image.
+    #[serde(rename = "ForwardedRequest")]
     ForwardedRequest {
         /// The document's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The requesting terminal.
+        #[serde(rename = "terminal")]
         terminal: TerminalId,
     },
     /// **h**: the helper has delivered the image to the terminal.
+    #[serde(rename = "TransferComplete")]
     TransferComplete {
         /// The image's job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover by which the helper received the image.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// **m**: the result of an outgoing job.
+    #[serde(rename = "Result")]
     Result {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// From a helper: the ID of the handover by which it got the job. From the job's owner:
         /// always 0, whether the message goes to a terminal, a mirror or a helper.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// Success, or the reason for the failure.
+        #[serde(rename = "result")]
         result: CallResult,
     },
     /// **y**: acknowledges a message that is resent until it is acknowledged, such as
@@ -302,129 +381,173 @@ pub enum Message {
     ///
     /// This message and the following ones up to [`Message::Heartbeat`] were added for the
     /// `hardened` protocol. Their letters are not from the patent.
+    #[serde(rename = "Acknowledged")]
     Acknowledged {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover ID.
+        #[serde(rename = "round")]
         round: HandoverId,
     },
     /// **r**: asks for the status of a handover. Either side sends it when an expected message is
     /// overdue.
+    #[serde(rename = "StatusRequest")]
     StatusRequest {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover ID.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The handover side that sends this message.
+        #[serde(rename = "side")]
         side: HandoverSide,
     },
     /// **w**: the handover is still valid and should continue: its document is still needed, or is
     /// in transit.
+    #[serde(rename = "Wanted")]
     Wanted {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover ID.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The handover side that sends this message.
+        #[serde(rename = "side")]
         side: HandoverSide,
     },
     /// **x**: the handover is void, because its document was refused, was withdrawn or is unknown.
+    #[serde(rename = "Void")]
     Void {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The handover ID.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The handover side that sends this message.
+        #[serde(rename = "side")]
         side: HandoverSide,
     },
     /// **v**: changes the purpose of the receiver's copy of a job. A mirror is asked to do the
     /// work, or a helper to take over the client as well.
+    #[serde(rename = "Assigned")]
     Assigned {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The earlier handover by which the receiver got its copy.
+        #[serde(rename = "copy")]
         copy: HandoverId,
         /// The ID of the new handover.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The new purpose of the copy.
+        #[serde(rename = "purpose")]
         purpose: HandoverPurpose,
     },
     /// **u**: the sender has taken over a dead server's job, and asks which peer is working on it.
+    #[serde(rename = "Claim")]
     Claim {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The previous owner.
+        #[serde(rename = "of")]
         of: ServerId,
         /// The handover ID that a peer working on the job must use from now on.
+        #[serde(rename = "round")]
         round: HandoverId,
         /// The term in which the sender owns the job.
+        #[serde(rename = "term")]
         term: Term,
     },
     /// **z**: a takeover notice. It informs a former owner that one of its jobs has been taken over
     /// permanently.
+    #[serde(rename = "Adopted")]
     Adopted {
         /// The job.
+        #[serde(rename = "job")]
         job: JobId,
         /// The current term. Its owner is the sender, or a server that has since taken the job over
         /// from the sender.
+        #[serde(rename = "term")]
         term: Term,
     },
     /// **t**: the sender is up.
+    #[serde(rename = "Heartbeat")]
     Heartbeat {
         /// The sender's earliest round of requests for help that is still open. The receiver can
         /// release the resources that it reserved for the sender's earlier rounds.
+        #[serde(rename = "open_from")]
         open_from: HandoverId,
     },
     /// **s**: the sender's state, broadcast to its peers without a request. The patent's claim 1
     /// lets a server send its "management information" at any time, but the letter is not from the
     /// patent.
+    #[serde(rename = "State")]
     State(StateReport),
     /// **l**: the number of documents that the sender can currently take from the shared queue. The
     /// built-in servers send [`Message::CanTake`] instead.
     ///
     /// This message and the next two belong to the `shared-queue` policy. Their letters are not
     /// from the patent.
+    #[serde(rename = "WorkWanted")]
     WorkWanted {
         /// The sender's idle lines, minus the documents it holds but has not yet dialled.
+        #[serde(rename = "lines")]
         lines: u32,
         /// The ID of the latest handover from the shared queue that the sender had seen.
+        #[serde(rename = "taken")]
         taken: HandoverId,
     },
     /// **l**: like [`Message::WorkWanted`], but with a sequence number so that the receiver can
     /// discard reordered messages.
+    #[serde(rename = "CanTake")]
     CanTake {
         /// The sender's idle lines, minus the documents it holds but has not yet dialled.
+        #[serde(rename = "lines")]
         lines: u32,
         /// The ID of the latest handover from the shared queue that the sender had seen.
+        #[serde(rename = "taken")]
         taken: HandoverId,
         /// A strictly increasing sequence number. Despite its type, it does not identify a
         /// handover.
+        #[serde(rename = "number")]
         number: HandoverId,
     },
     /// **o**: the shared queue asks the receiver to report its capacity, for example after the
     /// queue has restarted.
+    #[serde(rename = "QueueRuns")]
     QueueRuns,
     /// **S**: a terminal asks its server which faxes have been received for it.
     ///
     /// The server answers with a [`Message::ImageReceived`] for each complete document that is not
     /// in transit, whether stored locally or at a helper. Searching is a service of the patent
     /// (\[0007\]), but the letter is not from the patent.
+    #[serde(rename = "Search")]
     Search(TerminalId),
     /// **R**: one terminal notifies another that a circulated document (one that is passed from
     /// user to user) has been read or sent.
     ///
     /// Capital letters denote client services that the patent describes (\[0007\]) but gives no
     /// letter.
+    #[serde(rename = "Read")]
     Read(JobId),
     /// A server-to-server message defined by a custom protocol. [`Message::custom`] creates one that
     /// carries a value of any type, and has a name.
+    #[serde(rename = "Own")]
     Own {
         /// The letter that identifies the message in traces and logs.
+        #[serde(rename = "letter")]
         letter: char,
         /// The job that the message concerns.
+        #[serde(rename = "job")]
         job: JobId,
         /// The payload.
-        #[serde(with = "super::custom::message_handle")]
+        #[serde(rename = "value", with = "super::custom::message_handle")]
         value: u64,
     },
 }

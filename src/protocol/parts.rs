@@ -4,16 +4,25 @@ use serde::{Deserialize, Serialize};
 
 /// A server component that a diagnosis (a self-check) can find unusable. "Ref." numbers are the
 /// patent's reference numerals.
+// Live journals store a set of parts as bits, which these numbers fix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part {
     /// The disk (ref. 64).
-    Storage,
+    #[serde(rename = "Storage")]
+    Storage = 0,
     /// The PSTN lines.
-    Line,
+    #[serde(rename = "Line")]
+    Line = 1,
     /// The fax modem ("FAX communication control", ref. 63).
-    Unit,
+    #[serde(rename = "Unit")]
+    Unit = 2,
     /// The image processor, which encodes and decodes pages (ref. 62).
-    Imaging,
+    #[serde(rename = "Imaging")]
+    Imaging = 3,
+}
+
+impl Part {
+    pub(crate) const ALL: [Self; 4] = [Self::Storage, Self::Line, Self::Unit, Self::Imaging];
 }
 
 /// A set of [`Part`]s.
@@ -71,7 +80,6 @@ impl Parts {
 
 impl std::fmt::Debug for Parts {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let all_parts = [Part::Storage, Part::Line, Part::Unit, Part::Imaging];
-        f.debug_set().entries(all_parts.into_iter().filter(|&part| self.has(part))).finish()
+        f.debug_set().entries(Part::ALL.into_iter().filter(|&part| self.has(part))).finish()
     }
 }

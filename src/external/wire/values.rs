@@ -50,7 +50,11 @@ impl fmt::Debug for NamedValue {
     }
 }
 
-impl CustomValue for NamedValue {}
+impl CustomValue for NamedValue {
+    fn stored_type_name() -> &'static str {
+        "faxsim::external::wire::values::NamedValue"
+    }
+}
 
 /// Whom a fax is for, and how it is to be scheduled.
 #[derive(Clone, Copy, Serialize, Deserialize)]

@@ -90,10 +90,13 @@ pub(super) struct StoredValue {
 struct Content {
     #[serde(rename = "type")]
     type_name: Box<str>,
+    #[serde(rename = "json")]
     json: Box<str>,
+    #[serde(rename = "label")]
     label: Box<str>,
+    #[serde(rename = "bytes")]
     bytes: u64,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "is_idempotent", default, skip_serializing_if = "std::ops::Not::not")]
     is_idempotent: bool,
 }
 

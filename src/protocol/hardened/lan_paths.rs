@@ -26,8 +26,11 @@ pub(super) enum LanPath {
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(super) enum PathMessage {
+    #[serde(rename = "MissingHeartbeats")]
     MissingHeartbeats,
+    #[serde(rename = "Ping")]
     Ping,
+    #[serde(rename = "PingReply")]
     PingReply,
 }
 
@@ -129,5 +132,22 @@ impl<O: Outbox> StepContext<'_, O> {
     fn send_path_message(&mut self, peer: ServerId, message: PathMessage) {
         let message = Message::custom(None, &message);
         self.out.put(Output::Send { to: Node::Server(peer), message, way: Medium::Lan });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::tests::stored_text::assert_variants_stored_as;
+
+    #[test]
+    fn path_messages_and_the_ping_timer_keep_their_stored_text() {
+        assert_variants_stored_as(&[
+            (PathMessage::MissingHeartbeats, r#""MissingHeartbeats""#),
+            (PathMessage::Ping, r#""Ping""#),
+            (PathMessage::PingReply, r#""PingReply""#),
+        ]);
+        assert_eq!(PathMessage::stored_type_name(), "faxsim::protocol::hardened::PathMessage");
+        assert_eq!(PingTimer::stored_type_name(), "faxsim::protocol::hardened::PingTimer");
     }
 }

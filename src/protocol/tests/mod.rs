@@ -4,4 +4,5 @@
 mod arbitrary;
 mod fax_spooler;
 mod responses;
+pub(super) mod stored_text;
 mod totality;

@@ -1,11 +1,13 @@
 //! The actions of the untimed model, which lead from one state (a world) to the next, and their
-//! one-line text form.
+//! one-line text form. A replay finds an action by this text, so it must not change.
 
 use std::fmt;
 
 use super::{Diagnosis, TransferKey};
 use crate::ids::{JobId, ServerId, TerminalId};
-use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, Timer};
+use crate::protocol::{
+    CallEnd, DiagnosisReason, HandoverPurpose, Message, Node, Part, Parts, Timer,
+};
 
 /// A message in flight, with its sender and receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -221,6 +223,42 @@ fn label(id: ServerId) -> NodeLabel {
     id.into()
 }
 
+const fn part_name(part: Part) -> &'static str {
+    match part {
+        Part::Storage => "Storage",
+        Part::Line => "Line",
+        Part::Unit => "Unit",
+        Part::Imaging => "Imaging",
+    }
+}
+
+/// Formats a set of parts, as in `{Line, Unit}`.
+fn part_names(parts: Parts) -> String {
+    let names: Vec<_> =
+        Part::ALL.into_iter().filter(|&part| parts.has(part)).map(part_name).collect();
+    format!("{{{}}}", names.join(", "))
+}
+
+const fn purpose_name(purpose: HandoverPurpose) -> &'static str {
+    match purpose {
+        HandoverPurpose::Help => "Help",
+        HandoverPurpose::Mirror => "Mirror",
+        HandoverPurpose::Adopt => "Adopt",
+    }
+}
+
+const fn call_end_name(end: CallEnd) -> &'static str {
+    match end {
+        CallEnd::Complete => "Complete",
+        CallEnd::NotDialled => "NotDialled",
+        CallEnd::UnitFailed => "UnitFailed",
+        CallEnd::Busy => "Busy",
+        CallEnd::NoAnswer => "NoAnswer",
+        CallEnd::Broken => "Broken",
+        CallEnd::Unconfirmed => "Unconfirmed",
+    }
+}
+
 /// Keeps a custom value from being read as a comment, or as the suffix of a log line.
 fn escape_for_log(label: &str) -> String {
     label.trim().replace('#', "\\u0023").replace(" (", " \\u0028")
@@ -242,7 +280,7 @@ impl fmt::Display for Envelope {
                 }
                 match message {
                     Message::Assigned { round, purpose, .. } => {
-                        write!(f, " round {round} to {purpose:?}")
+                        write!(f, " round {round} to {}", purpose_name(purpose))
                     }
                     Message::Claim { round, of: previous_owner, .. } => {
                         write!(f, " round {round}, once {}'s", label(previous_owner))
@@ -279,14 +317,14 @@ impl fmt::Display for TransferKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, job, round, purpose } = *self;
         write!(f, "{} > {} ", label(from), label(to))?;
-        write!(f, "job {} round {round} to {purpose:?}", job.0)
+        write!(f, "job {} round {round} to {}", job.0, purpose_name(purpose))
     }
 }
 
 impl fmt::Display for Diagnosis {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let verb = if self.reserve.is_some() { "reserve" } else { "look at" };
-        write!(f, "{verb} {:?} for ", self.parts)?;
+        write!(f, "{verb} {} for ", part_names(self.parts))?;
         match self.subject {
             DiagnosisReason::Job(job) => write!(f, "job {}", job.0),
             DiagnosisReason::WayOf(job) => write!(f, "the way of job {}", job.0),
@@ -355,7 +393,7 @@ impl fmt::Display for Action {
             Self::Code(id, job) => write!(f, "code {} job {}", label(id), job.0),
             Self::Confirm(id, job) => write!(f, "confirm {} job {}", label(id), job.0),
             Self::CallEnds(id, job, end) => {
-                write!(f, "call-ends {} job {} {end:?}", label(id), job.0)
+                write!(f, "call-ends {} job {} {}", label(id), job.0, call_end_name(end))
             }
             Self::Probe(id, peer) => write!(f, "probe {} of {}", label(id), label(peer)),
             Self::Elapse(id, timer) => write!(f, "elapse {} {}", label(id), TimerName(timer)),
@@ -365,12 +403,56 @@ impl fmt::Display for Action {
             Self::Die(id) => write!(f, "die {}", label(id)),
             Self::Fail(id, PAUSE) => write!(f, "pause {}", label(id)),
             Self::Repair(id, PAUSE) => write!(f, "resume {}", label(id)),
-            Self::Fail(id, part) => write!(f, "fail {} {part:?}", label(id)),
-            Self::Repair(id, part) => write!(f, "repair {} {part:?}", label(id)),
+            Self::Fail(id, part) => write!(f, "fail {} {}", label(id), part_name(part)),
+            Self::Repair(id, part) => write!(f, "repair {} {}", label(id), part_name(part)),
             Self::Congest(id, true) => write!(f, "congest {}", label(id)),
             Self::Congest(id, false) => write!(f, "clear {}", label(id)),
             Self::Drain(id, true) => write!(f, "drain {}", label(id)),
             Self::Drain(id, false) => write!(f, "use {}", label(id)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SERVER: ServerId = ServerId(0);
+    const JOB: JobId = JobId(1);
+
+    #[test]
+    fn parts_keep_their_text() {
+        assert_eq!(Action::Fail(SERVER, Part::Storage).to_string(), "fail s0 Storage");
+        assert_eq!(Action::Fail(SERVER, Part::Unit).to_string(), "fail s0 Unit");
+        assert_eq!(Action::Repair(SERVER, Part::Imaging).to_string(), "repair s0 Imaging");
+        assert_eq!(part_names(Parts::NONE), "{}");
+        assert_eq!(part_names(Parts::of(&Part::ALL)), "{Storage, Line, Unit, Imaging}");
+    }
+
+    #[test]
+    fn purposes_keep_their_text() {
+        for (purpose, text) in [
+            (HandoverPurpose::Help, "begin s0 > s1 job 1 round 2 to Help"),
+            (HandoverPurpose::Mirror, "begin s0 > s1 job 1 round 2 to Mirror"),
+            (HandoverPurpose::Adopt, "begin s0 > s1 job 1 round 2 to Adopt"),
+        ] {
+            let key = TransferKey { from: SERVER, to: ServerId(1), job: JOB, round: 2, purpose };
+            assert_eq!(Action::Begin(key).to_string(), text);
+        }
+    }
+
+    #[test]
+    fn call_ends_keep_their_text() {
+        for (end, text) in [
+            (CallEnd::Complete, "call-ends s0 job 1 Complete"),
+            (CallEnd::NotDialled, "call-ends s0 job 1 NotDialled"),
+            (CallEnd::UnitFailed, "call-ends s0 job 1 UnitFailed"),
+            (CallEnd::Busy, "call-ends s0 job 1 Busy"),
+            (CallEnd::NoAnswer, "call-ends s0 job 1 NoAnswer"),
+            (CallEnd::Broken, "call-ends s0 job 1 Broken"),
+            (CallEnd::Unconfirmed, "call-ends s0 job 1 Unconfirmed"),
+        ] {
+            assert_eq!(Action::CallEnds(SERVER, JOB, end).to_string(), text);
         }
     }
 }

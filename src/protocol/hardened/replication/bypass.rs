@@ -125,7 +125,9 @@ impl Server {
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(in super::super) enum BypassMessage {
+    #[serde(rename = "Announce")]
     Announce(u32),
+    #[serde(rename = "Acknowledge")]
     Acknowledge(u32),
 }
 

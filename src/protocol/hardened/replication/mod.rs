@@ -34,6 +34,8 @@ mod owner;
 mod placement;
 mod record;
 mod relay;
+#[cfg(test)]
+mod stored_text_tests;
 mod takeover;
 mod timers;
 mod verification;

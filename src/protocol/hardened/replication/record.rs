@@ -17,9 +17,12 @@ use crate::units::Octets;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) struct Record {
     /// Owners have even term numbers, and claims odd ones.
+    #[serde(rename = "term")]
     pub(super) term: Term,
     /// Counts the changes within the term.
+    #[serde(rename = "version")]
     pub(super) version: u32,
+    #[serde(rename = "progress")]
     pub(super) progress: Progress,
 }
 
@@ -43,16 +46,21 @@ impl Record {
 /// The state of the work on a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) struct Progress {
+    #[serde(rename = "phase")]
     pub(super) phase: Phase,
     /// The calls that have ended, at all servers together.
+    #[serde(rename = "calls")]
     pub(super) calls: u32,
+    #[serde(rename = "failures")]
     pub(super) failures: FailedAttempts,
     /// An earlier call may have delivered the fax.
+    #[serde(rename = "in_doubt")]
     pub(super) in_doubt: bool,
     /// The sender has been told that the fax is accepted. Peers learn this with the next change.
+    #[serde(rename = "is_accepted")]
     pub(super) is_accepted: bool,
     /// A takeover has found that a dead server may know of later calls.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "may_be_outdated", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) may_be_outdated: bool,
 }
 
@@ -71,14 +79,19 @@ impl Progress {
 pub(super) enum Phase {
     /// No call is in progress or about to start. A received fax stays in this phase until its
     /// client has it.
+    #[serde(rename = "Queued")]
     Queued,
     /// Waiting for the retry interval that follows this result.
+    #[serde(rename = "Retrying")]
     Retrying(CallResult),
     /// The intent to dial: the owner may be in a call.
+    #[serde(rename = "Dialling")]
     Dialling,
     /// The client has yet to confirm this result.
+    #[serde(rename = "Ended")]
     Ended(CallResult),
     /// The tombstone: the client has the result or the image.
+    #[serde(rename = "Closed")]
     Closed,
 }
 
@@ -112,12 +125,16 @@ impl fmt::Display for Phase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) enum Errand {
     /// Only vote.
+    #[serde(rename = "Note")]
     Note,
     /// Also say whether the disk could take a copy of at least this size.
+    #[serde(rename = "Store")]
     Store(Octets),
     /// No other peer can take the copy, so a drain need not wait for that.
+    #[serde(rename = "Keep")]
     Keep,
     /// Like `Store`, for a copy that has been sent and may be queued for disk space.
+    #[serde(rename = "StoreOverdue")]
     StoreOverdue,
 }
 
@@ -128,47 +145,84 @@ impl Errand {
         let dropped_bits = (u64::BITS - size.get().leading_zeros()).saturating_sub(5);
         Self::Store(Octets::new(size.get() >> dropped_bits << dropped_bits))
     }
+
+    /// Returns the word for this request in charts and action logs.
+    const fn label(self) -> &'static str {
+        match self {
+            Self::Note => "Note",
+            Self::Store(_) | Self::StoreOverdue => "Store",
+            Self::Keep => "Keep",
+        }
+    }
 }
 
 /// A voter's relation to the document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) enum Custody {
+    #[serde(rename = "Holds")]
     Holds,
+    #[serde(rename = "Lacks")]
     Lacks,
     // The others answer `Errand::Store`, and imply `Lacks`.
+    #[serde(rename = "Ready")]
     Ready,
+    #[serde(rename = "Receiving")]
     Receiving,
+    #[serde(rename = "Full")]
     Full,
     /// The disk has failed, or the server is draining.
+    #[serde(rename = "Unavailable")]
     Unavailable,
+}
+
+impl Custody {
+    /// Returns the word for this relation in charts and action logs.
+    const fn label(self) -> &'static str {
+        match self {
+            Self::Holds => "holds",
+            Self::Lacks => "lacks",
+            Self::Ready => "ready",
+            Self::Receiving => "receiving",
+            Self::Full => "full",
+            Self::Unavailable => "unavailable",
+        }
+    }
 }
 
 /// A server's knowledge of a fax, sent in reply to a record or claim, or to poll the owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Vote {
+    #[serde(rename = "promise")]
     pub(super) promise: Term,
+    #[serde(rename = "record")]
     pub(super) record: Record,
+    #[serde(rename = "custody")]
     pub(super) custody: Custody,
+    #[serde(rename = "is_verified")]
     pub(super) is_verified: bool,
     /// The voter would be verified, had it not been cut off from the owner.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "is_only_bypassed", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_only_bypassed: bool,
+    #[serde(rename = "is_draining")]
     pub(super) is_draining: bool,
     /// No peer of the voter has yet to vouch, so none has a fax that it committed alone.
-    #[serde(default)]
+    #[serde(rename = "vouches_for_peers", default)]
     pub(super) vouches_for_peers: bool,
 }
 
 /// An owner's instruction to delete the document. It does not apply to a later record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) struct Release {
+    #[serde(rename = "term")]
     pub(super) term: Term,
+    #[serde(rename = "version")]
     pub(super) version: u32,
     /// If false, the record is deleted too.
+    #[serde(rename = "keeps_record")]
     pub(super) keeps_record: bool,
     /// The sender has no record of the fax any more, and will not repeat this.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "is_withdrawal", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_withdrawal: bool,
 }
 
@@ -176,42 +230,62 @@ pub(crate) struct Release {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Appointment {
+    #[serde(rename = "record")]
     pub(super) record: Record,
     /// The other servers that may have a record, each with whether it has the document.
+    #[serde(rename = "members")]
     pub(super) members: SmallVec<[(ServerId, bool); 2]>,
+    #[serde(rename = "is_verified")]
     pub(super) is_verified: bool,
     /// The former owner is draining or has lost the document, rather than short of a resource.
+    #[serde(rename = "is_takeover")]
     pub(super) is_takeover: bool,
     /// The successor's announcements of bypasses may date from before the fax was due.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "needs_renewal", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) needs_renewal: bool,
     /// The former owner's faxes take turns to ask because its queue is long.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "has_long_queue", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) has_long_queue: bool,
 }
 
 /// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum RecordMessage {
+    #[serde(rename = "Update")]
     Update {
+        #[serde(rename = "record")]
         record: Record,
+        #[serde(rename = "errand")]
         errand: Errand,
+        #[serde(rename = "is_verified")]
         is_verified: bool,
+        #[serde(rename = "by_phone")]
         by_phone: bool,
     },
+    #[serde(rename = "Claim")]
     Claim {
+        #[serde(rename = "term")]
         term: Term,
+        #[serde(rename = "by_phone")]
         by_phone: bool,
     },
+    #[serde(rename = "Vote")]
     Vote(Vote),
+    #[serde(rename = "Poll")]
     Poll(Vote),
+    #[serde(rename = "Appoint")]
     Appoint(Appointment),
+    #[serde(rename = "Release")]
     Release {
+        #[serde(rename = "release")]
         release: Release,
+        #[serde(rename = "by_phone")]
         by_phone: bool,
     },
+    #[serde(rename = "Released")]
     Released(Release),
     /// The fax that the receiver has handed over no longer needs its line.
+    #[serde(rename = "LineFreed")]
     LineFreed,
 }
 
@@ -243,7 +317,7 @@ impl fmt::Debug for RecordMessage {
         let state =
             |it: &Record| format!("{}, {}.{}", it.progress.phase, it.term.number, it.version);
         let vote = |it: &Vote| {
-            let custody = format!("{:?}", it.custody).to_lowercase();
+            let custody = it.custody.label();
             format!("{} in term {}, {custody}", state(&it.record), it.promise.number)
         };
         let scope = |it: &Release| {
@@ -251,10 +325,9 @@ impl fmt::Debug for RecordMessage {
             format!("{what}, {}.{}", it.term.number, it.version)
         };
         match self {
-            Self::Update { record, errand: Errand::Store(_) | Errand::StoreOverdue, .. } => {
-                write!(f, "Store: {}", state(record))
+            Self::Update { record, errand, .. } => {
+                write!(f, "{}: {}", errand.label(), state(record))
             }
-            Self::Update { record, errand, .. } => write!(f, "{errand:?}: {}", state(record)),
             Self::Claim { term, .. } => write!(f, "Claim: term {}", term.number),
             Self::Vote(it) => write!(f, "Vote: {}", vote(it)),
             Self::Poll(it) => write!(f, "Poll: {}", vote(it)),

@@ -12,8 +12,10 @@ use crate::protocol::{CustomValue, Outbox, Timer};
 #[derive(Serialize, Deserialize)]
 pub(super) enum ReplicationTimer {
     /// The sender of a fax has waited long enough for its second copy.
+    #[serde(rename = "Acceptance")]
     Acceptance,
     /// Repeats or ends the announcements of bypasses.
+    #[serde(rename = "Bypass")]
     Bypass,
 }
 
