@@ -34,8 +34,7 @@ impl ReadOptions {
             files.extend(LogText::open(path).ok()?.into_iter().map(|text| (path, text)));
         }
         files.retain(|(_, text)| text.lines().next().is_some() && !is_hylafax_log(text));
-        let contents: Vec<_> = files.iter().map(|(_, text)| text.contents()).collect();
-        let texts: Vec<&str> = contents.iter().map(AsRef::as_ref).collect();
+        let texts: Vec<_> = files.iter().map(|(_, text)| text.contents()).collect();
         let (mut mapping, mut shapes, mut tables) = (self.edited_mapping(), Vec::new(), Vec::new());
         let corrections = Corrections::new(&mapping.tables, &texts);
         for (position, (path, text)) in files.iter().enumerate() {

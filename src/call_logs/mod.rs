@@ -38,10 +38,11 @@ pub(crate) use assembly::faxes::LoggedFax;
 pub(crate) use assembly::servers::LogServers;
 pub use call::Direction;
 pub(crate) use call::{Call, CallOutcome, CallParty, LogCapabilities};
+pub(crate) use detection::layout::{Candidate, DELIMITERS, find_candidates};
 pub(crate) use error::CallLogError;
 pub(crate) use input::dates::ParsedDate;
-pub(crate) use input::rows::field_start_column;
-pub(crate) use input::text::{LogText, MAX_LINE_BYTES, decode_utf16};
+pub(crate) use input::rows::{Splitter, field_start_column};
+pub(crate) use input::text::{LogText, MAX_LINE_BYTES};
 pub(crate) use input::values::{is_phone_number, parse_duration};
 pub(crate) use interner::StringId;
 pub(crate) use mapping::Mapping;
@@ -157,7 +158,7 @@ impl CallLog {
                 if !has_columns && is_hylafax_log(&text) {
                     log.add_hylafax_file(&text, &mut hylafax_state, |line| {
                         seen.is_new(index, line)
-                    });
+                    })?;
                 } else {
                     tables.push(TableFile { index, text });
                 }
@@ -235,13 +236,25 @@ impl CallLog {
         text: &LogText,
         state: &mut HylafaxState,
         mut is_new: impl FnMut(&str) -> bool,
-    ) {
+    ) -> Result<(), CallLogError> {
         let file = self.files.len() as u32 - 1;
         let (rows, counted_before) = (text.lines().count() as u32, self.calls_and_skipped_rows());
         let mut lines = text.lines().peekable();
         while let Some((line, content)) = lines.next() {
-            let skip_reason = match HylafaxRow::parse(&content) {
-                _ if !is_new(&content) => DUPLICATE_ROWS,
+            let parsed = HylafaxRow::parse(content);
+            if let Some(error) = text.encoding_error()
+                && parsed.is_ok()
+                && let Some(column) = hylafax::undecodable_column(content)
+            {
+                return Err(self.error_at(
+                    file,
+                    line as u32,
+                    column as u32,
+                    &error.problem.to_string(),
+                ));
+            }
+            let skip_reason = match parsed {
+                _ if !is_new(content) => DUPLICATE_ROWS,
                 Ok(HylafaxRow::Submitted(job, date)) => {
                     state.submitted.entry(self.interner.intern(job)).or_default().extend(date);
                     self.other_row_dates.extend(date);
@@ -278,6 +291,7 @@ impl CallLog {
         let reading = self.reading_mut();
         reading.rows += rows;
         reading.supplements += rows - counted;
+        Ok(())
     }
 
     fn add_attempt(&mut self, row: &hylafax::Attempt<'_>, file: u32, line: u32) {
@@ -484,5 +498,5 @@ struct HylafaxState {
 
 /// Returns whether one of the first lines of `text` is a row of a HylaFAX `xferfaxlog`.
 fn is_hylafax_log(text: &LogText) -> bool {
-    text.lines().take(DETECTION_LINES).any(|(_, line)| hylafax::is_row(&line))
+    text.lines().take(DETECTION_LINES).any(|(_, line)| hylafax::is_row(line))
 }

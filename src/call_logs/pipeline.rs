@@ -30,7 +30,7 @@ impl CallLog {
             stated::add_vendor_rules(&table, rules);
         }
         for (index, file) in files.into_iter().enumerate() {
-            self.add_rows(&mut table, index, &file, (rules, options), seen);
+            self.add_rows(&mut table, index, &file, (rules, options), seen)?;
         }
         self.remove_ignored(&mut table, &mut rules[Aspect::Exclusion]);
         table.unify_utc_offsets();

@@ -6,6 +6,7 @@ use super::*;
 
 mod ambiguity;
 mod corrections;
+mod encodings;
 mod exports;
 mod generated;
 mod mappings;
@@ -309,7 +310,7 @@ fn columns_are_detected_by_name_in_any_order() {
         assert_eq!(summarize(&log), expected, "{text}");
         assert_eq!(total_seconds(&log), 253 + 3 + 63 + 70 + 90 + 100 + 60, "{text}");
     }
-    // Latin-1, as written by older programs.
+    // Windows-1252, whose undecodable bytes are only in the title and an unused heading.
     let latin1: Vec<u8> =
         format!("Müller;;\r\nErgebnis;Kosten (€);Datum;An;Dauer;Uhrzeit;Von\r\n{german}")
             .chars()

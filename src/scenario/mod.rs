@@ -78,7 +78,7 @@ pub(crate) use sections::trunk_quality::CallLimits;
 pub use sections::trunks::{OtherCalls, TrunkSpec, WhenFull};
 pub(crate) use symmetry::NetworkGraph;
 pub use syntax::error::ScenarioError;
-pub(crate) use syntax::file::{decode_record, is_device};
+pub(crate) use syntax::file::is_device;
 pub(crate) use syntax::hints::{hint, quoted_list, search_term};
 pub use syntax::keys::{ScenarioKey, keys};
 pub use syntax::names::{Name, Named};

@@ -11,6 +11,7 @@ use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::scenario::ActionLog;
 use crate::study_store::manifest::MANIFEST_FILE;
+use crate::user_files::text::{EncodingProblem, decode_lossy};
 
 /// The file extension of the main kind of golden record, which holds a run's messages, outcomes and
 /// metrics.
@@ -164,10 +165,12 @@ fn is_output_folder(folder: &Path) -> bool {
 /// Returns whether a TOML file appears to define servers or expectations. The file is scanned, not
 /// parsed, so that invalid scenarios are found too.
 fn looks_like_scenario(path: &Path) -> bool {
-    let text = fs::read(path).unwrap_or_default();
-    // Removing NUL bytes makes UTF-16 readable enough for this scan.
-    let text = String::from_utf8_lossy(&text).replace('\0', "");
-    !Mapping::is_in(text.trim_start_matches(['\u{feff}', '\u{fffd}']))
+    let (text, error) = decode_lossy(&fs::read(path).unwrap_or_default());
+    // Such a file cannot be scanned, and skipping it could hide a failing scenario.
+    if error.is_some_and(|error| error.problem == EncodingProblem::UnmarkedUtf16) {
+        return true;
+    }
+    !Mapping::is_in(&text)
         && text.split(['\n', '\r']).any(|line| {
             let key = line.trim_start().trim_start_matches('[').trim_start();
             let rest = key.strip_prefix("servers").or_else(|| key.strip_prefix("expect"));

@@ -332,9 +332,8 @@ fn format_commands(suite: &TestSuite) -> String {
 }
 
 fn read(path: &Path) -> Result<String, String> {
-    crate::scenario::decode_record(
-        fs::read(path).map_err(|error| format!("cannot be read: {error}"))?,
-    )
+    let bytes = fs::read(path).map_err(|error| format!("cannot be read: {error}"))?;
+    crate::user_files::text::decode(&bytes).map_err(|error| error.to_string())
 }
 
 fn is_golden_line(line: &str) -> bool {

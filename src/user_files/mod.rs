@@ -4,11 +4,13 @@
 //! - `inputs` lists the files that the command has read, which always stay.
 //! - `signature` recognises the files that have neither.
 //! - `staging` replaces a file in one step.
+//! - `text` decodes the files that users supply.
 
 pub(crate) mod hashes;
 pub(crate) mod inputs;
 mod signature;
 pub(crate) mod staging;
+pub(crate) mod text;
 
 use std::path::Path;
 

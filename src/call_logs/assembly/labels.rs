@@ -38,7 +38,7 @@ impl RowLabels {
     }
 
     pub(crate) fn add_cell(&mut self, subject: Subject, column: usize, text: &str) {
-        // The text of a log has no NUL.
+        // NUL separates the labels, because no name or word has one.
         self.key.extend(['\0', char::from(subject as u8)]);
         self.parts.push((subject, column, self.key.len()..self.key.len() + text.len()));
         self.key.push_str(text);

@@ -539,7 +539,7 @@ impl CellValues {
 /// Parses Panasonic's dial number. An incoming call has `<I>` or `<INCOMING>` before the caller's
 /// number and name, and may have `<D>` and the dialled number before that. An intercom call has `EXT`.
 /// Returns a word for the direction, the remote number and the dialled number.
-fn split_dial_string(text: &str) -> (&'static str, &str, &str) {
+pub(super) fn split_dial_string(text: &str) -> (&'static str, &str, &str) {
     let mut markers = ["<I>", "<INCOMING>", "<incoming>"].into_iter();
     if let Some((before, caller)) = markers.find_map(|marker| text.split_once(marker)) {
         let did = before.strip_prefix("<D>").unwrap_or_default();

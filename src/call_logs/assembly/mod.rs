@@ -2,6 +2,7 @@
 
 pub(super) mod classify;
 pub(super) mod doubts;
+mod encoding;
 pub(super) mod faxes;
 pub(super) mod join;
 pub(super) mod labels;

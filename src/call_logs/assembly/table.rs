@@ -1,5 +1,6 @@
 //! Collects the rows of tables of call detail records (CDRs), and adds the finished calls to a log.
 
+use super::encoding::EncodingCheck;
 use super::labels::Texts;
 use super::leg::{Leg, LegParser};
 use super::matcher::Matcher;
@@ -68,10 +69,14 @@ impl CallLog {
         file: &TableFile,
         (rules, options): (&Rules, &ReadOptions),
         seen: &mut SeenRows,
-    ) {
+    ) -> Result<(), CallLogError> {
         let (layout, log_text, text) =
             (&table.layouts[layout_index], &file.text, file.text.contents());
         let name = self.files[file.index as usize].clone();
+        let encoding_check = EncodingCheck::new(file, &name, layout, rules);
+        if let Some(check) = &encoding_check {
+            check.check_header()?;
+        }
         table.texts.start_file(&name, layout.table);
         if let Some(sheet) = log_text.chosen_sheet().map(shorten) {
             let note = format!(
@@ -89,7 +94,7 @@ impl CallLog {
         // These rules need no cell that could be invalid.
         let mut exclusions = rules[Aspect::Exclusion].clone();
         exclusions.retain(|rule| rule.tests(Subject::Result) || rule.tests(Subject::Kind));
-        let (mut reader, mut row) = (layout.rows(&text), Row::default());
+        let (mut reader, mut row) = (layout.rows(text), Row::default());
         let (mut rows, mut is_below_heading) = (0, true);
         // Rows without a date since the last call. They are bad unless they end the file.
         let mut undated: Vec<((u32, u32, u32), String)> = Vec::new();
@@ -109,6 +114,11 @@ impl CallLog {
             rows += 1;
             let is_last = reader.position.offset == text.len();
             let is_undated = !row.cell(layout.start_column().index).contains(char::is_numeric);
+            let is_cut_off = is_last && log_text.is_truncated() && row.len() < layout.width;
+            let may_be_call = parsed.is_ok() || !is_undated && !is_cut_off;
+            if may_be_call && let Some(check) = &encoding_check {
+                check.check_row(&row)?;
+            }
             match parsed {
                 Err(error) if is_undated && !row.has_unclosed_quote => {
                     undated.push((file.place(layout, &row, error.index), error.message));
@@ -120,7 +130,7 @@ impl CallLog {
                     table.legs.push(Leg { line: log_text.place_of(leg.line, 0).0, ..leg });
                 }
                 Ok(None) => self.count_skipped(EXTRA_LEGS, 1),
-                Err(_) if is_last && log_text.is_truncated() && row.len() < layout.width => {
+                Err(_) if is_cut_off => {
                     self.count_skipped(TRUNCATED_ROW, 1);
                 }
                 Err(error) => {
@@ -144,6 +154,7 @@ impl CallLog {
         }
         self.reading_mut().rows += rows;
         self.describe_layout(layout);
+        Ok(())
     }
 
     /// Removes the legs that `rules` leave out.

@@ -189,6 +189,16 @@ const EXACT_NAMES: [(&str, CallField); 28] = [
     ("mode", CallField::Direction),
 ];
 
+/// Returns whether the undecodable bytes in `name` may be letters of a word that identifies a field.
+pub(crate) fn may_hide_keyword(name: &str) -> bool {
+    let name = name.to_lowercase();
+    let undecoded = |word: &str| word.replace(|letter: char| !letter.is_ascii(), "\u{fffd}");
+    let mut keywords = FIELD_KEYWORDS.iter().flat_map(|(_, list)| list.split(' '));
+    name.contains(char::REPLACEMENT_CHARACTER)
+        && (keywords.any(|word| !word.is_ascii() && name.contains(&undecoded(word)))
+            || EXACT_NAMES.iter().any(|(word, _)| name == undecoded(word)))
+}
+
 /// Returns whether a column called `name` holds money.
 pub(super) fn is_price(name: &str) -> bool {
     const PRICE_WORDS: &str = "price cost costs charge charges fee fees amount tariff total preis kosten \

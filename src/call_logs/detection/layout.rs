@@ -18,7 +18,7 @@ use crate::call_logs::mapping::systems::{self, FORMATS, Format, UNKNOWN_TABLE};
 use crate::call_logs::mapping::{LegRule, TableMapping};
 
 /// Candidate field delimiters.
-const DELIMITERS: [u8; 4] = *b",;\t|";
+pub(crate) const DELIMITERS: [u8; 4] = *b",;\t|";
 /// How many non-blank lines are searched for the start of the table.
 const MAX_CANDIDATE_LINES: usize = 40;
 /// A row with more cells is not a header. The widest known format, Cisco's, has about 130.
@@ -53,12 +53,12 @@ pub(crate) struct TableLayout {
 }
 
 /// One of the first lines of a file, split in one way. The table may start there.
-pub(super) struct Candidate {
-    pub(super) splitter: Splitter,
-    pub(super) cells: Vec<String>,
+pub(crate) struct Candidate {
+    pub(crate) splitter: Splitter,
+    pub(crate) cells: Vec<String>,
     start: LineStart,
     /// The line below the row. Quoted cells may span several lines.
-    pub(super) next: LineStart,
+    pub(crate) next: LineStart,
 }
 
 /// Searches a text for its layout.
@@ -156,7 +156,7 @@ fn below_header(text: &str, header: &[String], splitter: &Splitter) -> Option<Li
 
 /// Returns the first rows of `text` as each delimiter splits them, followed by the splits into
 /// columns of fixed width.
-pub(super) fn find_candidates(text: &str) -> Vec<Candidate> {
+pub(crate) fn find_candidates(text: &str) -> Vec<Candidate> {
     let mut next_offset = 0;
     let lines = (1..).zip(text.split_inclusive('\n')).map(|(line, content)| {
         let offset = next_offset;

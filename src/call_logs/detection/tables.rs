@@ -21,15 +21,15 @@ pub(crate) fn find_layouts(
     mapping: &Mapping,
     options: &ReadOptions,
 ) -> Result<Vec<TableLayout>, CallLogError> {
-    let contents: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
-    let texts: Vec<&str> = contents.iter().map(AsRef::as_ref).collect();
+    let texts: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
     let (mut layouts, mut tables) = (Vec::<TableLayout>::new(), Vec::new());
     let corrections =
         Corrections::new(if mapping.is_complete { &[] } else { &mapping.tables }, &texts);
     for (position, file) in files.iter().enumerate() {
         let name = &log.files[file.index as usize];
         let mut layout = if mapping.is_complete {
-            binding::bind(name, texts[position], file.text.is_json(), &mapping.tables)?
+            binding::bind(name, texts[position], file.text.is_json(), &mapping.tables)
+                .map_err(|error| log.blame_encoding(file, error))?
         } else if let Some(same) = tables
             .iter()
             .find_map(|(_, first): &(_, usize)| layouts[*first].moved_to(texts[position]))
@@ -37,7 +37,9 @@ pub(crate) fn find_layouts(
             same
         } else {
             let (entry, given) = corrections.for_file(position, file.text.is_json());
-            let mut layout = Detector::new(&texts[position..], &given).detect(name)?;
+            let mut layout = Detector::new(&texts[position..], &given)
+                .detect(name)
+                .map_err(|error| log.blame_encoding(file, error))?;
             (layout.entry, layout.legs) = (entry, given.legs.unwrap_or(layout.legs));
             layout.columns.stable_sort_by_key(|column| column.field);
             let key = (layout.format.mapping, layout.column_specs());

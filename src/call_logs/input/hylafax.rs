@@ -181,6 +181,24 @@ pub(crate) fn is_row(line: &str) -> bool {
     ["SEND", "RECV", "SUBMIT"].contains(&kind) || OTHER_KINDS.contains(&kind)
 }
 
+/// Returns the 1-based column of the first field that identifies a call, a modem, a job or a party
+/// and has undecodable bytes.
+pub(crate) fn undecodable_column(line: &str) -> Option<usize> {
+    use field::{COMMUNICATION_ID, JOB, MODEM, NUMBER, REMOTE_STATION_ID, SENDER};
+    let fields = RowFields::new(line);
+    let identifiers: &[usize] = match fields.text(field::KIND) {
+        "SEND" => &[COMMUNICATION_ID, MODEM, JOB, SENDER, NUMBER],
+        "RECV" => &[COMMUNICATION_ID, MODEM, JOB, NUMBER, REMOTE_STATION_ID],
+        "CALL" => &[COMMUNICATION_ID, MODEM],
+        "SUBMIT" => &[JOB],
+        _ => &[],
+    };
+    let index = identifiers
+        .iter()
+        .find(|&&index| fields.text(index).contains(char::REPLACEMENT_CHARACTER))?;
+    Some(fields.text_with_column(*index).column)
+}
+
 /// The fields of a line, each with its 1-based column.
 struct RowFields<'l>(Vec<(&'l str, usize)>);
 

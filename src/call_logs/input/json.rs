@@ -45,7 +45,7 @@ pub(crate) fn is_json(content: &[u8]) -> bool {
 
 /// Returns the CSV, and the place in `text` of each of its lines. The error is a message for the
 /// user.
-pub(crate) fn to_csv(text: &str) -> Result<(Vec<u8>, Vec<Place>), String> {
+pub(crate) fn to_csv(text: &str) -> Result<(String, Vec<Place>), String> {
     let invalid = |error: serde_json::Error| format!("the JSON is invalid: {error}");
     let mut calls = Vec::new();
     for response in Deserializer::from_str(text).into_iter::<&RawValue>() {
@@ -236,7 +236,7 @@ impl Table {
         row
     }
 
-    fn to_csv(&self) -> Vec<u8> {
+    fn to_csv(&self) -> String {
         let mut writer = csv::Writer::from_writer(Vec::new());
         for row in [&self.header].into_iter().chain(&self.rows).filter(|_| !self.header.is_empty())
         {
@@ -244,7 +244,8 @@ impl Table {
             let cells = (0..self.header.len()).map(|index| cell(index).replace(['\r', '\n'], " "));
             writer.write_record(cells).expect("the rows have equal lengths");
         }
-        writer.into_inner().expect("writing to memory succeeds")
+        let bytes = writer.into_inner().expect("writing to memory succeeds");
+        String::from_utf8(bytes).expect("the cells are text")
     }
 }
 

@@ -1,7 +1,5 @@
-//! Loads the text of a log file: plain, gzipped, JSON or a workbook, in UTF-8, UTF-16 or Latin-1, with
-//! any style of line ending.
+//! Loads the text of a log file: plain, gzipped, JSON or a workbook, with any style of line ending.
 
-use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
@@ -11,6 +9,7 @@ use flate2::read::MultiGzDecoder;
 use super::json;
 use super::words::shorten;
 use crate::user_files::inputs::{self, InputKind};
+use crate::user_files::text::{EncodingError, EncodingProblem, decode_lossy};
 
 /// The maximum size of a log after decompression.
 const MAX_BYTES: u64 = 8 << 30;
@@ -26,12 +25,14 @@ const UNSUPPORTED_FORMATS: [(&[u8], &str); 5] = [
     (ZIP_MAGIC, "the file is a zip archive or a workbook; extract it, or save the sheet as CSV"),
     (b"\xd0\xcf\x11\xe0", "the file is an old or encrypted workbook; save the sheet as CSV"),
 ];
-const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// The text of a log, with `\n` line endings. Each line is in either UTF-8 or Latin-1.
+/// The text of a log, with `\n` line endings.
 pub(crate) struct LogText {
-    bytes: Vec<u8>,
+    text: String,
     origin: Origin,
+    /// Set if the file has undecodable bytes, for which the text has U+FFFD. A reader must reject the
+    /// cells that it needs and that have this character.
+    encoding_error: Option<EncodingError>,
 }
 
 /// The form that a log had before it became lines of text.
@@ -83,8 +84,8 @@ impl LogText {
         if content.starts_with(ZIP_MAGIC) {
             let mut texts = Vec::new();
             for (text, sheet) in super::workbook::to_csv(&content)? {
-                check_line_lengths(text.as_bytes())?;
-                texts.push(Self { bytes: text.into_bytes(), origin: Origin::Sheet(sheet) });
+                check_line_lengths(&text)?;
+                texts.push(Self { text, origin: Origin::Sheet(sheet), encoding_error: None });
             }
             return Ok(texts);
         }
@@ -93,40 +94,29 @@ impl LogText {
         {
             return Err((*message).to_owned());
         }
-        let mut text = Self::plain(content);
-        if json::is_json(&text.bytes) {
-            let (bytes, places) = json::to_csv(&decode_line(&text.bytes))?;
-            text = Self { bytes, origin: Origin::Json(places) };
+        let (mut text, encoding_error) = decode_lossy(&content);
+        drop(content);
+        if let Some(error) = encoding_error
+            && error.problem == EncodingProblem::UnmarkedUtf16
+        {
+            return Err(error.to_string());
         }
-        check_line_lengths(&text.bytes)?;
-        Ok(vec![text])
+        if text.contains('\r') {
+            // Windows ends lines with CRLF, which would make the CSV parser miscount lines.
+            text = text.replace("\r\n", "\n");
+        }
+        let mut origin = Origin::Text;
+        if json::is_json(text.as_bytes()) {
+            let (table, places) = json::to_csv(&text)?;
+            text = table;
+            origin = Origin::Json(places);
+        }
+        check_line_lengths(&text)?;
+        Ok(vec![Self { text, origin, encoding_error }])
     }
 
-    /// Normalises the encoding and the line endings of a text file.
-    pub(crate) fn plain(mut content: Vec<u8>) -> Self {
-        let text = decode_utf16(&content).map(|chars| {
-            chars.map(|char| char.unwrap_or(char::REPLACEMENT_CHARACTER)).collect::<String>()
-        });
-        if let Some(text) = text {
-            content = text.into_bytes();
-        }
-        if content.starts_with(BYTE_ORDER_MARK) {
-            content.drain(..BYTE_ORDER_MARK.len());
-        }
-        if !content.contains(&b'\n') {
-            // Classic Mac OS ends lines with CR alone.
-            content.iter_mut().filter(|octet| **octet == b'\r').for_each(|octet| *octet = b'\n');
-        } else if content.contains(&b'\r') {
-            // Windows ends lines with CRLF, which would make the CSV parser miscount lines.
-            content.dedup_by(|next, previous| {
-                let is_crlf = *previous == b'\r' && *next == b'\n';
-                if is_crlf {
-                    *previous = b'\n';
-                }
-                is_crlf
-            });
-        }
-        Self { bytes: content, origin: Origin::Text }
+    pub(crate) fn encoding_error(&self) -> Option<EncodingError> {
+        self.encoding_error
     }
 
     pub(crate) fn is_json(&self) -> bool {
@@ -162,78 +152,32 @@ impl LogText {
     }
 
     /// Returns the non-blank lines with their 1-based line numbers.
-    pub(crate) fn lines(&self) -> impl Iterator<Item = (usize, Cow<'_, str>)> {
-        let lines = (1..).zip(self.bytes.split(|octet| *octet == b'\n'));
-        // A crash can leave a run of NUL bytes in a log.
-        let is_blank = |octet: &u8| *octet == 0 || octet.is_ascii_whitespace();
-        lines.filter_map(move |(number, line)| {
-            let first = line.iter().position(|octet| *octet != 0)?;
-            let line = &line[first..];
-            let line = line.strip_suffix(b"\r").unwrap_or(line);
-            (!line.iter().all(is_blank)).then(|| (number, decode_line(line)))
-        })
+    pub(crate) fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
+        (1..).zip(self.text.lines()).filter(|(_, line)| !line.trim_ascii().is_empty())
     }
 
     /// Returns whether the last line is unterminated, as when a program is still writing it.
     pub(crate) fn is_truncated(&self) -> bool {
-        self.bytes.last().is_some_and(|octet| *octet != b'\n')
+        !self.text.is_empty() && !self.text.ends_with('\n')
     }
 
-    /// Returns the whole text as UTF-8.
-    pub(crate) fn contents(&self) -> Cow<'_, str> {
-        let text: Cow<'_, str> = if let Ok(text) = str::from_utf8(&self.bytes) {
-            text.into()
-        } else {
-            let lines = self.bytes.split_inclusive(|octet| *octet == b'\n').map(decode_line);
-            lines.collect::<String>().into()
-        };
-        if text.contains('\0') { text.replace('\0', "").into() } else { text }
+    pub(crate) fn contents(&self) -> &str {
+        &self.text
     }
 }
 
-/// Returns an error for the first line that is too long, not counting the NUL bytes that a crash
-/// can leave.
-fn check_line_lengths(content: &[u8]) -> Result<(), String> {
-    let is_too_long = |line: &[u8]| {
-        line.len() > MAX_LINE_BYTES
-            && line.iter().filter(|octet| **octet != 0).nth(MAX_LINE_BYTES).is_some()
+/// Returns an error for the first line that is too long.
+fn check_line_lengths(text: &str) -> Result<(), String> {
+    let mut lines = (1_u64..).zip(text.split('\n'));
+    let Some((number, line)) = lines.find(|(_, line)| line.len() > MAX_LINE_BYTES) else {
+        return Ok(());
     };
-    let mut lines = (1_u64..).zip(content.split(|octet| *octet == b'\n'));
-    let Some((number, line)) = lines.find(|(_, line)| is_too_long(line)) else { return Ok(()) };
-    let cells = line[..MAX_LINE_BYTES].split(|octet| b",;\t|".contains(octet));
+    let cells = line[..line.floor_char_boundary(MAX_LINE_BYTES)].split([',', ';', '\t', '|']);
     let long_cell = cells.max_by_key(|cell| cell.len()).filter(|cell| cell.len() > 1_000);
-    let excerpt = shorten(&decode_line(&long_cell.unwrap_or(line)[..1_000]));
+    let excerpt = shorten(long_cell.unwrap_or(line));
     Err(format!(
         "line {number} is longer than the limit of 64 KiB, at `{excerpt}`; correct or remove it"
     ))
-}
-
-/// Decodes UTF-16, yielding an error for each invalid character. Returns `None` unless `octets`
-/// start with a UTF-16 byte-order mark or with two ASCII characters in UTF-16.
-pub(crate) fn decode_utf16(
-    octets: &[u8],
-) -> Option<impl Iterator<Item = Result<char, &'static str>>> {
-    let (octets, decode_unit): (_, fn([u8; 2]) -> u16) = match octets {
-        [0xff, 0xfe, text @ ..] => (text, u16::from_le_bytes),
-        [0xfe, 0xff, text @ ..] => (text, u16::from_be_bytes),
-        [1..=0x7f, 0, 1..=0x7f, 0, ..] => (octets, u16::from_le_bytes),
-        [0, 1..=0x7f, 0, 1..=0x7f, ..] => (octets, u16::from_be_bytes),
-        _ => return None,
-    };
-    let (pairs, odd_byte) = octets.as_chunks();
-    let chars = char::decode_utf16(pairs.iter().map(move |pair| decode_unit(*pair)));
-    let invalid = "invalid UTF-16 from this point on; save the file as UTF-8";
-    let truncated = "the UTF-16 text ends in the middle of a character; save the file as UTF-8";
-    let truncation_error = (!odd_byte.is_empty()).then_some(Err(truncated));
-    Some(chars.map(move |char| char.map_err(|_| invalid)).chain(truncation_error))
-}
-
-/// Decodes `octets` as UTF-8, falling back to Latin-1, which accepts any bytes.
-fn decode_line(octets: &[u8]) -> Cow<'_, str> {
-    match str::from_utf8(octets) {
-        Ok(text) => text.into(),
-        Err(_) => octets.iter().map(|&octet| char::from(octet)).collect::<String>().into(),
-    }
 }
 
 #[cfg(test)]
@@ -249,7 +193,7 @@ mod tests {
 
     fn lines(content: &[u8]) -> Vec<(usize, String)> {
         let text = LogText::decode(content.to_vec()).unwrap_or_else(|error| panic!("{error}"));
-        text[0].lines().map(|(number, line)| (number, line.into_owned())).collect()
+        text[0].lines().map(|(number, line)| (number, line.to_owned())).collect()
     }
 
     fn gzip(text: &[u8]) -> Vec<u8> {
@@ -265,37 +209,33 @@ mod tests {
             TEXT.encode_utf16().flat_map(encode_unit).collect::<Vec<u8>>()
         };
         let utf16_le = encode_utf16(u16::to_le_bytes);
-        let latin1: Vec<u8> = TEXT.chars().map(|c| c as u8).collect();
         let with_bom = |bom: &[u8], text: &[u8]| [bom, text].concat();
         for content in [
             TEXT.as_bytes().to_vec(),
-            with_bom(BYTE_ORDER_MARK, TEXT.as_bytes()),
+            with_bom("\u{feff}".as_bytes(), TEXT.as_bytes()),
             with_bom(&[0xff, 0xfe], &utf16_le),
             with_bom(&[0xfe, 0xff], &encode_utf16(u16::to_be_bytes)),
             TEXT.replace('\n', "\r\n").into_bytes(),
             TEXT.replace('\n', "\r").into_bytes(),
             gzip(TEXT.as_bytes()),
-            // Two concatenated gzip members: the first line in Latin-1 (8 bytes, where UTF-8 takes
-            // 9), and the second line in UTF-8.
-            [gzip(&latin1[..8]), gzip(&TEXT.as_bytes()[9..])].concat(),
-            latin1,
+            // Two concatenated gzip members.
+            [gzip(&TEXT.as_bytes()[..9]), gzip(&TEXT.as_bytes()[9..])].concat(),
         ] {
             assert_eq!(lines(&content), expected, "{content:?}");
         }
-        let ascii: Vec<u8> = "a\tb\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        assert_eq!(lines(&ascii), [(1, "a\tb".to_owned())], "UTF-16 without a byte-order mark");
     }
 
     #[test]
-    fn encoding_is_detected_per_line() {
-        let text = LogText::decode(b"H\xc3\xb6fen\nH\xf6fen\n".to_vec())
+    fn undecodable_bytes_are_replaced_and_noted() {
+        let texts = LogText::decode(b"H\xc3\xb6fen\nH\xf6fen\n".to_vec())
             .unwrap_or_else(|error| panic!("{error}"));
-        assert_eq!(text[0].contents(), "H\u{f6}fen\nH\u{f6}fen\n");
+        assert_eq!(texts[0].contents(), "H\u{f6}fen\nH\u{fffd}fen\n");
+        assert_eq!(texts[0].encoding_error().map(|error| error.line), Some(2));
     }
 
     #[test]
-    fn blank_and_nul_lines_are_skipped_but_counted() {
-        assert_eq!(lines(b"\n \n\0\0\0a\n\0\0\n"), [(3, "a".to_owned())]);
+    fn blank_lines_are_skipped_but_counted() {
+        assert_eq!(lines(b"\n \n\0a\n\n"), [(3, "\0a".to_owned())]);
         assert!(lines(b"").is_empty());
     }
 

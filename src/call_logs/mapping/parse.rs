@@ -13,10 +13,11 @@ use super::pattern::{Comparison, Patterns};
 use super::rule::{Condition, Meaning, Origin, Rule, Rules, Subject};
 use super::systems::FORMATS;
 use super::{LegRule, Mapping, TableMapping, by_name, list_names};
+use crate::call_logs::CallLogError;
 use crate::call_logs::input::date_order::DateOrder;
 use crate::call_logs::input::words::shorten;
-use crate::call_logs::{CallLogError, LogText};
 use crate::user_files::inputs::{self, InputKind};
+use crate::user_files::text::{self, EncodingError};
 
 const MAX_BYTES: u64 = 4 << 20;
 const ROOT_KEYS: [&str; 5] = ["detect", "rules", "fax-numbers", "servers", "tables"];
@@ -36,7 +37,18 @@ impl Mapping {
             let message = "this file has more than 4 MiB, which is too large for a mapping";
             return Err(CallLogError::in_file(&name, message.to_owned()));
         }
-        Self::parse(&name, &LogText::plain(content).contents())
+        Self::decode(&name, &content)
+    }
+
+    /// Parses `content`, the bytes of the file `name`.
+    pub(crate) fn decode(name: &str, content: &[u8]) -> Result<Self, CallLogError> {
+        let text = text::decode(content).map_err(|EncodingError { line, column, problem }| {
+            CallLogError::Content {
+                location: format!("{name}:{line}:{column}"),
+                message: problem.to_string(),
+            }
+        })?;
+        Self::parse(name, &text)
     }
 
     /// Parses `text`, the content of the file `name`.

@@ -227,7 +227,7 @@ fn damaged_mappings_never_cause_a_panic() {
         for _ in 0..seed % 3 {
             mutation::mutate(&mut content, &samples, &mut random);
         }
-        match Mapping::parse("m", &LogText::plain(content).contents()) {
+        match Mapping::decode("m", &content) {
             Ok(mapping) => {
                 accepted += u32::from(mutation::exercise(
                     &[logs[index].as_bytes()],

@@ -324,7 +324,7 @@ impl TrafficLog {
     ) -> Result<Self, ScenarioError> {
         let first_file =
             LogText::open(&paths[0]).map_err(|reason| read_error(&paths[0], &reason))?;
-        if first_file.first().is_some_and(|text| FaxTable::has_header(&text.contents())) {
+        if first_file.first().is_some_and(|text| FaxTable::has_header(text.contents())) {
             return FaxTable::open(paths, read_error).map(|table| Self::Table(Arc::new(table)));
         }
         drop(first_file);

@@ -15,7 +15,10 @@ use std::path::{Path, PathBuf};
 use super::logged_calls::{CallsByRow, LoggedCalls, link_to_preceding};
 use super::replay::StandIns;
 use super::stand_ins::EndpointMapper;
-use crate::call_logs::{LogText, ParsedDate, field_start_column, is_phone_number, parse_duration};
+use crate::call_logs::{
+    Candidate, DELIMITERS, LogText, ParsedDate, Splitter, field_start_column, find_candidates,
+    is_phone_number, parse_duration,
+};
 use crate::ids::{FacsimileId, TerminalId};
 use crate::ordering::StableSort as _;
 use crate::scenario::calendar::{Clock, Moment};
@@ -24,6 +27,7 @@ use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::units::{Date, Span, Time};
+use crate::user_files::text::EncodingError;
 use crate::words::by_count;
 
 /// Builds the error for a file that cannot be read, from its path and the reason.
@@ -35,8 +39,6 @@ const DURATION_COLUMN: &str = "duration";
 const PAGES_COLUMN: &str = "pages";
 /// The column with the [`LoggedCalls`] of each row.
 pub(super) const CALLS_COLUMN: &str = "faxsim-calls";
-/// The accepted field delimiters.
-const DELIMITERS: [char; 4] = [',', ';', '\t', '|'];
 
 /// A parsed table of faxes.
 #[derive(Default)]
@@ -91,7 +93,11 @@ impl FaxTable {
         let mut table = Self::default();
         for path in paths {
             for text in LogText::open(path).map_err(|reason| read_error(path, &reason))? {
-                table.append_rows(&path.to_string_lossy(), &text.contents())?;
+                table.append_rows(
+                    &path.to_string_lossy(),
+                    text.contents(),
+                    text.encoding_error(),
+                )?;
             }
         }
         Ok(table)
@@ -100,18 +106,24 @@ impl FaxTable {
     /// Parses a table that is inlined in the scenario. `name` identifies it in error messages.
     pub(super) fn from_inline(name: &str, text: &str) -> Result<Self, ScenarioError> {
         let mut table = Self::default();
-        table.append_rows(name, text)?;
+        table.append_rows(name, text, None)?;
         Ok(table)
     }
 
-    /// Parses `text` and appends its rows. `file` identifies it in error messages.
-    fn append_rows(&mut self, file: &str, text: &str) -> Result<(), ScenarioError> {
+    /// Parses `text` and appends its rows. `file` identifies it in error messages. `encoding_error` is
+    /// set if the file has undecodable bytes, which only the ignored columns may contain.
+    fn append_rows(
+        &mut self,
+        file: &str,
+        text: &str,
+        encoding_error: Option<EncodingError>,
+    ) -> Result<(), ScenarioError> {
         let header = Header::find(file, text)?;
         self.files.push(file.to_owned());
         let mut parser = csv::ReaderBuilder::new()
             .has_headers(false)
             .flexible(true)
-            .delimiter(header.delimiter as u8)
+            .delimiter(header.delimiter)
             .trim(csv::Trim::All)
             .from_reader(&text.as_bytes()[header.end_offset..]);
         let mut rows = Vec::new();
@@ -143,11 +155,20 @@ impl FaxTable {
                     format!("this row has {count} field{plural}; expected {expected} {required}");
                 return Err(ScenarioError::new(format!("{file}:{line}:1"), message));
             }
+            if let Some(error) = encoding_error
+                && let Some(field) = header.undecodable_field(&record)
+            {
+                let column = field_start_column(text_from_row, field, header.delimiter);
+                return Err(ScenarioError::new(
+                    format!("{file}:{line}:{column}"),
+                    error.problem.to_string(),
+                ));
+            }
             let [at, from, to, document] =
                 header.required_indices.map(|column| record[column].to_owned());
             let text_columns = header
                 .required_indices
-                .map(|field| field_start_column(text_from_row, field, header.delimiter as u8));
+                .map(|field| field_start_column(text_from_row, field, header.delimiter));
             let row_position = RowPosition { file: self.files.len() - 1, line, text_columns };
             let duration_text = header.duration_index.and_then(|column| record.get(column));
             let call_time = duration_text.and_then(|text| parse_duration(text, 1.0));
@@ -155,7 +176,7 @@ impl FaxTable {
             let calls = header.calls_index.and_then(|column| Some((column, record.get(column)?)));
             if let Some((column, text)) = calls.filter(|(_, text)| !text.is_empty()) {
                 let calls = text.parse::<LoggedCalls>().map_err(|message| {
-                    let column = field_start_column(text_from_row, column, header.delimiter as u8);
+                    let column = field_start_column(text_from_row, column, header.delimiter);
                     let message = message.replace(char::is_control, " ");
                     ScenarioError::new(format!("{file}:{line}:{column}"), message)
                 })?;
@@ -269,7 +290,7 @@ struct Header {
     line: usize,
     /// The byte offset of the end of the header row.
     end_offset: usize,
-    delimiter: char,
+    delimiter: u8,
     /// The number of columns.
     column_count: usize,
     /// The index of each of the [`REQUIRED_COLUMNS`].
@@ -284,50 +305,49 @@ impl Header {
     /// Finds the first line of `text` that names all [`REQUIRED_COLUMNS`]. `file` identifies the
     /// text in error messages.
     fn find(file: &str, text: &str) -> Result<Self, ScenarioError> {
-        let mut end_offset = 0;
-        let mut first_nonblank = None;
-        for (line, content) in (1..).zip(text.split_inclusive('\n')) {
-            end_offset += content.len();
-            for delimiter in DELIMITERS {
-                let is_padding = |c: char| c == '"' || c.is_whitespace();
-                let names = content
-                    .split(delimiter)
-                    .map(|name| name.trim_matches(is_padding).to_lowercase());
-                let names: Vec<_> = names.collect();
-                let found =
-                    REQUIRED_COLUMNS.map(|wanted| names.iter().position(|name| name == wanted));
-                if let [Some(at), Some(from), Some(to), Some(document)] = found {
-                    let column_count =
-                        names.iter().rposition(|name| !name.is_empty()).map_or(0, |it| it + 1);
-                    return Ok(Self {
-                        line,
-                        end_offset,
-                        delimiter,
-                        column_count,
-                        required_indices: [at, from, to, document],
-                        duration_index: names.iter().position(|name| name == DURATION_COLUMN),
-                        pages_index: names.iter().position(|name| name == PAGES_COLUMN),
-                        calls_index: names.iter().position(|name| name == CALLS_COLUMN),
-                    });
-                }
-            }
-            if !content
-                .trim_matches(|c: char| c.is_whitespace() || DELIMITERS.contains(&c))
-                .is_empty()
-            {
-                first_nonblank.get_or_insert(line);
-            }
+        if let Some(header) = find_candidates(text).iter().find_map(Self::from_candidate) {
+            return Ok(header);
         }
+        let is_padding = |byte: u8| byte.is_ascii_whitespace() || DELIMITERS.contains(&byte);
+        let first_nonblank = text.lines().position(|line| !line.bytes().all(is_padding));
         let header = REQUIRED_COLUMNS.join(",");
         Err(match first_nonblank {
             None => ScenarioError::new(
                 file,
                 format!("the log is empty; start it with the header {header}"),
             ),
-            Some(line) => {
+            Some(index) => {
+                let line = index + 1;
                 let message = format!("no header found in this row or below it; expected {header}");
                 ScenarioError::new(format!("{file}:{line}:1"), message)
             }
+        })
+    }
+
+    fn from_candidate(candidate: &Candidate) -> Option<Self> {
+        let Splitter::Delimiter(delimiter) = candidate.splitter else { return None };
+        let names = &candidate.cells;
+        let index_of =
+            |wanted: &str| names.iter().position(|name| name.eq_ignore_ascii_case(wanted));
+        let [at, from, to, document] = REQUIRED_COLUMNS.map(index_of);
+        Some(Self {
+            line: candidate.next.line as usize - 1,
+            end_offset: candidate.next.offset,
+            delimiter,
+            column_count: names.iter().rposition(|name| !name.is_empty())? + 1,
+            required_indices: [at?, from?, to?, document?],
+            duration_index: index_of(DURATION_COLUMN),
+            pages_index: index_of(PAGES_COLUMN),
+            calls_index: index_of(CALLS_COLUMN),
+        })
+    }
+
+    /// Returns the index of a field of `record` that is used and has undecodable bytes.
+    fn undecodable_field(&self, record: &csv::StringRecord) -> Option<usize> {
+        let optional = [self.duration_index, self.pages_index, self.calls_index];
+        let mut used = self.required_indices.into_iter().chain(optional.into_iter().flatten());
+        used.find(|&index| {
+            record.get(index).unwrap_or_default().contains(char::REPLACEMENT_CHARACTER)
         })
     }
 }

@@ -1,14 +1,13 @@
-//! Reads input files, with a size limit and helpful error messages. Text files may be in UTF-8 or
-//! UTF-16, with or without a byte-order mark and with any line endings.
+//! Reads input files, with a size limit and helpful error messages.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{self, Path};
 
 use super::error::ScenarioError;
-use crate::call_logs::decode_utf16;
 use crate::image;
 use crate::user_files::inputs::{self, InputKind};
+use crate::user_files::text::{self, EncodingError};
 
 /// Maximum size of a scenario file, in megabytes.
 pub(in crate::scenario) const MAX_SCENARIO_MB: u64 = 64;
@@ -36,10 +35,8 @@ pub(in crate::scenario) fn read_text(
         );
         return Err(ScenarioError::new(&name, message));
     }
-    let text = decode_text(octets).map_err(|(valid_prefix, message)| {
-        let lines: Vec<_> = valid_prefix.split('\n').collect();
-        let column = lines[lines.len() - 1].chars().count() + 1;
-        ScenarioError::new(format!("{name}:{}:{column}", lines.len()), message)
+    let text = text::decode(&octets).map_err(|EncodingError { line, column, problem }| {
+        ScenarioError::new(format!("{name}:{line}:{column}"), problem.to_string())
     })?;
     Ok((name, text))
 }
@@ -98,38 +95,4 @@ fn read_limited(path: &Path, max_octets: u64) -> io::Result<Vec<u8>> {
         }
     }
     Err(ErrorKind::FileTooLarge.into())
-}
-
-/// Decodes a record of a run, such as a `.story` file, as a scenario would be.
-pub(crate) fn decode_record(octets: Vec<u8>) -> Result<String, String> {
-    match decode_text(octets) {
-        Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
-        Err((valid, message)) => Err(format!("line {}: {message}", valid.split('\n').count())),
-    }
-}
-
-/// Decodes UTF-8 or UTF-16. On error, returns the text before the first invalid sequence and an
-/// error message.
-fn decode_text(octets: Vec<u8>) -> Result<String, (String, &'static str)> {
-    let Some(chars) = decode_utf16(&octets) else {
-        return String::from_utf8(octets).map(normalize_newlines).map_err(|error| {
-            let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let message = "invalid UTF-8, possibly Latin-1 or Windows-1252; save the file as UTF-8";
-            (normalize_newlines(String::from_utf8_lossy(valid).into_owned()), message)
-        });
-    };
-    let mut text = String::with_capacity(octets.len() / 2);
-    for char in chars {
-        match char {
-            Ok(char) => text.push(char),
-            Err(message) => return Err((normalize_newlines(text), message)),
-        }
-    }
-    Ok(normalize_newlines(text))
-}
-
-/// Converts classic Mac OS line endings (a lone carriage return) to line feeds. Text that already
-/// contains a line feed is returned unchanged.
-fn normalize_newlines(text: String) -> String {
-    if text.contains('\n') { text } else { text.replace('\r', "\n") }
 }

@@ -356,12 +356,9 @@ fn common_encodings_and_line_endings_are_accepted() {
         |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<_>>();
     let [little_endian, big_endian] = [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)];
     let file_contents = [
-        // UTF-16 with and without a byte order mark, then UTF-8 with a byte order mark, with CR and
-        // with CRLF.
+        // UTF-16 and UTF-8 with a byte order mark, then CR and CRLF.
         [b"\xff\xfe", &little_endian[..]].concat(),
         [b"\xfe\xff", &big_endian[..]].concat(),
-        little_endian,
-        big_endian,
         format!("\u{feff}{text}").into_bytes(),
         text.replace('\n', "\r").into_bytes(),
         text.replace('\n', "\r\n").into_bytes(),
@@ -374,8 +371,13 @@ fn common_encodings_and_line_endings_are_accepted() {
         let scenario = loaded.unwrap_or_else(|error| panic!("{index}: {error}")).scenario;
         assert_eq!(scenario, parse_text(&text).unwrap().scenario, "{index}");
     }
-    // Invalid UTF-16: an unpaired surrogate, and an odd number of octets.
-    for (octets, line_and_column) in [(&b"a\0\n\0b\0\0\xd8"[..], "2:2"), (b"a\0\n\0b", "2:1")] {
+    // Invalid UTF-16: an unpaired surrogate, an odd number of octets, and no byte order mark.
+    for (octets, line_and_column) in [
+        (&b"\xff\xfea\0\n\0b\0\0\xd8"[..], "2:2"),
+        (b"\xff\xfea\0\n\0b", "2:1"),
+        (&little_endian, "1:1"),
+        (&big_endian, "1:1"),
+    ] {
         let message = error_for_file("office.toml", Some(octets));
         assert!(
             message.starts_with(&format!("DIRECTORY/office.toml:{line_and_column}: ")),

@@ -104,7 +104,7 @@ impl Trace {
         let text = match fs::read(&path) {
             _ if self.job.is_some() => return Ok(None),
             Ok(octets) => {
-                crate::scenario::decode_record(octets).map_err(|message| invalid(&message))?
+                crate::user_files::text::decode(&octets).map_err(|error| invalid(&error))?
             }
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(invalid(&error)),

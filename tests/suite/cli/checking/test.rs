@@ -384,10 +384,15 @@ fn scenarios_are_discovered_in_any_encoding_and_line_ending() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"lost == 0\""]));
     let text = fs::read_to_string(dir.path("office.toml")).unwrap();
     let utf16: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    fs::write(dir.path("utf16.toml"), utf16).unwrap();
+    fs::write(dir.path("utf16.toml"), [b"\xff\xfe", &utf16[..]].concat()).unwrap();
     fs::write(dir.path("mac.toml"), text.replace('\n', "\r")).unwrap();
     let stdout = dir.faxsim("test .").expect_verdict(0);
     assert!(stdout.ends_with("\n3 passed\n"), "{stdout}");
+
+    fs::write(dir.path("utf16.toml"), utf16).unwrap();
+    let stdout = dir.faxsim("test .").expect_verdict(2);
+    assert!(stdout.contains("UTF-16 without a byte order mark"), "{stdout}");
+    assert!(stdout.ends_with("\n2 passed, 1 invalid\n"), "{stdout}");
 }
 
 /// A failed check stays on the rerun list after its text is edited, until it passes.

@@ -234,10 +234,13 @@ fn senders_are_distinguished_in_any_encoding_and_line_ending() {
         "\u{feff}".encode_utf16().chain(log.encode_utf16()).flat_map(u16::to_le_bytes).collect();
     let cr_only = log.replace('\n', "\r").into_bytes();
     for content in
-        [log.clone().into_bytes(), latin1, utf16, cr_only, log.replace('\n', "\r\n").into_bytes()]
+        [log.clone().into_bytes(), utf16, cr_only, log.replace('\n', "\r\n").into_bytes()]
     {
         assert_eq!(ReplayResult::from_log(LOG_TRAFFIC, &content).job_and_sender_counts(), (4, 3));
     }
+    // Undecoded, Müller and Möller would be one sender.
+    let stderr = replay_error(LOG_TRAFFIC, "log", &latin1);
+    assert!(stderr.contains("log:1:") && stderr.contains("save the file as UTF-8"), "{stderr}");
 }
 
 #[test]
