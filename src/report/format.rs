@@ -318,11 +318,7 @@ pub(crate) fn sanitise_xml(text: &str) -> String {
 
 /// Escapes `text` for XML and HTML, and replaces the characters that XML forbids.
 pub fn escape_xml(text: &str) -> String {
-    sanitise_xml(text)
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    maud::html! { (sanitise_xml(text)) }.into_string()
 }
 
 /// Returns the number of decimals that shows `number` with three digits: 1.23, 12.3 or 123.

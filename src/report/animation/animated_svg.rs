@@ -14,7 +14,7 @@ use super::render::{map_legend, render_map};
 use super::{CaptionKind, Recording};
 use crate::ordering::CompactSet;
 use crate::report::chart::svg::standalone_svg;
-use crate::report::format::{escape_xml, span};
+use crate::report::format::{escape_xml, span, wrap};
 
 /// The maximum number of transfers (faxes and messages in transit) in an animated SVG.
 pub(crate) const MAX_TRANSFERS: usize = 300;
@@ -136,7 +136,9 @@ impl Animator<'_> {
                 "<g opacity=\"0\">{}<text class=\"s\" x=\"{left}\" y=\"{top}\">after {elapsed}</text>",
                 self.show_between(self.pacing.playback_time(group[0].at), until)
             );
-            for (index, line) in wrap_caption(&sentences.join(" ")).iter().take(3).enumerate() {
+            for (index, line) in
+                wrap(&sentences.join(" "), CAPTION_COLUMNS).iter().take(3).enumerate()
+            {
                 let y = top + 18 + 17 * index as i32;
                 let _ = write!(
                     svg,
@@ -213,23 +215,6 @@ impl Animator<'_> {
         self.animate_attribute("stroke-dasharray", &steps_with_values("2000 0", "4 4"))
             + &self.animate_attribute("stroke-width", &steps_with_values("5", "9"))
     }
-}
-
-/// Wraps `text` into lines of at most [`CAPTION_COLUMNS`] characters.
-fn wrap_caption(text: &str) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        let line = lines.last_mut().expect("`lines` is never empty");
-        if line.is_empty() {
-            line.push_str(word);
-        } else if line.chars().count() + word.chars().count() < CAPTION_COLUMNS {
-            line.push(' ');
-            line.push_str(word);
-        } else {
-            lines.push(word.to_owned());
-        }
-    }
-    lines
 }
 
 /// Renders `recording` as an animated SVG. Returns `None` if it has more than [`MAX_TRANSFERS`]

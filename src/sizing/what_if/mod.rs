@@ -213,18 +213,8 @@ impl WhatIfSession {
         };
         let text = tables::render_results(&results, tables::Extent::EveryTable)
             + &tables::render_caveats(&results.run.findings.caveats);
-        json!({ "printed": strip_ansi_styles(&text) })
+        json!({ "printed": anstream::adapter::strip_str(&text).to_string() })
     }
-}
-
-/// Removes ANSI style sequences from `text`.
-fn strip_ansi_styles(text: &str) -> String {
-    let mut pieces = text.split('\u{1b}');
-    let first = pieces.next().unwrap_or_default().to_owned();
-    first
-        + &pieces
-            .map(|piece| piece.split_once('m').map_or("", |(_, rest)| rest))
-            .collect::<String>()
 }
 
 #[cfg(test)]
