@@ -72,68 +72,35 @@ coverage_points! {
     MessageDoubled = "message doubled",
     MessageLate = "message late",
     HeaderOnly = "header alone sent",
+    SendWindow = "fax waits for its send window",
+    HangingLine = "line hangs",
+    LongOutage = "outage of more than an hour",
+    CrashLoop = "crash loop",
+    SecondDeath = "second death after copies were restored",
+    TrunkOutage = "one of several trunks fails",
+    LargeFax = "fax nearly as large as a disk",
+    Pause = "server pauses",
+    OneCopy = "fax accepted with one copy",
+    Referral = "client referred to a peer",
 }
-
-/// Additional coverage points for situations that occur in real clusters. They are separate because
-/// downstream code matches [`CoveragePoint`] exhaustively, so adding variants to it would be a
-/// breaking change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Situation {
-    /// A fax waits for the time at which it may be dialled.
-    SendWindow,
-    HangingLine,
-    LongOutage,
-    CrashLoop,
-    /// A job survives a disk loss after its copies were restored from an earlier one.
-    SecondDeath,
-    TrunkOutage,
-    LargeFax,
-    /// A server freezes for a while without crashing.
-    Pause,
-    /// A fax is accepted without its second copy.
-    OneCopy,
-    /// A client is referred to a peer that has space for its fax.
-    Referral,
-}
-
-/// The name of each [`Situation`], in order.
-const SITUATION_NAMES: [&str; 10] = [
-    "fax waits for its send window",
-    "line hangs",
-    "outage of more than an hour",
-    "crash loop",
-    "second death after copies were restored",
-    "one of several trunks fails",
-    "fax nearly as large as a disk",
-    "server pauses",
-    "fax accepted with one copy",
-    "client referred to a peer",
-];
 
 /// A count for each coverage point: its hits within one run, or the number of runs in a campaign
 /// that hit it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CoverageCounts {
-    hits: [u32; CoveragePoint::ALL.len() + SITUATION_NAMES.len()],
+    hits: [u32; CoveragePoint::ALL.len()],
     pub(crate) exemptions: ExemptionCounts,
 }
 
 impl Default for CoverageCounts {
     fn default() -> Self {
-        Self {
-            hits: [0; CoveragePoint::ALL.len() + SITUATION_NAMES.len()],
-            exemptions: ExemptionCounts::default(),
-        }
+        Self { hits: [0; CoveragePoint::ALL.len()], exemptions: ExemptionCounts::default() }
     }
 }
 
 impl CoverageCounts {
-    fn record(&mut self, point: CoveragePoint) {
+    pub(super) fn record(&mut self, point: CoveragePoint) {
         self.hits[point as usize] += 1;
-    }
-
-    pub(super) fn record_situation(&mut self, situation: Situation) {
-        self.hits[CoveragePoint::ALL.len() + situation as usize] += 1;
     }
 
     /// Sets the count of mid-step crashes, in which a server crashes partway through handling an
@@ -151,21 +118,14 @@ impl CoverageCounts {
         }
     }
 
-    /// Returns the name and count of every coverage point: those in [`CoveragePoint::ALL`], then
-    /// the additional situations.
+    /// Returns the name and count of every coverage point, in the order of [`CoveragePoint::ALL`].
     pub fn counts(&self) -> impl Iterator<Item = (&'static str, u32)> {
-        CoveragePoint::ALL.iter().map(|point| point.name()).chain(SITUATION_NAMES).zip(self.hits)
+        CoveragePoint::ALL.iter().map(|point| point.name()).zip(self.hits)
     }
 
     /// Returns the count for `point`.
     pub const fn count(&self, point: CoveragePoint) -> u32 {
         self.hits[point as usize]
-    }
-
-    /// Returns the points in [`CoveragePoint::ALL`] that were never hit. The additional situations
-    /// are not included.
-    pub fn missing(&self) -> impl Iterator<Item = CoveragePoint> {
-        CoveragePoint::ALL.iter().copied().filter(|&point| self.count(point) == 0)
     }
 }
 

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use super::coverage_points::{CoverageCounts, Situation};
+use super::coverage_points::{CoverageCounts, CoveragePoint};
 use super::invariants::durability::lost_copy_count;
 use super::invariants::incremental::SafetyChecker;
 use super::invariants::starvation;
@@ -119,7 +119,7 @@ impl LivenessMonitor {
 
     fn record_coverage(&mut self, run: &ObservedRun<'_>) {
         if run.has_postponed_dials() {
-            self.coverage.record_situation(Situation::SendWindow);
+            self.coverage.record(CoveragePoint::SendWindow);
         }
         // A fax counts as large if it fills at least three quarters of a disk.
         let fills_disk = |job: &JobFacts<'_>, server: ServerId| {
@@ -127,7 +127,7 @@ impl LivenessMonitor {
             capacity.is_some_and(|capacity| run.bitmap_size(job.id).get() * 4 >= capacity.get() * 3)
         };
         if run.jobs().any(|job| job.whole_at.iter().any(|&server| fills_disk(&job, server))) {
-            self.coverage.record_situation(Situation::LargeFax);
+            self.coverage.record(CoveragePoint::LargeFax);
         }
     }
 
@@ -164,7 +164,7 @@ impl LivenessMonitor {
                 })
         };
         if run.jobs().any(has_survived_further_disk_loss) {
-            self.coverage.record_situation(Situation::SecondDeath);
+            self.coverage.record(CoveragePoint::SecondDeath);
         }
         lost_job.map(|job| format!("job {} was lost after its copies had been restored", job.0))
     }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::coverage_points::{CoverageCounts, CoverageTracker, Situation};
+use super::coverage_points::{CoverageCounts, CoveragePoint, CoverageTracker};
 use super::evidence::FaultEvidence;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{self, CallEnd, Guarantees, Node};
@@ -157,22 +157,22 @@ impl InvariantObserver {
     fn on_fault(&mut self, now: Time, part: Part, line: Option<u32>) {
         self.note_change(now);
         self.down_since.insert(part, now);
-        let situation = match (part, line) {
+        let point = match (part, line) {
             (Part::Storage(_), _) => return self.storages_failed += 1,
-            (Part::Server(_), Some(_)) => Situation::Pause,
+            (Part::Server(_), Some(_)) => CoveragePoint::Pause,
             (Part::Server(server), None) => {
                 let crash_count = self.crash_counts.entry(server).or_default();
                 *crash_count += 1;
                 if *crash_count != CRASH_LOOP_THRESHOLD {
                     return;
                 }
-                Situation::CrashLoop
+                CoveragePoint::CrashLoop
             }
-            (Part::Line(_), _) if self.hanging_parts.contains(&part) => Situation::HangingLine,
-            (Part::Trunk(_), _) if self.trunk_count > 1 => Situation::TrunkOutage,
+            (Part::Line(_), _) if self.hanging_parts.contains(&part) => CoveragePoint::HangingLine,
+            (Part::Trunk(_), _) if self.trunk_count > 1 => CoveragePoint::TrunkOutage,
             _ => return,
         };
-        self.coverage.counts.record_situation(situation);
+        self.coverage.counts.record(point);
     }
 
     /// Passes the events that concern calls and outages to the ledger.
@@ -239,7 +239,7 @@ impl Observer for InvariantObserver {
                 self.note_change(now);
                 if self.down_since.remove(part).is_some_and(|since| now.since(since) > LONG_OUTAGE)
                 {
-                    self.coverage.counts.record_situation(Situation::LongOutage);
+                    self.coverage.counts.record(CoveragePoint::LongOutage);
                 }
             }
             TraceEvent::DrainBegins(_) | TraceEvent::DrainEnds(_) => self.note_change(now),
@@ -290,7 +290,7 @@ impl Observer for InvariantObserver {
         match annotation.0 {
             AnnotationKind::OneCopy(job) => {
                 self.evidence.single_copies.insert(job);
-                self.coverage.counts.record_situation(Situation::OneCopy);
+                self.coverage.counts.record(CoveragePoint::OneCopy);
             }
             AnnotationKind::Call(job, fact) => match fact {
                 CallFact::DialRequested(server) => {
@@ -307,7 +307,7 @@ impl Observer for InvariantObserver {
                 CallFact::Reported(result) => self.ledger.on_result(job, result),
             },
             AnnotationKind::Referred(_) => {
-                self.coverage.counts.record_situation(Situation::Referral);
+                self.coverage.counts.record(CoveragePoint::Referral);
             }
             _ => {}
         }
