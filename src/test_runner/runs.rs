@@ -12,7 +12,7 @@ use crate::record::Results;
 use crate::record::metrics::{self, MetricValue};
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
-use crate::report::story::{self, StoryLine};
+use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Observer, Progress, TraceEvent};
 use crate::statistics::estimate::Observation;
@@ -287,7 +287,7 @@ fn record_run(
     progress: Progress,
 ) -> Option<RunOutput> {
     let mut lines = Vec::new();
-    let on_sentence = |at, sentence: &StoryLine<'_>| {
+    let on_sentence = |at, sentence: &Sentence<'_>| {
         lines.push((at, story::line_with_clock(None, Timestamp::Instant(at), sentence)));
     };
     let story_observer =

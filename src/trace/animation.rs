@@ -17,7 +17,7 @@ use crate::report::diagram::Diagram;
 use crate::report::film::FilmRun;
 use crate::report::format;
 use crate::report::page::animation::FilmPage;
-use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence, StoryLine};
+use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{
     CallParties, Departure, MAX_DRAWN_SERVERS, Observer, ServerLoad, Simulation, TraceEvent,
@@ -93,7 +93,7 @@ fn record<'s>(
         return Ok(None);
     }
     let recorder = RefCell::new(AnimationRecorder::new(scenario, job));
-    let narrator = Narrator::new(job, |at, sentence: &StoryLine<'_>| {
+    let narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
         recorder.borrow_mut().add_caption(at, sentence);
     });
     let mut observer = TraceObserver::new(scenario, (narrator, &recorder));
@@ -185,11 +185,10 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Adds `line` as a caption, without the one-letter codes of messages.
-    fn add_caption(&mut self, at: Time, line: &StoryLine<'_>) {
-        let sentence = &line.sentence;
+    /// Adds `sentence` as a caption, without the one-letter codes of messages.
+    fn add_caption(&mut self, at: Time, sentence: &Sentence<'_>) {
         let text =
-            line.to_plain_text(self.congestion_reason(at.ceil_millis(), sentence).as_deref());
+            sentence.to_plain_text(self.congestion_reason(at.ceil_millis(), sentence).as_deref());
         self.recording.captions.push(Caption {
             at: at.ceil_millis(),
             text,
@@ -423,7 +422,9 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
         Sentence::Job(_, event) => match event {
             JobEvent::TakenOver(_) | JobEvent::Moved(..) => CaptionKind::Takeover,
             JobEvent::Settled(JobEnd::Refused | JobEnd::Abandoned, _) => CaptionKind::Refusal,
-            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Doubled => CaptionKind::Loss,
+            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Doubled | JobEvent::DuplicateResult => {
+                CaptionKind::Loss
+            }
             JobEvent::PageConfirmed(..) | JobEvent::SetAside(..) | JobEvent::FreeAgain(..) => {
                 CaptionKind::Detail
             }

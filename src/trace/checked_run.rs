@@ -11,7 +11,7 @@ use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
 use crate::report::format::Timestamp;
 use crate::report::invariants;
-use crate::report::story::{NetworkEvent, Sentence, StoryLine};
+use crate::report::story::{NetworkEvent, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Settlement, Simulation, Step, TraceEvent};
 use crate::systems::crash;
@@ -127,13 +127,13 @@ impl TraceSource for CheckedRun<'_> {
 
     fn narrate<'t>(
         &'t self,
-        narrator: &mut Narrator<'t, impl FnMut(Time, &StoryLine<'t>)>,
+        narrator: &mut Narrator<'t, impl FnMut(Time, &Sentence<'t>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
         let mut observer = TraceObserver::new(self.scenario, &mut *narrator);
         self.run(&mut observer, &|| write_error.borrow().is_none());
         if let Some(description) = &self.violation {
-            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)).into());
+            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)));
         }
         Ok(())
     }

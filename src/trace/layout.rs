@@ -298,7 +298,7 @@ mod tests {
 
     /// Returns an arbitrary event that occupies one row.
     fn mark(second: u64) -> (Timestamp, ChartRow) {
-        let sentence = Sentence::Network(NetworkEvent::WarmUpOver).into();
+        let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
         (at_second(second), ChartRow::mark(Some(Node::Server(SERVER)), &sentence))
     }
 

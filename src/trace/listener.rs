@@ -8,7 +8,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::{Annotation, AnnotationKind};
-use crate::report::story::{StoryContext, StoryLine, line_for_event};
+use crate::report::story::{Sentence, StoryContext, sentence_for_event};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
 use crate::units::Time;
@@ -19,7 +19,7 @@ pub(crate) struct TraceNotification<'s> {
     pub(crate) at: Time,
     pub(crate) event: TraceEvent,
     /// The story sentence for the event, if it has one.
-    pub(crate) sentence: Option<StoryLine<'s>>,
+    pub(crate) sentence: Option<Sentence<'s>>,
 }
 
 /// A consumer of trace events.
@@ -103,8 +103,11 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
                 }
                 _ => false,
             });
-        let sentence =
-            if already_reported { None } else { line_for_event(&self.story_context, at, event) };
+        let sentence = if already_reported {
+            None
+        } else {
+            sentence_for_event(&self.story_context, at, event)
+        };
         self.listener.on_event(&TraceNotification { at, event: *event, sentence });
     }
 
@@ -112,7 +115,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
         if let AnnotationKind::Duplicate { is_result_only, .. } = annotation.0
             && let Some(job) = self.duplicated_job.take()
         {
-            let sentence = Some(StoryLine::duplicate(job.0, is_result_only));
+            let sentence = Some(Sentence::duplicate(job.0, is_result_only));
             self.listener.on_event(&TraceNotification {
                 at,
                 event: TraceEvent::Doubled(job),
@@ -127,7 +130,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
             self.listener.on_event(&TraceNotification {
                 at,
                 event,
-                sentence: line_for_event(&self.story_context, at, &event),
+                sentence: sentence_for_event(&self.story_context, at, &event),
             });
         }
     }

@@ -27,7 +27,7 @@ use std::io;
 use crate::ids::JobId;
 use crate::protocol::Medium;
 use crate::report::format::Timestamp;
-use crate::report::story::StoryLine;
+use crate::report::story::Sentence;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::Departure;
 use crate::units::{Span, Time};
@@ -101,7 +101,7 @@ pub(crate) trait TraceSource {
     /// Feeds all events to `narrator`. Stops early if `write_error` is set.
     fn narrate<'s>(
         &'s self,
-        narrator: &mut Narrator<'s, impl FnMut(Time, &StoryLine<'s>)>,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError>;
 }

@@ -10,7 +10,7 @@ use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::report::sequence::MarkKind;
 use crate::report::sequence_svg::BarState;
-use crate::report::story::{JobEvent, NetworkEvent, Sentence, StoryLine};
+use crate::report::story::{JobEvent, NetworkEvent, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{CallParties, Departure, TraceEvent};
 use crate::units::Time;
@@ -65,9 +65,8 @@ pub(crate) struct StateChange {
 }
 
 impl ChartRow {
-    /// Creates a mark on `node`'s lifeline, labelled with `line`.
-    pub(crate) fn mark(node: Option<Node>, line: &StoryLine<'_>) -> Self {
-        let sentence = &line.sentence;
+    /// Creates a mark on `node`'s lifeline, labelled with `sentence`.
+    pub(crate) fn mark(node: Option<Node>, sentence: &Sentence<'_>) -> Self {
         let is_timer = matches!(
             sentence,
             Sentence::Job(_, JobEvent::TimerOver(..))
@@ -77,7 +76,7 @@ impl ChartRow {
             job_id: sentence.job().map(JobId),
             node,
             kind: if is_timer { MarkKind::Timer } else { MarkKind::News },
-            text: line.to_string(),
+            text: sentence.to_string(),
         })
     }
 
@@ -128,7 +127,7 @@ pub(crate) struct RowBuilder<'r, 's> {
     on_row: &'r mut dyn FnMut(Time, &ChartRow),
     /// Rows that are held back for `DEBOUNCE`, because a later mark may cancel an earlier one. Each
     /// has its time and, if it is a mark, the sentence that labels it.
-    recent: VecDeque<(Time, ChartRow, Option<StoryLine<'s>>)>,
+    recent: VecDeque<(Time, ChartRow, Option<Sentence<'s>>)>,
     /// Whether rows may be emitted. If `new` was given `needs_message`, this is false until the
     /// first message.
     may_emit: bool,
@@ -137,7 +136,7 @@ pub(crate) struct RowBuilder<'r, 's> {
     /// Rows that are emitted only if a requested row follows: a row of the selected job, or any row
     /// if no job is selected. Network events from before the job's submission are kept only while
     /// the condition that they report persists.
-    deferred: Vec<(Time, ChartRow, Option<StoryLine<'s>>)>,
+    deferred: Vec<(Time, ChartRow, Option<Sentence<'s>>)>,
     /// The time of the last row emitted.
     last_row_time: Time,
 }
@@ -177,16 +176,16 @@ impl<'r, 's> RowBuilder<'r, 's> {
         }
     }
 
-    fn emit_or_defer(&mut self, at: Time, row: ChartRow, sentence: Option<StoryLine<'s>>) {
+    fn emit_or_defer(&mut self, at: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
         // A row that is not requested is a network event, which is only context for the selected
         // job.
         let is_requested = self.job.is_none() || !row.is_network_event();
         self.may_emit |= matches!(row, ChartRow::Message(..));
         if !is_requested && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
             // The job has not been submitted yet, so keep only the conditions that still hold.
-            if let Some(StoryLine { sentence, .. }) = &sentence {
-                let is_outdated = |earlier: &Option<StoryLine<'_>>| {
-                    earlier.as_ref().is_some_and(|earlier| sentence.outdates(&earlier.sentence))
+            if let Some(sentence) = &sentence {
+                let is_outdated = |earlier: &Option<Sentence<'_>>| {
+                    earlier.as_ref().is_some_and(|earlier| sentence.outdates(earlier))
                 };
                 self.deferred.retain(|(.., earlier)| !is_outdated(earlier));
                 if !sentence.lasts() {
@@ -213,7 +212,7 @@ impl<'r, 's> RowBuilder<'r, 's> {
         }
     }
 
-    fn add(&mut self, now: Time, row: ChartRow, sentence: Option<StoryLine<'s>>) {
+    fn add(&mut self, now: Time, row: ChartRow, sentence: Option<Sentence<'s>>) {
         if row.matches_job_filter(self.job) {
             self.recent.push_back((now, row, sentence));
         }
@@ -221,8 +220,8 @@ impl<'r, 's> RowBuilder<'r, 's> {
 
     /// Adds a mark for `sentence`. If the sentence cancels a recent mark, removes that mark
     /// instead.
-    fn add_mark(&mut self, now: Time, node: Option<Node>, sentence: StoryLine<'s>) {
-        let cancels = |earlier: &StoryLine<'_>| sentence.sentence.undoes(&earlier.sentence);
+    fn add_mark(&mut self, now: Time, node: Option<Node>, sentence: Sentence<'s>) {
+        let cancels = |earlier: &Sentence<'_>| sentence.undoes(earlier);
         let is_cancelled =
             |(_, _, earlier): &(_, _, Option<_>)| earlier.as_ref().is_some_and(cancels);
         if let Some(index) = self.recent.iter().position(is_cancelled) {
@@ -234,10 +233,10 @@ impl<'r, 's> RowBuilder<'r, 's> {
 
     /// Returns the sentence that labels the mark for `notification`. An expired job timer has no
     /// sentence in the story (the event log in sentences), so one is created here.
-    fn mark_sentence(&self, notification: &TraceNotification<'s>) -> Option<StoryLine<'s>> {
+    fn mark_sentence(&self, notification: &TraceNotification<'s>) -> Option<Sentence<'s>> {
         match notification.event {
             TraceEvent::Elapsed { server, timer } => {
-                Some(StoryLine::timer(node_name(self.scenario, Node::Server(server)), timer))
+                Some(Sentence::timer(node_name(self.scenario, Node::Server(server)), timer))
             }
             _ => notification.sentence.clone(),
         }
@@ -257,7 +256,7 @@ impl<'s> TraceListener<'s> for RowBuilder<'_, 's> {
             && let Some(sentence) = self.mark_sentence(notification)
         {
             // With a selected job, a custom timer without a job would only add clutter.
-            if self.job.is_none() || !sentence.sentence.concerns_all_jobs() {
+            if self.job.is_none() || !sentence.concerns_all_jobs() {
                 self.add_mark(now, location.node(), sentence);
             }
         }

@@ -9,7 +9,7 @@ use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::record::state_history::StateHistory;
 use crate::report::format::Timestamp;
-use crate::report::story::StoryLine;
+use crate::report::story::Sentence;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Progress, Settlement, Simulation, TraceEvent};
 use crate::units::{Span, Time};
@@ -159,7 +159,7 @@ impl TraceSource for ScenarioRun<'_> {
 
     fn narrate<'s>(
         &'s self,
-        narrator: &mut Narrator<'s, impl FnMut(Time, &StoryLine<'s>)>,
+        narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
         self.observe(

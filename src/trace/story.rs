@@ -9,7 +9,7 @@ use super::{TraceError, TraceSource, WriteErrorSlot};
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
-use crate::report::story::{self, JobEvent, Sentence, StoryLine};
+use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 use crate::systems::step_log::{StepLog, StepNote};
 use crate::units::{Span, Time};
@@ -27,7 +27,7 @@ pub(crate) fn write<P: TraceSource>(
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
     let write_error = WriteErrorSlot::default();
-    let write_line = |at, sentence: &StoryLine<'_>| {
+    let write_line = |at, sentence: &Sentence<'_>| {
         if let Err(error) = writeln!(
             out,
             "{}",
@@ -51,7 +51,7 @@ pub(crate) fn lines<P: TraceSource>(
     start: Option<Span>,
 ) -> Result<Vec<String>, TraceError> {
     let mut lines = Vec::new();
-    let on_sentence = |at, sentence: &StoryLine<'_>| {
+    let on_sentence = |at, sentence: &Sentence<'_>| {
         lines.push(story::line_with_clock(start, P::position(at), sentence));
     };
     let mut narrator = Narrator::new(job, on_sentence);
@@ -68,9 +68,9 @@ pub(crate) fn lines_with_steps<P: TraceSource>(
     steps: StepLog,
 ) -> Result<Vec<String>, TraceError> {
     let (start, mut sentences) = (source.clock_start(), Vec::new());
-    let mut narrator = Narrator::new(job, |at, line: &StoryLine<'_>| {
-        let order = if line.sentence.is_end() { Time::MAX } else { at };
-        sentences.push((order, story::line_with_clock(start, P::position(at), line)));
+    let mut narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
+        let order = if sentence.is_end() { Time::MAX } else { at };
+        sentences.push((order, story::line_with_clock(start, P::position(at), sentence)));
     });
     source.narrate(&mut narrator, &WriteErrorSlot::default())?;
     if narrator.finish() == 0 && job.is_some() {
@@ -107,20 +107,20 @@ pub(crate) struct Narrator<'r, F> {
     /// The selected job, or `None` to report all jobs.
     job: Option<u32>,
     /// Sentences that may still be merged or cancelled, with their times.
-    recent: VecDeque<(Time, StoryLine<'r>)>,
+    recent: VecDeque<(Time, Sentence<'r>)>,
     /// The time at which the selected job was submitted.
     submitted_at: Option<Time>,
     /// Network events, such as failures, that are emitted only if a sentence about the selected job
     /// follows. An event from before the job's submission is dropped once the condition that it
     /// reports has ended.
-    deferred: Vec<(Time, StoryLine<'r>)>,
+    deferred: Vec<(Time, Sentence<'r>)>,
     /// The number of sentences emitted, excluding network events that are only context for the
     /// selected job.
     sentence_count: u64,
     on_sentence: F,
 }
 
-impl<'r, F: FnMut(Time, &StoryLine<'r>)> TraceListener<'r> for Narrator<'r, F> {
+impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
     fn on_event(&mut self, notification: &TraceNotification<'r>) {
         if matches!(notification.event, TraceEvent::Offered { job, .. } if Some(job.0) == self.job)
         {
@@ -141,25 +141,22 @@ impl<'r, F: FnMut(Time, &StoryLine<'r>)> TraceListener<'r> for Narrator<'r, F> {
                 .map(|(cause, span)| (cause.story_words(), span.as_secs_f64()))
                 .collect();
             let end_reason = breakdown.end.map(FailureReason::story_words);
-            self.push(
-                at,
-                Sentence::Job(job.0, JobEvent::Reckoned(durations_by_cause, end_reason)).into(),
-            );
+            self.push(at, Sentence::Job(job.0, JobEvent::Reckoned(durations_by_cause, end_reason)));
         }
     }
 }
 
-impl<'r, F: FnMut(Time, &StoryLine<'r>)> Narrator<'r, F> {
-    /// Adds `line` to the story if it is relevant to the selected job.
-    pub(crate) fn push(&mut self, now: Time, line: StoryLine<'r>) {
+impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
+    /// Adds `sentence` to the story if it is relevant to the selected job.
+    pub(crate) fn push(&mut self, now: Time, sentence: Sentence<'r>) {
         self.flush(Some(now));
-        let sentence_job = line.sentence.job();
+        let sentence_job = sentence.job();
         // A sentence without a job is context for the selected job, unless it applies to all jobs
         // alike and would only add clutter.
-        let is_relevant = sentence_job == self.job
-            || sentence_job.is_none() && !line.sentence.concerns_all_jobs();
+        let is_relevant =
+            sentence_job == self.job || sentence_job.is_none() && !sentence.concerns_all_jobs();
         if self.job.is_none() || is_relevant {
-            self.buffer(now, line);
+            self.buffer(now, sentence);
         }
     }
 
@@ -182,20 +179,18 @@ impl<'r, F: FnMut(Time, &StoryLine<'r>)> Narrator<'r, F> {
         self.sentence_count
     }
 
-    /// Buffers `line`. If it cancels a recent sentence, both are dropped, and if it can be
+    /// Buffers `sentence`. If it cancels a recent sentence, both are dropped, and if it can be
     /// merged into one, it is. Otherwise it is inserted, ahead of any simultaneous sentence that
     /// reports one of its consequences.
-    fn buffer(&mut self, now: Time, line: StoryLine<'r>) {
-        let (recent, sentence) = (&mut self.recent, &line.sentence);
-        if let Some(index) =
-            recent.iter().position(|(_, earlier)| sentence.undoes(&earlier.sentence))
-        {
+    fn buffer(&mut self, now: Time, sentence: Sentence<'r>) {
+        let recent = &mut self.recent;
+        if let Some(index) = recent.iter().position(|(_, earlier)| sentence.undoes(earlier)) {
             recent.remove(index);
-        } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&line, *at == now)) {
+        } else if !recent.iter_mut().any(|(at, earlier)| earlier.try_merge(&sentence, *at == now)) {
             let is_consequence =
-                |(at, other): &(Time, StoryLine)| *at == now && sentence.leads_to(&other.sentence);
+                |(at, other): &(Time, Sentence)| *at == now && sentence.leads_to(other);
             let index = recent.iter().position(is_consequence).unwrap_or(recent.len());
-            recent.insert(index, (now, line));
+            recent.insert(index, (now, sentence));
         }
     }
 
@@ -203,15 +198,14 @@ impl<'r, F: FnMut(Time, &StoryLine<'r>)> Narrator<'r, F> {
     /// `None`.
     fn flush(&mut self, now: Option<Time>) {
         let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
-        while let Some((at, line)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
-            let sentence = &line.sentence;
+        while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
             // With a selected job, sentences about no job are only context.
             let is_main_sentence = self.job.is_none() || sentence.job().is_some();
             if !is_main_sentence && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
                 // The job has not been submitted yet, so keep only the conditions that still hold.
-                self.deferred.retain(|(_, earlier)| !sentence.outdates(&earlier.sentence));
+                self.deferred.retain(|(_, earlier)| !sentence.outdates(earlier));
                 if sentence.lasts() {
-                    self.deferred.push((at, line));
+                    self.deferred.push((at, sentence));
                 }
                 continue;
             }
@@ -219,7 +213,7 @@ impl<'r, F: FnMut(Time, &StoryLine<'r>)> Narrator<'r, F> {
             // A closing sentence, such as an invariant violation, is emitted unless the story is
             // empty.
             let ends_story = self.sentence_count > 0 && sentence.is_end();
-            self.deferred.push((at, line));
+            self.deferred.push((at, sentence));
             if is_main_sentence || ends_story {
                 self.sentence_count += 1;
                 for (at, sentence) in self.deferred.drain(..) {

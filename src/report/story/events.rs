@@ -4,38 +4,22 @@
 use super::context::{StoryContext, handover_key};
 use super::{
     BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
-    NetworkEvent, Reachability, Sentence, StoryLine, StoryMessage,
+    NetworkEvent, Reachability, Sentence, StoryMessage,
 };
-use crate::ids::{JobId, ServerId};
+use crate::ids::ServerId;
+use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request};
 use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
 use crate::scenario::{self, Scenario};
 use crate::units::Time;
-
-/// Returns the line for `event`, or `None` if the story omits it.
-pub(crate) fn line_for_event<'s>(
-    context: &StoryContext<'s>,
-    now: Time,
-    event: &TraceEvent,
-) -> Option<StoryLine<'s>> {
-    match *event {
-        TraceEvent::Departure(Departure { message, .. })
-        | TraceEvent::Disturbed { message, .. } => {
-            Some(StoryLine::about_message(sentence_for_event(context, now, event)?, &message))
-        }
-        TraceEvent::Elapsed { server, timer } if timer.is_custom() => {
-            Some(StoryLine::timer(context.scenario.name_of(Node::Server(server)), timer))
-        }
-        _ => sentence_for_event(context, now, event).map(StoryLine::from),
-    }
-}
 
 /// Returns the number of the job that `message` concerns, or 0 for a custom message without one.
 fn job_number(message: &Message) -> Option<u32> {
     message.job().map(|job| job.0).or(message.is_custom().then_some(0))
 }
 
-fn sentence_for_event<'s>(
+/// Returns the sentence for `event`, or `None` if the story omits it.
+pub(crate) fn sentence_for_event<'s>(
     context: &StoryContext<'s>,
     now: Time,
     event: &TraceEvent,
@@ -97,7 +81,12 @@ fn sentence_for_event<'s>(
         }
         TraceEvent::Disturbed { from, to, message, effect } => {
             let (from, to) = (scenario.name_of(from), scenario.name_of(to));
-            (JobId(job_number(&message)?), JobEvent::Disturbed(from, to, message.letter(), effect))
+            // Faults of heartbeats and state reports are omitted, like the messages themselves.
+            job_number(&message)?;
+            return Some(Sentence::message_fault(from, to, &message, effect));
+        }
+        TraceEvent::Elapsed { server, timer } if timer.is_custom() => {
+            return Some(Sentence::timer(name(server), timer));
         }
         TraceEvent::Confirmed { server: id, job, page } => {
             (job, JobEvent::PageConfirmed(name(id), page))
@@ -313,7 +302,10 @@ fn message_kind<'s>(
         }
         Message::Adopted { .. } => MessageKind::Adopted,
         Message::Read(_) => MessageKind::Read,
-        Message::Own { .. } => MessageKind::Own,
+        Message::Own { .. } if RecordMessage::decode(message).is_some() => {
+            MessageKind::Record(*message)
+        }
+        Message::Own { .. } => message.custom_label().map_or(MessageKind::Own, MessageKind::Custom),
         // These messages concern no particular job.
         Message::Heartbeat { .. }
         | Message::State { .. }

@@ -5,7 +5,8 @@
 //! handover, one server passes a job to another. A second copy is a replica that a peer keeps in
 //! case the job's server fails.
 
-use crate::protocol::CallResult;
+use crate::protocol::hardened::RecordMessage;
+use crate::protocol::{CallResult, Message};
 pub use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
 use crate::units::{DotsPerInch, Octets};
@@ -108,6 +109,10 @@ pub enum MessageKind<'a> {
     Read,
     /// A message defined by a custom protocol, whose meaning the story does not know.
     Own,
+    /// A custom message with this label.
+    Custom(&'static str),
+    /// This message of `hardened` about the record of a fax.
+    Record(Message),
 }
 
 /// A message in a story, without its receivers.
@@ -138,8 +143,7 @@ impl StoryMessage<'_> {
     }
 
     /// Returns the full sentence. `to` is the formatted list of receivers.
-    /// `label` stands for the value of a custom message.
-    pub(super) fn sentence(&self, to: &str, label: Option<&str>) -> String {
+    pub(super) fn sentence(&self, to: &str) -> String {
         let pstn_note = if self.public_line { " via the PSTN" } else { "" };
         let medium_note = match self.what {
             // For these kinds the medium is implied, or the clause already names it.
@@ -151,14 +155,11 @@ impl StoryMessage<'_> {
             _ => pstn_note,
         };
         let round = self.round.map_or_else(String::new, |round| format!(", round {round}"));
-        format!("{} ({}{medium_note}{round}).", self.clause(to, label), self.letter)
+        format!("{} ({}{medium_note}{round}).", self.clause(to), self.letter)
     }
 
     /// Returns the sentence without the letter, medium, round and full stop.
-    pub(super) fn clause(&self, to: &str, label: Option<&str>) -> String {
-        if let Some(label) = label {
-            return format!("{} sends {label} to {to}{}", self.from, about_job(self.job));
-        }
+    pub(super) fn clause(&self, to: &str) -> String {
         let header_note =
             if self.header_only { ": only the header, as the pages are already there" } else { "" };
         format!("{} {}{header_note}", self.from, self.predicate(to))
@@ -247,6 +248,10 @@ impl StoryMessage<'_> {
                 format!("tells {to} that circulated job {job} has been read or sent")
             }
             MessageKind::Own => format!("sends {to} a custom message about job {job}"),
+            MessageKind::Custom(label) => format!("sends {label} to {to}{}", about_job(job)),
+            MessageKind::Record(message) => RecordMessage::decode(&message)
+                .expect("the message is about a record")
+                .describe(to, job),
             MessageKind::Adopted => {
                 format!("tells {to} that it has taken job {job} over permanently")
             }
@@ -357,7 +362,7 @@ mod tests {
 
     /// Returns the sentence as stored stories have it. The golden stories show the current wording.
     fn sentence_for(kind: MessageKind<'_>) -> String {
-        in_earlier_wording(&message(kind).sentence("server15", None))
+        in_earlier_wording(&message(kind).sentence("server15"))
     }
 
     #[test]
@@ -381,7 +386,7 @@ mod tests {
     #[test]
     fn pstn_is_mentioned_at_most_once() {
         let via_pstn =
-            |kind| StoryMessage { public_line: true, ..message(kind) }.sentence("server15", None);
+            |kind| StoryMessage { public_line: true, ..message(kind) }.sentence("server15");
         let sentences = [
             via_pstn(MessageKind::HandOver(HandoverPurpose::Mirror)),
             via_pstn(MessageKind::Sending),

@@ -6,21 +6,18 @@
 //! - `message`: sentences for messages between servers, terminals (client PCs) and facsimiles
 //!   (remote fax machines).
 //! - `news`: sentences for job and network events other than messages.
-//! - `line`: a sentence with the details that its public type cannot hold.
 //! - `earlier_wording`: the sentences of earlier versions, for stored stories.
 
 mod context;
 mod earlier_wording;
 mod events;
-mod line;
 mod message;
 mod news;
 
 use std::fmt;
 
 pub(crate) use earlier_wording::in_earlier_wording;
-pub(crate) use events::line_for_event;
-pub(crate) use line::StoryLine;
+pub(crate) use events::sentence_for_event;
 pub use message::{CancelReason, ContinueReason, HandoverPurpose, MessageKind, Part, StoryMessage};
 pub use news::{
     BlockedCallOutcome, CallFailure, JobEnd, JobEvent, NetworkComponent, NetworkEvent, Reachability,
@@ -29,6 +26,9 @@ pub use news::{
 pub(crate) use context::StoryContext;
 
 use super::format::{self, Timestamp};
+use crate::protocol::hardened::RecordMessage;
+use crate::protocol::{Message, Timer};
+use crate::scenario::MessageFault;
 use crate::units::{Span, Time};
 use crate::words::join_with_and;
 
@@ -49,6 +49,51 @@ pub enum Sentence<'a> {
 }
 
 impl<'a> Sentence<'a> {
+    /// Creates the sentence for the arrival of `message`, if it is a custom one. What a node does with
+    /// such a message may show nowhere else.
+    pub(crate) fn custom_arrival(from: &'a str, to: &'a str, message: &Message) -> Option<Self> {
+        let event = JobEvent::CustomArrival(from, to, shown_label(message)?);
+        Some(Self::Job(message.job().map_or(0, |job| job.0), event))
+    }
+
+    /// Creates the sentence for a `fault` that hits `message`.
+    pub(crate) fn message_fault(
+        from: &'a str,
+        to: &'a str,
+        message: &Message,
+        fault: MessageFault,
+    ) -> Self {
+        let event = JobEvent::Disturbed {
+            from,
+            to,
+            letter: message.letter(),
+            label: shown_label(message),
+            fault,
+        };
+        Self::Job(message.job().map_or(0, |job| job.0), event)
+    }
+
+    /// Creates the sentence for a fax that is delivered again, or whose result is reported again.
+    pub(crate) const fn duplicate(job: u32, is_result_only: bool) -> Self {
+        Self::Job(job, if is_result_only { JobEvent::DuplicateResult } else { JobEvent::Doubled })
+    }
+
+    /// Creates the sentence for a timer that fires at `server`.
+    pub(crate) fn timer(server: &'a str, timer: Timer) -> Self {
+        let name = timer.custom_label().unwrap_or(match timer {
+            Timer::Answers(_) => "answer",
+            Timer::LineUse(_) => "line request",
+            Timer::Redial(_) => "dial",
+            Timer::Retry(_) => "retry",
+            Timer::Expiry(_) => "expiry",
+            Timer::Lease { .. } => "lease",
+            Timer::Heartbeat => "heartbeat",
+            Timer::State => "state report",
+            Timer::Silence(_) => "silence",
+        });
+        Self::Job(timer.job().map_or(0, |job| job.0), JobEvent::TimerOver(server, name))
+    }
+
     /// Returns the number of the job that the sentence concerns, if any.
     pub const fn job(&self) -> Option<u32> {
         match self {
@@ -94,12 +139,15 @@ impl<'a> Sentence<'a> {
 }
 
 impl Sentence<'_> {
-    /// Returns the text. `label` stands for the value of a custom message.
-    fn text(&self, label: Option<&str>) -> String {
+    /// Returns the text without the parenthetical note that gives a message's type letter, medium
+    /// and round number. `reason`, if given, is appended to the sentence of a message, and ignored
+    /// otherwise.
+    pub(crate) fn to_plain_text(&self, reason: Option<&str>) -> String {
         match self {
-            Self::Message(message, to) => message.sentence(&join_with_and(to), label),
-            Self::Job(job, event) => event.sentence(*job, label),
-            Self::Network(event) => event.to_string(),
+            Self::Message(message, to) => {
+                format!("{}{}.", message.clause(&join_with_and(to)), reason.unwrap_or_default())
+            }
+            _ => self.to_string(),
         }
     }
 
@@ -142,7 +190,10 @@ impl Sentence<'_> {
         match (self, other) {
             (
                 Self::Job(job, JobEvent::PageConfirmed(..)),
-                Sentence::Job(other_job, JobEvent::Settled(..) | JobEvent::Doubled),
+                Sentence::Job(
+                    other_job,
+                    JobEvent::Settled(..) | JobEvent::Doubled | JobEvent::DuplicateResult,
+                ),
             ) => job == other_job,
             _ => false,
         }
@@ -151,8 +202,17 @@ impl Sentence<'_> {
 
 impl fmt::Display for Sentence<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text(None))
+        match self {
+            Self::Message(message, to) => f.write_str(&message.sentence(&join_with_and(to))),
+            Self::Job(job, event) => f.write_str(&event.sentence(*job)),
+            Self::Network(event) => write!(f, "{event}"),
+        }
     }
+}
+
+/// Returns the label of a custom message, unless the story has words of its own for that message.
+fn shown_label(message: &Message) -> Option<&'static str> {
+    if RecordMessage::decode(message).is_some() { None } else { message.custom_label() }
 }
 
 /// Like [`line()`], but prefixed with the weekday and time of day if `start` is known. `start` is

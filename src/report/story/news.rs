@@ -7,6 +7,7 @@ use std::fmt;
 use super::message::{Part, about_job, describe_offered_part};
 use crate::record::events::MessageFault;
 use crate::report::format;
+use crate::units::Span;
 use crate::words::join_with_and;
 
 /// How a job ended.
@@ -94,8 +95,21 @@ pub enum JobEvent<'a> {
     FreeAgain(&'a str, &'a str),
     /// A transfer between servers is aborted: `(from, to)`.
     TransferBroken(&'a str, &'a str),
-    /// A message about the job is lost, duplicated or delayed: `(from, to, letter, fault)`.
-    Disturbed(&'a str, &'a str, char, MessageFault),
+    /// A message about the job is lost, duplicated or delayed.
+    Disturbed {
+        /// The sender.
+        from: &'a str,
+        /// The receiver.
+        to: &'a str,
+        /// The letter of the message type.
+        letter: char,
+        /// The label of a custom message.
+        label: Option<&'static str>,
+        /// What happens to the message.
+        fault: MessageFault,
+    },
+    /// A custom message arrives: `(from, to, label)`.
+    CustomArrival(&'a str, &'a str, &'static str),
     /// The job moves instantly between servers: `(from, to)`.
     Moved(&'a str, &'a str),
     /// A page is confirmed in a call: `(server, page number)`.
@@ -113,18 +127,16 @@ pub enum JobEvent<'a> {
     Expired(&'a str),
     /// The server takes the job over permanently.
     TakenOver(&'a str),
-    /// A message about the job is lost: `(from, to, letter)`.
-    MessageLost(&'a str, &'a str, char),
-    /// A message about the job is duplicated: `(from, to, letter)`.
-    MessageTwice(&'a str, &'a str, char),
     /// The acknowledgement of a message is lost: `(from, to)` of the original message.
     TakenUnheard(&'a str, &'a str),
     /// The calling facsimile stops redialling.
     GivenUpCalling,
     /// A timer for the job expires: `(server, timer description)`.
     TimerOver(&'a str, &'static str),
-    /// The fax is delivered a second time, or its result is reported a second time.
+    /// The fax is delivered a second time.
     Doubled,
+    /// The result of the fax is reported a second time.
+    DuplicateResult,
     /// The job reaches its final outcome: `(outcome, seconds since the job was offered)`.
     Settled(JobEnd, f64),
     /// The job's time breakdown: `(times, reason)`. `times` holds `(cause, seconds)`, largest
@@ -133,9 +145,8 @@ pub enum JobEvent<'a> {
 }
 
 impl JobEvent<'_> {
-    /// Returns the full sentence for the job with number `job`. `label` stands for the value of a
-    /// custom message.
-    pub(super) fn sentence(&self, job: u32, label: Option<&str>) -> String {
+    /// Returns the full sentence for the job with number `job`.
+    pub(super) fn sentence(&self, job: u32) -> String {
         match self {
             Self::NotAnswered(server) => {
                 format!("{server} does not answer the call for job {job}.")
@@ -172,9 +183,10 @@ impl JobEvent<'_> {
             Self::TransferBroken(from, to) => {
                 format!("The transfer of job {job} from {from} to {to} is interrupted.")
             }
-            Self::Disturbed(from, to, letter, fault) => {
-                describe_message_fault([from, to], job, (*letter, label), *fault)
+            Self::Disturbed { from, to, letter, label, fault } => {
+                describe_message_fault([from, to], job, (*letter, *label), *fault)
             }
+            Self::CustomArrival(from, to, label) => format!("{to} receives {label} from {from}."),
             Self::Moved(from, to) => format!("Job {job} moves from {from} to {to} instantly."),
             Self::PageConfirmed(server, page) => {
                 format!("Page {page} of job {job} is confirmed at {server}.")
@@ -194,12 +206,6 @@ impl JobEvent<'_> {
                 format!("{server} deletes job {job}: it has expired.")
             }
             Self::TakenOver(server) => format!("{server} takes job {job} over permanently."),
-            Self::MessageLost(from, to, letter) => {
-                describe_message_fault([from, to], job, (*letter, label), MessageFault::Lost)
-            }
-            Self::MessageTwice(from, to, letter) => {
-                describe_message_fault([from, to], job, (*letter, label), MessageFault::Doubled)
-            }
             Self::TakenUnheard(from, to) => {
                 format!("{from} misses {to}'s acknowledgement for job {job}.")
             }
@@ -213,6 +219,7 @@ impl JobEvent<'_> {
                 format!("The {timer} timer for job {job} fires at {server}.")
             }
             Self::Doubled => format!("Job {job} is delivered again, as a duplicate."),
+            Self::DuplicateResult => format!("The result of job {job} is reported again."),
             Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
             Self::Settled(outcome, elapsed) => {
                 let elapsed = format::span(*elapsed);
@@ -352,6 +359,10 @@ pub enum NetworkEvent<'a> {
     LawBroken(&'a str),
     /// The warm-up is over.
     WarmUpOver,
+    /// The clock of a timed search reaches this time.
+    Clock(Span),
+    /// The servers of a search start with random choices.
+    FirstStart,
 }
 
 impl NetworkEvent<'_> {
@@ -474,6 +485,8 @@ impl fmt::Display for NetworkEvent<'_> {
             }
             Self::LawBroken(violation) => write!(f, "Violated: {violation}."),
             Self::WarmUpOver => f.write_str("The warm-up is over."),
+            Self::Clock(time) => write!(f, "The time is {} s.", time.as_secs_f64()),
+            Self::FirstStart => f.write_str("The servers start, and make random choices."),
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::protocol::{
     Timer,
 };
 use crate::record::events::MessageFault;
-use crate::report::story::{JobEvent, NetworkEvent, Sentence, StoryLine};
+use crate::report::story::{JobEvent, NetworkEvent, Sentence};
 use crate::scenario::{self, Scenario};
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
@@ -129,11 +129,11 @@ impl<'s> ReplayRecorder<'s> {
     }
 
     fn add_job_event(&mut self, node: Node, job: JobId, event: JobEvent<'s>) {
-        self.add(EntryKind::ModelEvent(node, Sentence::Job(job.0, event).into()));
+        self.add(EntryKind::ModelEvent(node, Sentence::Job(job.0, event)));
     }
 
     fn add_network_event(&mut self, node: Node, event: NetworkEvent<'s>) {
-        self.add(EntryKind::ModelEvent(node, Sentence::Network(event).into()));
+        self.add(EntryKind::ModelEvent(node, Sentence::Network(event)));
     }
 
     fn add_message(&mut self, from: Node, to: Node, medium: Medium, message: Message) {
@@ -186,14 +186,17 @@ impl<'s> ReplayRecorder<'s> {
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
             }
             FIRST_START => {
-                self.add(EntryKind::ModelEvent(server_node(ServerId(0)), StoryLine::first_start()));
+                self.add(EntryKind::ModelEvent(
+                    server_node(ServerId(0)),
+                    Sentence::Network(NetworkEvent::FirstStart),
+                ));
             }
             START_CLOCK | WAIT => {
                 self.clock +=
                     world.time_to_next_deadline().filter(|_| *action == WAIT).unwrap_or_default();
                 self.add(EntryKind::ModelEvent(
                     server_node(ServerId(0)),
-                    StoryLine::clock(self.clock),
+                    Sentence::Network(NetworkEvent::Clock(self.clock)),
                 ));
             }
             Action::Elapse(id, timer) => self.add_timeout(id, timer),
@@ -268,7 +271,7 @@ impl<'s> ReplayRecorder<'s> {
         let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
         if let (Node::Server(receiver), Payload::Message(message)) = (envelope.to, envelope.parcel)
             && world.sites()[receiver.index()].is_up()
-            && let Some(line) = StoryLine::custom_arrival(from, to, &message)
+            && let Some(line) = Sentence::custom_arrival(from, to, &message)
         {
             self.add(EntryKind::ModelEvent(envelope.to, line));
         }
@@ -279,10 +282,8 @@ impl<'s> ReplayRecorder<'s> {
         let (from, to) = (self.node_name(envelope.from), self.node_name(envelope.to));
         match envelope.parcel {
             Payload::Message(message) => {
-                let event = JobEvent::Disturbed(from, to, message.letter(), fault);
-                let sentence = Sentence::Job(message.job().map_or(0, |job| job.0), event);
-                let line = StoryLine::about_message(sentence, &message);
-                self.add(EntryKind::ModelEvent(envelope.from, line));
+                let sentence = Sentence::message_fault(from, to, &message, fault);
+                self.add(EntryKind::ModelEvent(envelope.from, sentence));
             }
             // A second acknowledgement has no effect worth telling.
             Payload::Told(_) | Payload::Shown(_) if fault == MessageFault::Doubled => {}
@@ -300,7 +301,7 @@ impl<'s> ReplayRecorder<'s> {
             Timer::Silence(peer) => {
                 self.add_network_event(node, NetworkEvent::Silence(server, self.server_name(peer)));
             }
-            _ => self.add(EntryKind::ModelEvent(node, StoryLine::timer(server, timer))),
+            _ => self.add(EntryKind::ModelEvent(node, Sentence::timer(server, timer))),
         }
     }
 
@@ -376,7 +377,7 @@ impl<'s> ReplayRecorder<'s> {
                     for ((count, count_before), is_result) in counts.into_iter().zip([false, true])
                     {
                         if count > count_before.max(1) {
-                            let line = StoryLine::duplicate(id.0, is_result);
+                            let line = Sentence::duplicate(id.0, is_result);
                             self.add(EntryKind::ModelEvent(Node::Terminal(job.terminal), line));
                         }
                     }

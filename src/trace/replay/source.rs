@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::report::format::Timestamp;
-use crate::report::story::{NetworkEvent, Sentence, StoryContext, StoryLine, line_for_event};
+use crate::report::story::{NetworkEvent, Sentence, StoryContext, sentence_for_event};
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{Departure, Observer as _, TraceEvent};
 use crate::trace::listener::TraceObserver;
@@ -31,7 +31,7 @@ pub(super) enum EntryKind<'s> {
     TraceEvent(Node, TraceEvent),
     /// An event that occurs only in the model checker: the node at which it occurs, and the
     /// sentence that describes it.
-    ModelEvent(Node, StoryLine<'s>),
+    ModelEvent(Node, Sentence<'s>),
 }
 
 /// The recorded events of a replay.
@@ -71,10 +71,10 @@ impl<'s> RecordedReplay<'s> {
     }
 
     /// Returns the closing sentence that reports the violation, if any.
-    fn violation_sentence(&self) -> Option<StoryLine<'_>> {
+    fn violation_sentence(&self) -> Option<Sentence<'_>> {
         self.violation
             .as_deref()
-            .map(|description| Sentence::Network(NetworkEvent::LawBroken(description)).into())
+            .map(|description| Sentence::Network(NetworkEvent::LawBroken(description)))
     }
 
     pub(crate) fn last_step(&self) -> u32 {
@@ -119,9 +119,7 @@ impl TraceSource for RecordedReplay<'_> {
                 EntryKind::TraceEvent(_, event) => Some(event),
                 EntryKind::ModelEvent(
                     Node::Server(id),
-                    StoryLine {
-                        sentence: Sentence::Network(NetworkEvent::StopsForGood(_)), ..
-                    },
+                    Sentence::Network(NetworkEvent::StopsForGood(_)),
                 ) => Some(TraceEvent::FaultBegins { part: scenario::Part::Server(id), line: None }),
                 EntryKind::ModelEvent(..) => None,
             };
@@ -131,7 +129,7 @@ impl TraceSource for RecordedReplay<'_> {
             let row = match kind {
                 EntryKind::Message(departure, fate) => Some(ChartRow::Message(*departure, *fate)),
                 EntryKind::TraceEvent(node, event) => {
-                    let sentence = line_for_event(&story_context, now, event);
+                    let sentence = sentence_for_event(&story_context, now, event);
                     sentence.map(|sentence| ChartRow::mark(Some(*node), &sentence))
                 }
                 EntryKind::ModelEvent(node, sentence) => {
@@ -153,7 +151,7 @@ impl TraceSource for RecordedReplay<'_> {
 
     fn narrate<'t>(
         &'t self,
-        narrator: &mut Narrator<'t, impl FnMut(Time, &StoryLine<'t>)>,
+        narrator: &mut Narrator<'t, impl FnMut(Time, &Sentence<'t>)>,
         _: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
         let mut observer = TraceObserver::new(self.scenario, &mut *narrator);

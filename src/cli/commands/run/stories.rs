@@ -9,7 +9,7 @@ use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
 use crate::report::format::Timestamp;
-use crate::report::story::{self, StoryLine};
+use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
 use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
@@ -30,7 +30,7 @@ pub(super) fn fill_in(
     }
     let lines_by_job: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
     let narrators = jobs.iter().zip(&lines_by_job).map(|(job, lines)| {
-        let on_sentence = |at, sentence: &StoryLine<'_>| {
+        let on_sentence = |at, sentence: &Sentence<'_>| {
             lines.borrow_mut().push(story::line_with_clock(
                 start,
                 Timestamp::Instant(at),
@@ -64,7 +64,7 @@ struct JobDispatcher<'s, F> {
     narrators: Vec<(JobId, Narrator<'s, F>)>,
 }
 
-impl<'s, F: FnMut(Time, &StoryLine<'s>)> TraceListener<'s> for JobDispatcher<'s, F> {
+impl<'s, F: FnMut(Time, &Sentence<'s>)> TraceListener<'s> for JobDispatcher<'s, F> {
     fn on_event(&mut self, event: &TraceNotification<'s>) {
         let event_job = match &event.event {
             TraceEvent::Departure(departure) => departure.message.job(),

@@ -7,6 +7,15 @@
 use super::*;
 use crate::report::story::in_earlier_wording;
 
+fn message_fault<'a>(
+    from: &'a str,
+    to: &'a str,
+    letter: char,
+    fault: MessageFault,
+) -> JobEvent<'a> {
+    JobEvent::Disturbed { from, to, letter, label: None, fault }
+}
+
 #[test]
 fn job_events_match_stored_stories() {
     let sentences = [
@@ -15,8 +24,8 @@ fn job_events_match_stored_stories() {
         JobEvent::SetAside("server15", vec![Part::Storage, Part::Line], "server14"),
         JobEvent::FreeAgain("server15", "server14"),
         JobEvent::TransferBroken("server14", "server15"),
-        JobEvent::Disturbed("server14", "server15", 'd', MessageFault::Lost),
-        JobEvent::Disturbed("server15", "pc52", 'm', MessageFault::Doubled),
+        message_fault("server14", "server15", 'd', MessageFault::Lost),
+        message_fault("server15", "pc52", 'm', MessageFault::Doubled),
         JobEvent::PageConfirmed("server15", 3),
         // The flag is whether the server signals RNR (receiver not ready).
         JobEvent::Held("server14", true),
@@ -29,7 +38,7 @@ fn job_events_match_stored_stories() {
         JobEvent::Settled(JobEnd::Delivered, 92.0),
         JobEvent::Settled(JobEnd::Lost, 92.0),
     ]
-    .map(|event| in_earlier_wording(&event.sentence(7, None)));
+    .map(|event| in_earlier_wording(&event.sentence(7)));
     let expected = [
         "server14 does not answer the call that brings job 7.",
         "Nobody can help server14 with job 7 now.",
@@ -55,13 +64,13 @@ fn job_events_match_stored_stories() {
 fn model_checker_events_have_the_expected_wording() {
     // The model checker names its servers `s0`, `s1`, ... and its client PCs `t0`, `t1`, ...
     let job_sentences = [
-        JobEvent::MessageLost("s0", "t0", 'e'),
-        JobEvent::MessageTwice("s0", "s1", 'b'),
+        message_fault("s0", "t0", 'e', MessageFault::Lost),
+        message_fault("s0", "s1", 'b', MessageFault::Doubled),
         JobEvent::TakenUnheard("s0", "t0"),
         JobEvent::GivenUpCalling,
         JobEvent::TimerOver("s0", "answer"),
     ]
-    .map(|event| event.sentence(7, None));
+    .map(|event| event.sentence(7));
     let expected = [
         "The message from s0 to t0 about job 7 (e) is lost.",
         "The message from s0 to s1 about job 7 (b) is duplicated.",
